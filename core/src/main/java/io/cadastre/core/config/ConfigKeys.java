@@ -524,6 +524,16 @@ public final class ConfigKeys {
           "A cluster that has the same stores is out of contact when not all of its changes were"
               + " known here within this time: answers say so then.");
 
+  public static final ConfigKey<Duration> CLUSTERS_SILENT_SYNC_INTERVAL =
+      add(
+          ConfigSection.FILES,
+          MASTER,
+          "cadastre.master.clusters.silent.sync.interval",
+          DurationType.betweenOrNever("0", "3650d"),
+          text("-1"),
+          "The sync interval of paths that have none (-1), while a cluster that has the same store"
+              + " is out of contact. With -1 they stay as they are known until that cluster is back.");
+
   public static final ConfigKey<Integer> CLUSTERS_FOLLOWERS_MAX =
       add(
           ConfigSection.FILES,

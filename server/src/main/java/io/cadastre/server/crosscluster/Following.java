@@ -109,7 +109,7 @@ public final class Following implements LeaderTask {
     followed.computeIfAbsent(
         peer.getClusterId(),
         id -> {
-          PeerFollower follower = new PeerFollower(leadership, calls, id);
+          PeerFollower follower = new PeerFollower(leadership, calls, id, silenceNanos);
           Thread thread = new Thread(follower, "follow-" + peer.getName());
           thread.setDaemon(true);
           thread.start();

@@ -35,15 +35,15 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerFollower implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFollower.class);
-  private static final int WAIT_MILLIS = 1_000;
-  private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int LONGEST_WAIT_MILLIS = 1_000;
   private static final long JOURNAL_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long LONGEST_PAUSE_MILLIS = 10_000;
+  private static final long LONGEST_PAUSE_MILLIS = 2_000;
 
   private final Leadership leadership;
   private final ClusterCalls calls;
   private final String peerId;
+  private final int waitMillis;
   private final ToldChanges told;
   private final PeerState state = new PeerState();
   private volatile boolean stopped;
@@ -58,7 +58,13 @@ final class PeerFollower implements Runnable {
   private int address;
   private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-  PeerFollower(Leadership leadership, ClusterCalls calls, String peerId) {
+  /**
+   * @param silenceNanos after which the cluster is out of contact; a quiet one must be heard
+   *     several times within it
+   */
+  PeerFollower(Leadership leadership, ClusterCalls calls, String peerId, long silenceNanos) {
+    this.waitMillis =
+        (int) Math.min(LONGEST_WAIT_MILLIS, TimeUnit.NANOSECONDS.toMillis(silenceNanos) / 10);
     this.leadership = leadership;
     this.calls = calls;
     this.peerId = peerId;
@@ -172,8 +178,8 @@ final class PeerFollower implements Runnable {
             .setClusterId(ownId)
             .setOfClusterId(peerId)
             .addAllPlaces(places.stream().map(Places::toProto).toList())
-            .setWaitMillis(WAIT_MILLIS)
-            .setConfirmed(state.mustConfirm(CONFIRM_NANOS));
+            .setWaitMillis(waitMillis)
+            .setConfirmed(state.mustConfirm(TimeUnit.MILLISECONDS.toNanos(2L * waitMillis)));
     if (from != null) {
       question.setPosition(
           ChangePosition.newBuilder()

@@ -7,6 +7,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.Silences;
 import java.util.Optional;
 
 /**
@@ -16,7 +17,12 @@ import java.util.Optional;
 final class SyncRules {
   private final Configuration configuration;
 
-  SyncRules(Configuration configuration) {
+  private final Silences silences;
+  private final long silentInterval;
+
+  SyncRules(Configuration configuration, Silences silences) {
+    this.silences = silences;
+    this.silentInterval = configuration.get(ConfigKeys.CLUSTERS_SILENT_SYNC_INTERVAL).toMillis();
     this.configuration = configuration;
   }
 
@@ -63,12 +69,27 @@ final class SyncRules {
 
   /**
    * The call's value, else the nearest policy on the path or above it, else the client's, else the
-   * master's.
+   * master's. Where that is never, and news of another cluster is missing, the interval for that
+   * case.
    */
   long interval(AppliedView view, NamespacePath path, SyncOptions options) {
     if (options.hasIntervalMillis()) {
       return options.getIntervalMillis();
     }
+    long configured = configuredInterval(view, path, options);
+    return configured < 0 && silentInterval >= 0 && lacksNews(view, path)
+        ? silentInterval
+        : configured;
+  }
+
+  private boolean lacksNews(AppliedView view, NamespacePath path) {
+    return view.mounts()
+        .resolve(path)
+        .filter(found -> !silences.of(found.mount().mountId()).isEmpty())
+        .isPresent();
+  }
+
+  private long configuredInterval(AppliedView view, NamespacePath path, SyncOptions options) {
     Optional<PolicyTable.Effective> policy =
         view.policies().effective(path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name());
     return policy

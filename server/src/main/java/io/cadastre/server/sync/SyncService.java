@@ -77,7 +77,7 @@ public final class SyncService {
       Pools pools,
       Metrics metrics,
       Runnable admission) {
-    this.rules = new SyncRules(configuration);
+    this.rules = new SyncRules(configuration, silences);
     this.system = Caller.system(configuration.get(ConfigKeys.SECURITY_SUPERUSER));
     this.needs = new StoreNeeds(resolver, rules, system, silences);
     this.settings = settings;

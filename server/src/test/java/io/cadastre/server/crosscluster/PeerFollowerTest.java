@@ -125,7 +125,7 @@ class PeerFollowerTest {
   }
 
   private PeerFollower follower() {
-    return new PeerFollower(one.leadership(), other, PEER);
+    return new PeerFollower(one.leadership(), other, PEER, Long.MAX_VALUE);
   }
 
   private Set<String> invalid() {

@@ -141,8 +141,10 @@ class TwoClustersTest {
     joinBoth();
     write("file", 1);
     await().atMost(PATIENCE).until(() -> size("file") == 1);
+    // A cluster that has nothing to tell stays in contact, however short the silence is set.
     await()
         .atMost(PATIENCE)
+        .during(Duration.ofMillis(1_500))
         .until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
     london.stop();
     await()
@@ -159,6 +161,22 @@ class TwoClustersTest {
     await()
         .atMost(PATIENCE)
         .until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
+  }
+
+  @Test
+  void anIntervalStandsInForNewsWhileTheOtherIsOutOfContact() {
+    paris.with("cadastre.master.clusters.silent.sync.interval", "0").restart();
+    store.write("file", 1);
+    assertThat(size("file")).isEqualTo(1);
+    store.write("file", 2);
+    assertThat(size("file")).as("nobody is missed").isEqualTo(1);
+    joinBoth();
+    await().atMost(PATIENCE).until(() -> size("file") == 2);
+
+    london.stop();
+    store.write("file", 3);
+
+    await().atMost(PATIENCE).until(() -> size("file") == 3);
   }
 
   @Test

@@ -249,7 +249,7 @@ class InvalidationsTest {
     StoreNeeds needs =
         new StoreNeeds(
             new PathResolver(new DirectoryCache(0)),
-            new SyncRules(Configuration.defaults()),
+            new SyncRules(Configuration.defaults(), new Silences()),
             Caller.system("admin"),
             new Silences());
     try (AppliedView view = sync.master.view()) {

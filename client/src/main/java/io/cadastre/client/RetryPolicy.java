@@ -15,19 +15,6 @@ final class RetryPolicy {
   /** The longest pause before asking again who leads: a failover must be seen soon. */
   private static final int MAX_ELSEWHERE_MILLIS = 50;
 
-  /**
-   * Answers that a master gives before it looks the operation id up: they say nothing of what an
-   * earlier attempt did.
-   */
-  private static final Set<ErrorCode> SILENT_ON_EARLIER_ATTEMPTS =
-      EnumSet.of(
-          ErrorCode.EPOCH_CHANGED,
-          ErrorCode.OPERATION_ID_EXPIRED,
-          ErrorCode.UNAUTHENTICATED,
-          ErrorCode.UNSUPPORTED,
-          ErrorCode.INTERNAL,
-          ErrorCode.CORRUPT);
-
   /** Ends of a stream that the next stream would meet again. */
   private static final Set<ErrorCode> REFUSED_AT_THE_DOOR =
       EnumSet.of(ErrorCode.UNSUPPORTED, ErrorCode.UNAUTHENTICATED, ErrorCode.PERMISSION_DENIED);
@@ -113,9 +100,7 @@ final class RetryPolicy {
   }
 
   private static MetadataException verdict(State call, MetadataException error) {
-    boolean decided =
-        error.code().retry() == ErrorCode.Retry.NEVER
-            && !SILENT_ON_EARLIER_ATTEMPTS.contains(error.code());
+    boolean decided = error.code().settlesEarlierAttempts();
     if (!call.maybeExecuted() || decided || error.code() == ErrorCode.OUTCOME_UNKNOWN) {
       return error;
     }

@@ -125,6 +125,19 @@ public enum ErrorCode {
     return retry;
   }
 
+  /**
+   * Whether this answer to a change also says that no earlier attempt under its operation id took
+   * effect. A master gives the others before it looks the id up, or while an earlier attempt may
+   * still be under way.
+   */
+  public boolean settlesEarlierAttempts() {
+    return switch (this) {
+      case EPOCH_CHANGED, OPERATION_ID_EXPIRED, UNAUTHENTICATED, UNSUPPORTED, INTERNAL, CORRUPT ->
+          false;
+      default -> retry == Retry.NEVER;
+    };
+  }
+
   /** Whether a client may send the same call again by itself. */
   public boolean retryable() {
     return retry != Retry.NEVER;

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * Makes calls for requests of the API, and waits for them. What only the leader can do is passed on
@@ -88,23 +89,29 @@ final class ApiCalls {
     long end =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
+    return repeated(() -> attempt(exchange, request), end);
+  }
+
+  /**
+   * Makes attempts while another master may answer. An outcome that is not known stays so until an
+   * answer settles it.
+   */
+  static CallResponse repeated(Supplier<CallResponse> attempt, long endNanos) {
     MetadataException unknown = null;
     while (true) {
       MetadataException failure;
       try {
-        return attempt(exchange, request);
+        return attempt.get();
       } catch (CompletionException | MetadataException e) {
         failure = MetadataExceptions.unwrap(e);
       }
-      boolean unclear =
-          failure.code() == ErrorCode.OUTCOME_UNKNOWN
-              && !failure.context().containsKey(ErrorInfos.GIVEN_UP);
-      unknown = unclear ? failure : unknown;
-      if (!unclear && failure.code().retry() != ErrorCode.Retry.ELSEWHERE) {
-        throw failure;
+      boolean again = failure.code().retry() == ErrorCode.Retry.ELSEWHERE;
+      if (failure.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        unknown = failure;
+        again = !failure.context().containsKey(ErrorInfos.GIVEN_UP);
       }
-      if (System.nanoTime() + PAUSE_NANOS - end > 0) {
-        throw unknown == null ? failure : unknown;
+      if (!again || System.nanoTime() + PAUSE_NANOS - endNanos > 0) {
+        throw unknown == null || failure.code().settlesEarlierAttempts() ? failure : unknown;
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }

@@ -1,0 +1,37 @@
+package io.cadastre.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ApiCallsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "OUTCOME_UNKNOWN, BUSY, OUTCOME_UNKNOWN",
+    "OUTCOME_UNKNOWN, LOCK_TIMEOUT, OUTCOME_UNKNOWN",
+    "OUTCOME_UNKNOWN, OPERATION_ID_EXPIRED, OUTCOME_UNKNOWN",
+    "OUTCOME_UNKNOWN, ALREADY_EXISTS, ALREADY_EXISTS",
+    "NOT_LEADER, BUSY, BUSY"
+  })
+  void aChangeThatMayHaveTakenEffectIsNeverToldAsFailed(
+      ErrorCode first, ErrorCode second, ErrorCode told) {
+    Iterator<ErrorCode> answers = List.of(first, second).iterator();
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+
+    assertThatThrownBy(
+            () ->
+                ApiCalls.repeated(
+                    () -> {
+                      throw new MetadataException(answers.next(), "no");
+                    },
+                    end))
+        .isInstanceOfSatisfying(MetadataException.class, e -> assertThat(e.code()).isEqualTo(told));
+  }
+}

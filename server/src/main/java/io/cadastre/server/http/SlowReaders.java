@@ -112,8 +112,12 @@ final class SlowReaders {
 
     @Override
     public void close() throws IOException {
-      open.remove(this);
-      watch(out::close);
+      try {
+        // Closing sends what is buffered.
+        watch(out::close);
+      } finally {
+        open.remove(this);
+      }
     }
   }
 }

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +57,33 @@ class SlowReadersTest {
     } finally {
       over.set(true);
       looking.join();
+    }
+  }
+
+  @Test
+  void whoDoesNotTakeTheEndOfAnAnswerIsCutOff() throws Exception {
+    Pipe pipe = Pipe.open();
+    try (Pipe.SourceChannel unread = pipe.source();
+        Pipe.SinkChannel sink = pipe.sink()) {
+      FutureTask<Void> answer =
+          new FutureTask<>(
+              () -> {
+                try (OutputStream out =
+                    readers.watched(
+                        new BufferedOutputStream(Channels.newOutputStream(sink), 8 << 20))) {
+                  out.write(new byte[4 << 20]);
+                }
+                return null;
+              });
+      new Thread(answer).start();
+      await()
+          .atMost(Duration.ofSeconds(50))
+          .until(
+              () -> {
+                readers.look();
+                return answer.isDone();
+              });
+      assertThatThrownBy(answer::get).hasCauseInstanceOf(IOException.class);
     }
   }
 }

@@ -1,11 +1,11 @@
 """Uses cadastre_fsspec as people would, against the masters named by $CADASTRE_HTTP_MASTERS; /data is a writable mount."""
 
-import io
-import json
 import os
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import fsspec
-from cadastre_fsspec import CadastreFileSystem, _entries
+from cadastre_fsspec import CadastreFileSystem, NoAnswer
 
 
 def raises(kind, call):
@@ -36,15 +36,53 @@ assert [(entry["name"], entry["type"]) for entry in fs.ls("cadastre:///data/pyth
 assert fs.glob("/data/python/*/a*") == [NAME]
 raises(FileNotFoundError, lambda: fs.ls("/data/nothing"))
 assert not fs.exists("/data/nothing")
+assert fs.glob("/data/nothing/**") == fs.find("/data/nothing") == []
+assert "no mount" in raises(OSError, lambda: fs.open("/no-bytes", "wb"))
+assert not fs.exists("/no-bytes")
 
 fs.makedirs("/data/python/day=2", exist_ok=True)
 fs.mv(NAME, "/data/python/day=2/moved")
 assert fs.cat("/data/python/day=2/moved") == b"replaced"
 raises(OSError, lambda: fs.rm("/data/python"))
+raises(OSError, lambda: fs.rm("/data/python", recursive=True, maxdepth=1))
+assert fs.exists("/data/python/day=2/moved")
+fs.rm("/data/python/day=2/mo*")
+assert fs.ls("/data/python/day=2") == []
+
+# Workers of multiprocessing inherit the file system, and must not repeat its operation ids.
+child = os.fork()
+fs.mkdir(f"/data/python/day=2/{child}")
+if child == 0:
+    os._exit(0)
+assert os.waitpid(child, 0)[1] == 0 and len(fs.ls("/data/python/day=2")) == 2
 fs.rm("/data/python", recursive=True)
 assert not fs.exists("/data/python")
 
-entry = json.dumps({"path": "/t/a"}).encode() + b"\n"
-for cut in (entry, entry + b'{"end":true,"entries":2}\n', entry + b'{"pa'):
-    assert "cut off after 1" in raises(OSError, lambda: list(_entries(io.BytesIO(cut), "/t")))
+assert "in clear" in raises(ValueError, lambda: CadastreFileSystem("m1.example:1", token="env:TOKEN"))
+os.environ["TOKEN"] = "Token of etl:\ncad_secret"
+assert "cad_secret" not in raises(ValueError, lambda: CadastreFileSystem(token="env:TOKEN", **options).ls("/"))
+raises(NoAnswer, lambda: CadastreFileSystem(token="file:/no/token", **options).exists("/"))
+
+
+class Dying(BaseHTTPRequestHandler):
+    """A master whose answers break off."""
+
+    def do_GET(self):
+        self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + cut)
+
+    do_POST = do_GET
+
+
+server = HTTPServer(("127.0.0.1", 0), Dying)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+address = f"127.0.0.1:{server.server_port}"
+dying = CadastreFileSystem(address, timeout=0)
+ENTRY = b'{"path":"/t/a","type":"file"}\n'
+for cut in (b"", ENTRY, ENTRY + b'{"end":true,"entries":2}\n', ENTRY + b'{"pa'):
+    for call in (dying.ls, dying.find, lambda path: list(dying.walk(path)), lambda path: dying.glob(path + "/*")):
+        assert "no whole answer" in raises(NoAnswer, lambda: call("/t"))
+for call in (dying.exists, dying.isfile, dying.isdir):
+    raises(NoAnswer, lambda: call("/t"))
+assert "not known whether the change took effect" in raises(NoAnswer, lambda: dying.rm_file("/t"))
+assert CadastreFileSystem(f"{address},{options['masters']}").isdir("/data")
 print("1 passed, 0 failed")

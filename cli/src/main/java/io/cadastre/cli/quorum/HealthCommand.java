@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final long SILENT_MILLIS = 5_000;
+  static final long SILENT_MILLIS = 5_000;
 
   @Override
   protected ExitCodes run(MetadataClient client) {

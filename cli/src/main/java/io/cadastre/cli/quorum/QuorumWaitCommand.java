@@ -97,8 +97,8 @@ final class QuorumWaitCommand extends ClusterCommand {
     }
     String missing =
         members.stream()
-            .filter(member -> !member.getState().equals(SERVING))
-            .map(member -> member.getNode() + " does not serve: it is " + member.getState())
+            .filter(member -> !state(member).equals(SERVING))
+            .map(member -> member.getNode() + " does not serve: it is " + state(member))
             .collect(Collectors.joining("; "));
     if (missing.isEmpty()) {
       print(members);
@@ -131,6 +131,14 @@ final class QuorumWaitCommand extends ClusterCommand {
         .flatMap(answer -> answer.info().stream())
         .filter(test::fits)
         .findFirst();
+  }
+
+  /** A leader of a release before format level 4 says only when it has heard a member. */
+  static String state(QuorumMember member) {
+    if (!member.getState().isEmpty()) {
+      return member.getState();
+    }
+    return member.getLastContactMillis() <= HealthCommand.SILENT_MILLIS ? SERVING : "away";
   }
 
   /** Why it does not serve; empty if it does. */

@@ -291,6 +291,14 @@ public final class ApplyEngine implements AutoCloseable {
     }
   }
 
+  /**
+   * Raft index of the entry that was taken up last. For the handler of a fatal error, which runs on
+   * the applier's thread.
+   */
+  public long stoppedAt() {
+    return state.appliedIndex;
+  }
+
   private static long batchBytes(List<Item> items) {
     long bytes = 0;
     for (Item item : items) {

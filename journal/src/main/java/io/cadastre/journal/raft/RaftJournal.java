@@ -164,7 +164,7 @@ public final class RaftJournal implements AutoCloseable {
                 applyMetrics.fenced();
               }
             },
-            cause -> fatal.halt("The journal cannot be applied to the store", cause),
+            cause -> fatal.halt(notApplied(), cause),
             fence);
     this.roles = new RoleManager(settings.nodeName(), listener, fatal);
     this.lease = new LeaseClock(settings.electionTimeoutMin().toMillis(), settings.lease());
@@ -237,6 +237,11 @@ public final class RaftJournal implements AutoCloseable {
         .mapToInt(ClusterMember::raftPort)
         .findFirst()
         .orElseThrow();
+  }
+
+  /** `quorum recover --skip-entry` needs the index. */
+  private String notApplied() {
+    return "The journal cannot be applied to the store, at entry " + engine.stoppedAt();
   }
 
   /** Hosts of the masters of this cluster: of its members, and of those it is configured with. */

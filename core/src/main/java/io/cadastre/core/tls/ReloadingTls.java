@@ -1,5 +1,6 @@
 package io.cadastre.core.tls;
 
+import java.util.List;
 import io.cadastre.core.error.MetadataException;
 import java.net.Socket;
 import java.security.Principal;
@@ -34,6 +35,10 @@ public final class ReloadingTls {
   static {
     System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
     System.setProperty("jdk.tls.client.enableSessionTicketExtension", "false");
+    // TLS 1.2 resumes without tickets, too. gRPC and Ratis each bring a Netty under another name.
+    for (String shaded : List.of("io.grpc.netty.shaded.", "org.apache.ratis.thirdparty.")) {
+      System.setProperty(shaded + "io.netty.handler.ssl.openssl.sessionCacheServer", "false");
+    }
   }
 
   private record Generation(int number, TlsMaterial material) {}

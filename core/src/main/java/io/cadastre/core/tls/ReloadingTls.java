@@ -1,6 +1,5 @@
 package io.cadastre.core.tls;
 
-import java.util.List;
 import io.cadastre.core.error.MetadataException;
 import java.net.Socket;
 import java.security.Principal;
@@ -9,6 +8,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;

@@ -347,7 +347,9 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
       call.lost();
       refusedIfReplica(call, connection.master(), cause.code());
       call.lastError = cause;
-      follow(call, policy.afterBreak(call.state(), cause));
+      follow(
+          call,
+          policy.afterBreak(call.state(), call.atReplica ? CallErrors.ofReplica(cause) : cause));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.util.List;
@@ -58,6 +59,16 @@ final class CallErrors {
     return withLast(
         new MetadataException(ErrorCode.DEADLINE_EXCEEDED, "No answer within the call's time"),
         last);
+  }
+
+  /**
+   * What an error of a master that does not lead means: if that one lacks a token, the leader may
+   * know it.
+   */
+  static MetadataException ofReplica(MetadataException error) {
+    return error.context().containsKey(ErrorInfos.UNKNOWN_TOKEN)
+        ? new MetadataException(ErrorCode.UNAVAILABLE, error.getMessage(), error)
+        : error;
   }
 
   static MetadataException outcomeUnknown(MetadataException last) {

@@ -80,7 +80,8 @@ class LeaderStream<Q, T> implements AutoCloseable {
    */
   final boolean failed(MetadataException error) {
     close();
-    ErrorCode code = error.code();
+    boolean ofReplica = source != null && source.term() == 0;
+    ErrorCode code = (ofReplica ? CallErrors.ofReplica(error) : error).code();
     boolean elsewhere = code.retry() == ErrorCode.Retry.ELSEWHERE;
     if (elsewhere && source != null && settings.pin() == null) {
       lost(source, error);

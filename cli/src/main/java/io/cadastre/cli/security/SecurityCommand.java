@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 
 @Subcommands({
   SecurityInitCommand.class,
+  SecurityMasterCommand.class,
   SecurityUserCommand.class,
   SecurityRenewCommand.class,
   SecurityCheckCommand.class,

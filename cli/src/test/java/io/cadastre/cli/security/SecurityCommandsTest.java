@@ -122,4 +122,21 @@ class SecurityCommandsTest {
     assertThat(one.exit()).isEqualTo(2);
     assertThat(Files.readAllBytes(tls().resolve("m1/ca.pem"))).isEqualTo(before);
   }
+
+  @Test
+  @Tag("bad-input:security.master")
+  void aMasterThatJoinsIsNamedWithItsHost() {
+    run("security", "init", tls().toString(), MEMBERS);
+
+    CliRunner.Result bare = run("security", "master", tls().toString(), "m3");
+    assertThat(bare.err()).containsIgnoringCase("name=host:");
+    assertThat(bare.exit()).isEqualTo(2);
+    assertThat(tls().resolve("m3")).doesNotExist();
+
+    assertThat(run("security", "master", tls().toString(), "m3=c.example:1:2:3").out())
+        .contains("Copy " + tls() + "/m3/ to c.example:/etc/cadastre/tls/");
+    assertThat(CertificateHosts.of(certificate("m3"))).contains("c.example");
+    assertThat(certificate("m3").getIssuerX500Principal())
+        .isEqualTo(certificate("m1").getIssuerX500Principal());
+  }
 }

@@ -19,6 +19,12 @@ public final class ErrorInfos {
   /** In the context of what ends a stream: none of the calls that were sent on it was looked at. */
   public static final String NOT_BEGUN = "not begun";
 
+  /**
+   * Key of the id of a token that a master does not know. A master that is behind may have yet to
+   * learn of it.
+   */
+  public static final String UNKNOWN_TOKEN = "unknown token";
+
   private ErrorInfos() {}
 
   public static ErrorInfo toProto(MetadataException error) {

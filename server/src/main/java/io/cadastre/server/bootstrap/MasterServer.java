@@ -31,6 +31,7 @@ import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.rpc.AdminGrpcService;
 import io.cadastre.server.rpc.Dialer;
+import io.cadastre.server.rpc.MasterHosts;
 import io.cadastre.server.rpc.MemberChanges;
 import io.cadastre.server.rpc.MemberInfos;
 import io.cadastre.server.rpc.MetadataGrpcService;
@@ -344,6 +345,7 @@ public final class MasterServer implements AutoCloseable {
             syncs.sync(),
             overview);
     AuditLog audit = new AuditLog(name);
+    MasterHosts hosts = new MasterHosts(journal::memberHosts);
     return new RpcServer(
         new RpcServer.Settings(
             configuration.get(ConfigKeys.MASTER_BIND_ADDRESS),
@@ -360,7 +362,7 @@ public final class MasterServer implements AutoCloseable {
                 status,
                 journal,
                 checks,
-                new MemberChanges(role, journal, others, storage.clusterId(), dialer),
+                new MemberChanges(role, journal, others, hosts, storage.clusterId(), dialer),
                 backups.backup(),
                 executors.admin,
                 audit,
@@ -370,7 +372,7 @@ public final class MasterServer implements AutoCloseable {
         new Authenticator(
             configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
             issued,
-            journal::memberHosts,
+            hosts::all,
             journal.engine()::tokens),
         callers(configuration),
         new MetadataGrpcService.Executors(
@@ -461,7 +463,8 @@ public final class MasterServer implements AutoCloseable {
         replica.link(),
         journal::leader,
         this::httpPorts,
-        journal::memberHosts);
+        journal::memberHosts,
+        () -> replica.reads().catchUp().join());
   }
 
   private void sweep() {

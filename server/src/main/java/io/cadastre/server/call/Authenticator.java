@@ -1,5 +1,6 @@
 package io.cadastre.server.call;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.config.Authentication;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -109,7 +110,9 @@ public final class Authenticator {
             .get()
             .find(shown)
             .orElseThrow(
-                () -> refused("Token " + shown.id() + " is not known here, or was revoked"));
+                () ->
+                    refused("Token " + shown.id() + " is not known here, or was revoked")
+                        .with(ErrorInfos.UNKNOWN_TOKEN, shown.id()));
     checkLife(token);
     return token;
   }

@@ -2,6 +2,7 @@ package io.cadastre.server.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.config.NearestName;
 import io.cadastre.core.error.ErrorCode;
@@ -68,7 +69,25 @@ final class Api {
     }
   }
 
+  /** A token is refused as unknown only by a master that would know it. */
   private Peer peer(HttpExchange exchange) {
+    try {
+      return proven(exchange);
+    } catch (MetadataException e) {
+      if (!e.context().containsKey(ErrorInfos.UNKNOWN_TOKEN)) {
+        throw e;
+      }
+    }
+    take(requests, "requests");
+    try {
+      sources.catchUp().run();
+    } finally {
+      requests.release();
+    }
+    return proven(exchange);
+  }
+
+  private Peer proven(HttpExchange exchange) {
     InetSocketAddress remote = exchange.getRemoteAddress();
     return sources
         .calls()
@@ -150,6 +169,12 @@ final class Api {
   private static Arguments arguments(Route route, HttpExchange exchange) throws IOException {
     if (!route.changes()) {
       return Arguments.ofQuery(route, exchange.getRequestURI().getRawQuery());
+    }
+    String query = exchange.getRequestURI().getRawQuery();
+    if (query != null && !query.isEmpty()) {
+      // A delete that overlooked ?cadastreOnly would reach the store.
+      throw MetadataException.invalid(
+          "query", "a POST takes all fields in its JSON object; move '" + query + "' there");
     }
     String type = exchange.getRequestHeaders().getFirst("Content-Type");
     if (type == null || !type.toLowerCase(Locale.ROOT).startsWith(JSON)) {

@@ -16,6 +16,8 @@ import java.util.function.Supplier;
  * @param leaderName its name, as far as this master knows; else empty
  * @param ports HTTP ports of the masters, by name
  * @param hosts of the masters of this cluster
+ * @param catchUp waits until this master shows all that the cluster has answered; throws
+ *     UNAVAILABLE if it cannot
  */
 public record ApiSources(
     Calls calls,
@@ -23,4 +25,5 @@ public record ApiSources(
     LeaderCalls leader,
     Supplier<String> leaderName,
     Supplier<Map<String, HostPort>> ports,
-    Supplier<? extends Collection<String>> hosts) {}
+    Supplier<? extends Collection<String>> hosts,
+    Runnable catchUp) {}

@@ -29,7 +29,14 @@ record DiffResource(ApiSources sources) implements Route.Resource {
             .build();
     Lines lines = new Lines(exchange, path);
     try {
-      sources.leader().diff(request, lines::write);
+      sources
+          .leader()
+          .diff(
+              request,
+              page -> {
+                sources.calls().authenticator().check(exchange.peer());
+                lines.write(page);
+              });
     } catch (MetadataException e) {
       lines.fail(e);
     } finally {

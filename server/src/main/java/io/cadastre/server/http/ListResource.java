@@ -9,6 +9,7 @@ import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusLines;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.call.Calls;
+import io.cadastre.server.call.Peer;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -50,7 +51,7 @@ final class ListResource implements Route.Resource {
       try (SlowReaders.Watched out = exchange.lines()) {
         // Who takes a little now and then may not keep the view either.
         listing.onOverdue(out::cutOff);
-        result = write(listing, page, out);
+        result = write(listing, page, exchange.peer(), out);
       }
     } catch (RuntimeException e) {
       result = MetadataExceptions.unwrap(e).code().name();
@@ -61,7 +62,8 @@ final class ListResource implements Route.Resource {
   }
 
   /** Returns how it ended, for the audit log. */
-  private static String write(Listing listing, byte[] first, OutputStream out) throws IOException {
+  private String write(Listing listing, byte[] first, Peer peer, OutputStream out)
+      throws IOException {
     StatusLines lines = new StatusLines(listing.directory().toString());
     try {
       lines.write(first, out);
@@ -71,6 +73,7 @@ final class ListResource implements Route.Resource {
               ErrorCode.VIEW_EXPIRED, "The listing took longer than a view may be held");
         }
         out.flush();
+        calls.authenticator().check(peer);
         lines.write(listing.nextPage(), out);
       }
       ApiExchange.line(

@@ -26,7 +26,7 @@ final class Routes {
 
   /** Without anything to answer from: for the reference page. */
   static List<Route> all() {
-    return of(new ApiSources(null, null, null, null, null, null), null);
+    return of(new ApiSources(null, null, null, null, null, null, null), null);
   }
 
   /**

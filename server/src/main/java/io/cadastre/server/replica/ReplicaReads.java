@@ -103,6 +103,15 @@ public final class ReplicaReads {
   }
 
   /**
+   * Completes when this master shows all that was answered until now; fails with UNAVAILABLE if
+   * that takes too long.
+   */
+  public CompletableFuture<Void> catchUp() {
+    long now = System.nanoTime();
+    return leading.get() != null ? AT_ONCE : barriers.since(now, now + mostWaitNanos);
+  }
+
+  /**
    * Completes when the read may be answered.
    *
    * @throws MetadataException NOT_LEADER if only the leader may answer it

@@ -23,8 +23,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
 /**
- * Finds out once for each connection who is at its other end, and lets nobody to a service that he
- * may not use. Thread-safe.
+ * Finds out who is at the other end of a connection, and lets nobody to a service that he may not
+ * use. Thread-safe.
  */
 final class Doorkeeper extends ServerTransportFilter implements ServerInterceptor {
   private static final Attributes.Key<Peer> PEER = Attributes.Key.create("peer");
@@ -68,10 +68,18 @@ final class Doorkeeper extends ServerTransportFilter implements ServerIntercepto
         .build();
   }
 
+  /** A machine may become a master, or cease to be one, while its connection stays. */
+  private Peer connected(Attributes connection) {
+    Peer known = connection.get(PEER);
+    return known.proof() == null || known.proof().kind() == Peer.Kind.USER
+        ? known
+        : authenticator.connected(known.address(), connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+  }
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    Peer connected = call.getAttributes().get(PEER);
+    Peer connected = connected(call.getAttributes());
     Peer peer = connected;
     String method = call.getMethodDescriptor().getFullMethodName();
     try {

@@ -41,16 +41,19 @@ public final class MemberChanges {
   private final RaftJournal journal;
   private final MemberInfos others;
   private final Newcomers newcomers;
+  private final MasterHosts hosts;
 
   public MemberChanges(
       LeadershipSource leaderships,
       RaftJournal journal,
       MemberInfos others,
+      MasterHosts hosts,
       String clusterId,
       Dialer dialer) {
     this.leaderships = leaderships;
     this.journal = journal;
     this.others = others;
+    this.hosts = hosts;
     this.newcomers = new Newcomers(journal, clusterId, dialer);
   }
 
@@ -78,6 +81,9 @@ public final class MemberChanges {
     boolean changes = !Set.copyOf(plan.after()).equals(Set.copyOf(now.all()));
     if (changes) {
       check(plan);
+      if (!request.getPreview() && request.hasAdd()) {
+        hosts.invite(Newcomers.parse(request.getAdd()).host());
+      }
       if (!request.getPreview() && plan.waitsFor().isEmpty()) {
         handOverIfWithoutVote(plan.after());
         journal.changeMembers(now, plan.after(), timeoutMillis);

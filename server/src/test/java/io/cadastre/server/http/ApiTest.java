@@ -412,6 +412,16 @@ class ApiTest {
   }
 
   @Test
+  @Tag("bad-input:http.query")
+  void theQueryOfAChangeIsNeverOverlooked() throws Exception {
+    HttpResponse<String> answer = send(change("/v1/mkdir?mode=0700", "{\"path\":\"/query\"}"));
+
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(error(answer, "message")).asString().contains("JSON object; move 'mode=0700' there");
+    assertThat(get("/v1/status?path=/query").statusCode()).isEqualTo(404);
+  }
+
+  @Test
   @Tag("bad-input:http.operation.id")
   void anOperationIdThatIsNone() throws Exception {
     HttpResponse<String> answer =

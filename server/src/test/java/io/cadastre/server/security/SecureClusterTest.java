@@ -24,11 +24,15 @@ import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -195,17 +200,27 @@ class SecureClusterTest {
     }
   }
 
-  private HttpResponse<String> mkdir(int master, TlsFiles files, String id) throws Exception {
+  private static HttpClient https(TlsFiles files) throws Exception {
     ReloadingTls tls = new ReloadingTls(files);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         new KeyManager[] {tls.keyManager()}, new TrustManager[] {tls.trustManager()}, null);
+    return HttpClient.newBuilder().sslContext(context).build();
+  }
+
+  private HttpRequest.Builder to(int master, String request) {
     int port = ClusterMembers.parse(cluster.place(master)).all().get(0).httpPort();
-    return HttpClient.newBuilder()
-        .sslContext(context)
-        .build()
+    return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + request));
+  }
+
+  private HttpRequest by(AccessToken token, int master, String request) {
+    return to(master, request).header("Authorization", "Bearer " + token.secretText()).build();
+  }
+
+  private HttpResponse<String> mkdir(int master, TlsFiles files, String id) throws Exception {
+    return https(files)
         .send(
-            HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/v1/mkdir"))
+            to(master, "/v1/mkdir")
                 .header("Content-Type", "application/json")
                 .header("Operation-Id", id)
                 .timeout(Duration.ofSeconds(30))
@@ -267,7 +282,10 @@ class SecureClusterTest {
     try (MetadataClient hive = holder(write("hive.token", token + "\n"))) {
       hive.createDirectory("/by-hive");
       List<MetadataClient> open = cluster.addresses().stream().map(hive::pinnedTo).toList();
-      await().until(() -> open.stream().allMatch(master -> master.exists("/by-hive").value()));
+      // A call that is pinned has no other master to ask while this one learns of the token.
+      await()
+          .ignoreException(MetadataException.class)
+          .until(() -> open.stream().allMatch(master -> master.exists("/by-hive").value()));
       assertThat(hive.getStatus("/by-hive").value().getOwner()).isEqualTo("hive");
       shell.run("security", "token", "revoke", id).succeeds();
       for (MetadataClient master : open) {
@@ -279,6 +297,66 @@ class SecureClusterTest {
                         ErrorCode.UNAUTHENTICATED,
                         "Token " + id,
                         () -> master.getStatus("/by-hive")));
+      }
+    }
+  }
+
+  /** Followers of a quiet cluster hear of a commit with the next heartbeat. */
+  @Test
+  void aNewTokenCountsImmediatelyOverHttp() throws Exception {
+    HttpClient http = https(authority());
+    try (MetadataClient admin = user("maker", "admins").build()) {
+      for (int i = 0; i < 4 * MasterCluster.SIZE; i++) {
+        AccessToken token = admin.createToken("early", List.of(), Duration.ZERO);
+        HttpResponse<String> answer =
+            http.send(
+                by(token, i % MasterCluster.SIZE, "/v1/status?path=/"),
+                HttpResponse.BodyHandlers.ofString());
+        // 503 during an election.
+        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 503);
+      }
+    }
+  }
+
+  @Test
+  void aRevokedTokenEndsAListingOverHttp() throws Exception {
+    try (MetadataClient admin = user("lister", "admins").build()) {
+      // 40 MB of lines: more than the buffers of a connection hold.
+      String deep = ("/" + "d".repeat(249)).repeat(16);
+      admin.createDirectory(deep, DirectoryOptions.DEFAULT.withParents(true));
+      for (int from = 0; from < 10_000; from += 100) {
+        IntStream.range(from, from + 100)
+            .mapToObj(i -> admin.async().createDirectory(deep + "/" + i, DirectoryOptions.DEFAULT))
+            .toList()
+            .forEach(CompletableFuture::join);
+      }
+      AccessToken token = admin.createToken("reader", List.of("admins"), Duration.ZERO);
+      HttpClient http = https(authority());
+      HttpResponse<InputStream> listing =
+          await()
+              .atMost(MasterCluster.PATIENCE)
+              .until(
+                  () ->
+                      http.send(
+                          by(token, 0, "/v1/list?path=" + deep),
+                          HttpResponse.BodyHandlers.ofInputStream()),
+                  answer -> answer.statusCode() == 200);
+
+      admin.revokeToken(token.id());
+      await()
+          .atMost(MasterCluster.PATIENCE)
+          .until(
+              () ->
+                  http.send(
+                              by(token, 0, "/v1/status?path=/"),
+                              HttpResponse.BodyHandlers.discarding())
+                          .statusCode()
+                      == 401);
+
+      try (BufferedReader lines =
+          new BufferedReader(new InputStreamReader(listing.body(), StandardCharsets.UTF_8))) {
+        assertThat(lines.lines().reduce("", (before, last) -> last))
+            .contains("Token " + token.id() + " was revoked");
       }
     }
   }

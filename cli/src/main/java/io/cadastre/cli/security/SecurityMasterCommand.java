@@ -1,0 +1,32 @@
+package io.cadastre.cli.security;
+
+import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.core.config.ClusterMember;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.tls.CertificateDirectory;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "master",
+    description =
+        "Make the certificate of a master that joins a cluster. Prints what to copy where.")
+final class SecurityMasterCommand extends HandOutCommand {
+  @Mixin private IssueOptions issue;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME=HOST:RAFT:RPC:HTTP",
+      description = "The master, as for `quorum add`.")
+  private String place;
+
+  @Override
+  protected ExitCodes run() {
+    List<ClusterMember> members = ConfigKeys.CLUSTER_MEMBERS.parse(place, "master").all();
+    CertificateDirectory directory = CertificateDirectory.open(issue.directory());
+    members.forEach(member -> master(directory, member, issue.life()));
+    return ExitCodes.OK;
+  }
+}

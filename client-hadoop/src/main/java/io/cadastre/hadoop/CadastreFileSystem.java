@@ -28,6 +28,7 @@ import org.apache.hadoop.fs.ParentNotDirectoryException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
 import org.apache.hadoop.fs.RemoteIterator;
+import org.apache.hadoop.fs.UnsupportedFileSystemException;
 import org.apache.hadoop.fs.impl.OpenFileParameters;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
@@ -88,13 +89,20 @@ public final class CadastreFileSystem extends FileSystem {
     return null;
   }
 
-  /** The stores of all mounts, so that a job takes their tokens along. */
+  /**
+   * The stores of all mounts that this engine has a file system for, so that a job takes their
+   * tokens along.
+   */
   @Override
   public FileSystem[] getChildFileSystems() {
     Set<FileSystem> children = new LinkedHashSet<>();
     try {
       for (String storeUri : cluster.storeUris()) {
-        children.add(stores.of(Stores.path(storeUri)));
+        try {
+          children.add(stores.of(Stores.path(storeUri)));
+        } catch (UnsupportedFileSystemException e) {
+          // The job may never read there. If it does, opening a file says what is missing.
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -334,18 +342,23 @@ public final class CadastreFileSystem extends FileSystem {
   public boolean rename(Path source, Path destination) throws IOException {
     String from = name(source);
     String to = name(destination);
+    String base = from.substring(from.lastIndexOf('/'));
+    if (to.equals("/")) {
+      return moveInto(from, base);
+    }
     try {
       rename(from, to, false);
       return true;
     } catch (FileNotFoundException | ParentNotDirectoryException e) {
       return false;
     } catch (FileAlreadyExistsException e) {
-      if (!getFileStatus(destination).isDirectory()) {
-        return false;
-      }
+      return getFileStatus(destination).isDirectory() && moveInto(from, to + base);
     }
+  }
+
+  private boolean moveInto(String from, String to) throws IOException {
     try {
-      rename(from, to + from.substring(from.lastIndexOf('/')), false);
+      rename(from, to, false);
       return true;
     } catch (FileNotFoundException | FileAlreadyExistsException e) {
       return false;

@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UnsupportedEncodingException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URL;
 import java.net.URLEncoder;
@@ -87,6 +88,7 @@ final class Masters {
     Map<String, String> headers = headers(body != null);
     long start = System.nanoTime();
     int master = body == null ? nearest : leader;
+    boolean maybeDone = false;
     for (int attempt = 1; ; attempt++) {
       IOException failure;
       try {
@@ -103,20 +105,29 @@ final class Masters {
         return read;
       } catch (Refusal e) {
         if (!e.isWorthAnotherTry()) {
-          throw e;
+          throw maybeDone && !e.settlesEarlierAttempts() ? unknown(e) : e;
         }
+        maybeDone |= body != null && e.leavesOutcomeOpen();
         failure = e;
       } catch (IOException e) {
+        maybeDone |= body != null && !(e.getCause() instanceof ConnectException);
         failure = e;
       }
       if (attempt >= masters.size() && System.nanoTime() - start > timeoutMillis * NANOS) {
-        throw failure;
+        throw maybeDone ? unknown(failure) : failure;
       }
       master = (master + 1) % masters.size();
       if (attempt % masters.size() == 0) {
         pause();
       }
     }
+  }
+
+  private static IOException unknown(IOException last) {
+    return new IOException(
+        "It is not known whether the change took effect; look before making it again. Last error: "
+            + last.getMessage(),
+        last);
   }
 
   /** A hint: who is not among the masters of the configuration is shown no token. */

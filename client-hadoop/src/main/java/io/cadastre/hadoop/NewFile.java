@@ -56,7 +56,7 @@ final class NewFile extends OutputStream {
               wish.mode,
               false,
               wish.bufferSize,
-              wish.replication,
+              replication(wish, place),
               wish.blockSize,
               wish.progress);
       store = place;
@@ -64,6 +64,14 @@ final class NewFile extends OutputStream {
       takeBack(e);
       throw e;
     }
+  }
+
+  /**
+   * Hadoop passes 1 for a caller who says nothing, and statuses say 1: neither is a wish for a
+   * single copy.
+   */
+  private short replication(Wish wish, Path place) {
+    return wish.replication > 1 ? wish.replication : fileSystem.getDefaultReplication(place);
   }
 
   private Map<String, Object> announce(Wish wish) throws IOException {

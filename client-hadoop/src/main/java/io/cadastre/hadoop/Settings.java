@@ -20,6 +20,7 @@ final class Settings {
 
   private static final long TIMEOUT_MILLIS = 30_000;
   private static final long LONGEST_MILLIS = 86_400_000;
+  private static final String LOOPBACK = "(?i)localhost|127(\\.\\d+){3}|\\[::1\\]";
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
 
@@ -28,6 +29,7 @@ final class Settings {
   /** The HTTP ports of the masters, as {@code http://host:port} or {@code https://host:port}. */
   static List<String> masters(Configuration configuration) throws IOException {
     boolean encrypted = !configuration.getTrimmed(TLS_CA, "").isEmpty();
+    boolean hasToken = !configuration.getTrimmed(TOKEN, "").isEmpty();
     List<String> masters = new ArrayList<>();
     for (String master : configuration.getTrimmedStrings(MASTERS)) {
       String address =
@@ -40,6 +42,10 @@ final class Settings {
       }
       if (uri.getHost() == null || uri.getPort() < 0 || !uri.getScheme().matches("https?")) {
         throw noMaster(master, null);
+      }
+      if (hasToken && uri.getScheme().equals("http") && !uri.getHost().matches(LOOPBACK)) {
+        throw new IOException(
+            TOKEN + " is not sent in clear to another machine (" + master + "); set " + TLS_CA);
       }
       masters.add(uri.getScheme() + "://" + uri.getRawAuthority());
     }
@@ -73,7 +79,10 @@ final class Settings {
     String token;
     if (reference.startsWith(FILE)) {
       String file = reference.substring(FILE.length());
-      token = new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.UTF_8);
+      // Tokens are ASCII: without byte order marks and zeros that is the same in UTF-8 and UTF-16.
+      token =
+          new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1)
+              .replaceAll("^[\\x80-\\xff]+|\\x00", "");
     } else if (reference.startsWith(ENVIRONMENT)) {
       token = System.getenv(reference.substring(ENVIRONMENT.length()));
     } else {
@@ -81,6 +90,10 @@ final class Settings {
     }
     if (token == null || token.trim().isEmpty()) {
       throw new IOException(TOKEN + ": there is no token in " + reference);
+    }
+    if (!token.trim().matches("[!-~]+")) {
+      // The JDK would refuse it too, and quote it.
+      throw new IOException(TOKEN + ": expected a token and nothing else in " + reference);
     }
     return token.trim();
   }

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Masters that fail, answer half, or are none; with the oldest Hadoop. */
 class MastersTest {
@@ -139,5 +141,54 @@ class MastersTest {
     assertThatThrownBy(() -> files.listStatus(TABLE))
         .hasMessage("fs.cadastre.token: expected file:PATH or env:NAME, and not the token itself");
     assertThat(operations).isEmpty();
+  }
+
+  @Test
+  void aChangeWhoseAnswerWasLostIsNeverToldAsFailed() throws IOException {
+    String error = "{\"error\":{\"code\":\"%s\",\"message\":\"no\"}}";
+    String cut = master(200, "{\"id");
+    String busy = master(429, error.formatted("BUSY"));
+    for (String next : List.of(busy, master(401, error.formatted("UNAUTHENTICATED")))) {
+      assertThatThrownBy(() -> fileSystem(cut, next).mkdirs(TABLE))
+          .hasMessageStartingWith("It is not known whether the change took effect");
+    }
+    assertThatThrownBy(() -> fileSystem(busy).mkdirs(TABLE)).hasMessage("no");
+    assertThatThrownBy(
+            () -> fileSystem(cut, master(409, error.formatted("ALREADY_EXISTS"))).mkdirs(TABLE))
+        .hasMessage("no");
+  }
+
+  @Test
+  void aStoreThatTheEngineCannotReadStopsNoJob() throws IOException {
+    String mounts = "{\"mounts\":[{\"storeUri\":\"unknown://b/\"},{\"storeUri\":\"file:///d\"}]}";
+    assertThat(fileSystem(master(200, mounts)).getChildFileSystems())
+        .extracting(FileSystem::getUri)
+        .containsExactly(URI.create("file:///"));
+  }
+
+  @Test
+  @Tag("bad-input:hadoop.token.clear")
+  void aTokenLeavesThisMachineOnlyEncrypted() throws IOException {
+    Configuration configuration = new Configuration();
+    configuration.set(Settings.TOKEN, "env:TOKEN");
+    configuration.set(Settings.MASTERS, "localhost:1,[::1]:1,m1.example:1");
+    assertThatThrownBy(() -> Settings.masters(configuration))
+        .hasMessage(
+            "fs.cadastre.token is not sent in clear to another machine (m1.example:1); set fs.cadastre.tls.ca");
+    configuration.set(Settings.TLS_CA, "ca.pem");
+    assertThat(Settings.masters(configuration)).contains("https://m1.example:1");
+  }
+
+  @Test
+  void aTokenIsReadAsEditorsSaveItAndNeverQuoted(@TempDir java.nio.file.Path directory)
+      throws IOException {
+    java.nio.file.Path file = directory.resolve("token");
+    for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      Files.write(file, "\ufeffcad_secret\r\n".getBytes(encoding));
+      assertThat(Settings.token("file:" + file)).isEqualTo("cad_secret");
+    }
+    Files.writeString(file, "Token of etl:\ncad_secret\n");
+    assertThatThrownBy(() -> Settings.token("file:" + file))
+        .hasMessage("fs.cadastre.token: expected a token and nothing else in file:" + file);
   }
 }

@@ -175,4 +175,26 @@ class CadastreFileSystemTest {
     assertThat(context.getFileStatus(two).getLen()).isEqualTo(1);
     assertThatThrownBy(() -> context.rename(one, two)).hasMessageContaining("/data/context/one");
   }
+
+  @Test
+  void aDirectoryMovesIntoTheRoot() throws IOException {
+    files().mkdirs(new Path("/deep/raised"));
+    assertThat(files().rename(new Path("/deep/raised"), new Path("/"))).isTrue();
+    assertThat(files().exists(new Path("/raised"))).isTrue();
+  }
+
+  /** Jobs of two engines make the same directory, and write the same file, at the same time. */
+  @Test
+  void whatAnotherProgramHasMadeInTheStoreIsTakenAsItIs() throws IOException {
+    files().mkdirs(new Path("/data/shared"));
+    assertThat(files().listStatus(new Path("/data/shared"))).isEmpty();
+    Files.createDirectory(HadoopMaster.store().resolve("shared/d"));
+    java.nio.file.Path stored = Files.writeString(HadoopMaster.store().resolve("shared/f"), "old");
+
+    assertThat(files().mkdirs(new Path("/data/shared/d"))).isTrue();
+    try (FSDataOutputStream out = files().create(new Path("/data/shared/f"), true)) {
+      out.writeBytes("new");
+    }
+    assertThat(stored).hasContent("new");
+  }
 }

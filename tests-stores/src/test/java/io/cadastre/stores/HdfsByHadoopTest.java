@@ -1,0 +1,53 @@
+package io.cadastre.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.client.MountOptions;
+import io.cadastre.server.testing.TestMaster;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An engine writes and reads through cadastre:// what lies in a real HDFS. */
+@Timeout(180)
+class HdfsByHadoopTest {
+  @Test
+  void aNewFileHasAsManyCopiesAsWithoutCadastre(@TempDir java.nio.file.Path directory)
+      throws Exception {
+    try (HdfsStoreFixture store = new HdfsStoreFixture(directory.resolve("hdfs"));
+        TestMaster master = TestMaster.in(directory).withHttp().start()) {
+      store.chmod("", 0777);
+      master.client().mount("/data", store.uri(), MountOptions.DEFAULT.withWritable(true));
+      Configuration configuration = new Configuration();
+      // Not the client that the mini cluster has made with its own settings.
+      configuration.setBoolean("fs.hdfs.impl.disable.cache", true);
+      configuration.set("fs.cadastre.masters", master.httpAddress().toString());
+      try (FileSystem files = FileSystem.newInstance(URI.create("cadastre:///"), configuration)) {
+        try (OutputStream out = files.create(new Path("/data/new/begun"))) {
+          out.write(7);
+        }
+        assertThat(files.rename(new Path("/data/new/begun"), new Path("/data/usual"))).isTrue();
+        files.create(new Path("/data/two"), (short) 2).close();
+        try (InputStream in = files.open(new Path("/data/usual"))) {
+          assertThat(in.readAllBytes()).containsExactly(7);
+        }
+      }
+      assertThat(copies(store, "/usual")).isEqualTo(3);
+      assertThat(copies(store, "/two")).isEqualTo(2);
+    }
+  }
+
+  private static int copies(HdfsStoreFixture store, String file) throws Exception {
+    return store
+        .cluster()
+        .files()
+        .getFileStatus(new Path(URI.create(store.uri()).getPath() + file))
+        .getReplication();
+  }
+}

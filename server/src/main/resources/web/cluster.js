@@ -5,6 +5,8 @@ import { cares } from './cares.js';
 import { chart } from './charts.js';
 import { ago, command, count, h, micros, short, show, size, span, visible } from './elements.js';
 
+const LEADER_MILLIS = 2000;
+
 /**
  * Name in the answer, title, format, whether only the leader does it.
  * @type {[string, string, (value: number) => string, boolean?][]}
@@ -26,10 +28,13 @@ function places(main, names) {
   return Object.fromEntries(names.map((name) => [name, document.getElementById(`part-${name}`)]));
 }
 
-/** What is refused to this caller is left out. */
-async function perhaps(place, fields) {
+/** What needs a leader. It is left out if this caller is refused, and never holds up the news that nobody leads. */
+async function perhaps(quorum, place, fields) {
+  if (!quorum.leader) {
+    return undefined;
+  }
   try {
-    return await get(place, fields);
+    return await Promise.race([get(place, fields), new Promise((resume) => setTimeout(resume, LEADER_MILLIS))]);
   } catch (failure) {
     if (failure.status) {
       return undefined;
@@ -104,8 +109,9 @@ function charts(quorum, recent) {
 
 /** Everything at a glance: who leads, what needs care, what is at work, how fast. */
 export async function overview(main, _fields, isShown) {
-  const [quorum, health, table, all, recent] = await Promise.all([
-    get('/v1/quorum'), get('/health'), perhaps('/v1/mounts'), perhaps('/v1/loads', { ended: 20 }), get('/v1/recent')]);
+  const quorum = await get('/v1/quorum');
+  const [health, table, all, recent] = await Promise.all([
+    get('/health'), perhaps(quorum, '/v1/mounts'), perhaps(quorum, '/v1/loads', { ended: 20 }), get('/v1/recent')]);
   if (!isShown()) {
     return false;
   }

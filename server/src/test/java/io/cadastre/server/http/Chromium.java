@@ -127,7 +127,8 @@ final class Chromium implements AutoCloseable {
         send(
             "Runtime.evaluate",
             Json.object().put("expression", expression).put("returnByValue", true));
-    return ((Map<?, ?>) answer.get("result")).get("value");
+    // There is no answer while the page is being loaded.
+    return answer == null ? null : ((Map<?, ?>) answer.get("result")).get("value");
   }
 
   /** Waits until an expression is true. */
@@ -143,8 +144,8 @@ final class Chromium implements AutoCloseable {
             + "')].find(one => one.textContent === "
             + Json.object().put("text", text).toString().replaceFirst("\\{\"text\":(.*)}", "$1")
             + ")";
-    waitFor("!!" + element);
-    value(element + ".click()");
+    // In one step, as the page may be drawn anew between two.
+    waitFor(element + ".click(), true");
   }
 
   /** Presses and releases a key, as on a keyboard. */

@@ -27,9 +27,10 @@ class WebPageTest {
   private static final int MOST_BYTES = 100 << 10;
   private static final int ENTER = 13;
 
-  // m1 and m2.
+  // m1, m2 and m3.
   private static final int SERVED = 0;
   private static final int KILLED = 1;
+  private static final int KILLED_NEXT = 2;
 
   @Test
   void everyFileIsServedAndAllAreSmall() throws IOException {
@@ -85,6 +86,8 @@ class WebPageTest {
         browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");
         cluster.kill(KILLED);
         browser.waitFor("document.querySelector('.cares')?.textContent.includes('m2 is away')");
+        cluster.kill(KILLED_NEXT);
+        browser.waitFor("document.querySelector('h1')?.textContent.startsWith('Nobody leads')");
         cluster.kill(SERVED);
         browser.waitFor(
             "document.getElementById('lost').textContent.startsWith('This master does not"

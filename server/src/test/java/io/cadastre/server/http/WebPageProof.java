@@ -1,0 +1,66 @@
+package io.cadastre.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.server.badinput.Shell;
+import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.testing.MasterCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * How soon the page shows what happens; run by scripts/prove/web-page, as times need a quiet
+ * machine.
+ */
+@Timeout(180)
+class WebPageProof {
+  private static final long FIRST_VIEW_MILLIS = 1_000;
+  private static final long NEWS_MILLIS = 3_000;
+
+  @Test
+  void aLoadAndAKilledLeaderAreShownSoon(@TempDir Path directory) throws Exception {
+    for (int i = 0; i < 2_000; i++) {
+      Files.createDirectories(directory.resolve("store/d" + i));
+    }
+    Map<String, String> settings =
+        Map.of(
+            "cadastre.master.http.enabled", "true",
+            "cadastre.master.ufs.deadline", "30s",
+            "cadastre.master.raft.election.timeout.min", "500ms",
+            "cadastre.master.raft.election.timeout.max", "900ms");
+    try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, settings);
+        Chromium browser = new Chromium(Chromium.program().orElseThrow(), "about:blank")) {
+      Shell shell = new Shell(directory, String.join(",", cluster.addresses()));
+      shell
+          .run("fs", "mount", "/data", directory + "/store", "--option", "requests.per.second=20")
+          .succeeds();
+      int leader = cluster.leader();
+      String port = cluster.place((leader + 1) % MasterCluster.SIZE).replaceFirst(".*:", "");
+
+      browser.value("location = 'http://127.0.0.1:" + port + "/'");
+      within(FIRST_VIEW_MILLIS, "first view", browser, "h1", "in step");
+      browser.value("sessionStorage.setItem('cadastre.identity', 'admin')");
+      shell.run("fs", "load-metadata", "-R", "--async", "/data").succeeds();
+      within(NEWS_MILLIS, "a load that has begun", browser, ".load", "/data");
+      cluster.kill(leader);
+      within(
+          NEWS_MILLIS, "a killed leader", browser, "h1", MasterCluster.name(leader) + " is away");
+      within(NEWS_MILLIS, "the load under the next leader", browser, ".load", "files/s");
+    }
+  }
+
+  private static void within(
+      long mostMillis, String what, Chromium browser, String selector, String text) {
+    long start = System.nanoTime();
+    browser.waitFor(
+        "document.querySelector('%s')?.textContent.includes('%s')".formatted(selector, text));
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+    System.out.println("FIGURE " + what + ": " + millis + " ms");
+    assertThat(millis).as(what).isLessThanOrEqualTo(mostMillis);
+  }
+}

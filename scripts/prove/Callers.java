@@ -105,6 +105,7 @@ final class Callers {
       control(admin);
       control(new Caller("a token", nobody, good.secretText(), null));
       CertificateMaker foreign = CertificateMaker.create("another CA", YEAR);
+      String forged = good.secretText().substring(0, 13) + "Q".repeat(43);
       List<Caller> strangers =
           List.of(
               new Caller("plain text", null, null, "root"),
@@ -115,6 +116,8 @@ final class Callers {
                   null,
                   null),
               new Caller("an unknown token", nobody, AccessToken.create().secretText(), null),
+              new Caller("a known token with another secret", nobody, forged, null),
+              new Caller("a password for a token", nobody, "no-token-at-all-but-a-password", null),
               new Caller("a revoked token", nobody, revoked.secretText(), null),
               new Caller("an expired token", nobody, old.secretText(), null),
               new Caller("a user in another's name", user("eve"), null, "root"),

@@ -117,6 +117,8 @@ store_options() { sed -n "s/^$1 option /--option=/p" "$WORK/stores.out"; } # of 
 # The first value of a field in JSON lines.
 field() { sed -n "s/.*\"$1\":\"\{0,1\}\([0-9A-Za-z_]*\).*/\1/p" | head -n 1; }
 
+millis() { echo $((${EPOCHREALTIME/./} / 1000)); }
+
 # Files per second of $FILES files in so many milliseconds.
 rate() { echo $((FILES * 1000 / ($1 > 0 ? $1 : 1))); }
 

@@ -8,12 +8,13 @@
   <packaging>pom</packaging>
   <properties>
     <spark.version>4.1.4</spark.version>
+    <scala.version>2.13</scala.version>
     <!-- What that Spark brings. -->
     <hadoop.version>3.4.2</hadoop.version>
     <awssdk.version>2.57.8</awssdk.version>
   </properties>
   <dependencies>
-    <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_2.13</artifactId><version>${spark.version}</version></dependency>
+    <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.version}</artifactId><version>${spark.version}</version></dependency>
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-aws</artifactId>
@@ -27,4 +28,14 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId><version>${awssdk.version}</version></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${awssdk.version}</version></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>spark-3</id>
+      <properties>
+        <spark.version>3.5.10</spark.version>
+        <scala.version>2.12</scala.version>
+        <hadoop.version>3.3.4</hadoop.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

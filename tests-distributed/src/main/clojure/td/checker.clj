@@ -266,6 +266,7 @@
                      :else (<= (peek sorted) limit-ms))
        :faults faults
        :p50-ms (some-> (quantile sorted 0.5) double)
+       :p95-ms (some-> (quantile sorted 0.95) double)
        :max-ms (some-> (peek sorted) double)
        :all-ms (mapv #(Math/round (double %)) gaps)})))
 

@@ -18,7 +18,8 @@
 
 (def ^:private usage
   "scripts/jepsen run [OPTIONS]            one workload under one kind of fault
-scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members or rolling-restart
+scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
+                                        hand-over, or upgrade with --release DIR, the installation of an earlier release
 
   --workload W     mixed, register, set, or anywhere: reads at random masters, with --concurrency 40 (mixed)
   --fault F        none, kill-leader, kill-all, pause-leader, power-cut, cut-off or cut-off-clients (kill-leader); the last
@@ -48,7 +49,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
       (let [k (keyword (subs argument 2))
             value (first more)]
         (cond
-          (not (contains? (into #{:workload :fault :dir} numbers) k)) {:error (str "unknown option " argument)}
+          (not (contains? (into #{:workload :fault :dir :release} numbers) k)) {:error (str "unknown option " argument)}
           (nil? value) {:error (str argument " needs a value")}
           (numbers k) (if-let [n (parse-long value)]
                         (recur (rest more) (assoc options k n))
@@ -59,7 +60,8 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
       :else {:error (str "unexpected: " argument)})))
 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
-                              "rolling-restart" rolling-restart/rolling-restart))
+                              "rolling-restart" rolling-restart/rolling-restart "hand-over" rolling-restart/hand-over
+                              "upgrade" rolling-restart/upgrade))
 
 (defn- completed [options]
   (merge {:seed (mod (System/nanoTime) 1000000)

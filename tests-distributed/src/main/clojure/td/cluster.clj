@@ -61,9 +61,10 @@
 (defn create!
   "Lays out a new cluster; starts nothing. Options: :dir, :masters 3, :beginners (how many of these the cluster begins with;
   the others are to join it later), :base-port, :properties (of every master),
-  :class-path, :java-options, :environment (of the processes), :disk (:dir, or :loop for a file system of its own per node,
+  :class-path, :first-class-path (of their first start: an earlier release),
+  :java-options, :environment (of the processes), :disk (:dir, or :loop for a file system of its own per node,
   which needs root), :networks? (one for each node, see td.net), :failpoints (names of those that `arm!` may be called with)."
-  [{:keys [dir masters beginners base-port properties class-path java-options disk networks? environment failpoints]
+  [{:keys [dir masters beginners base-port properties class-path first-class-path java-options disk networks? environment failpoints]
     :or {masters 3 base-port 23000 disk :dir}}]
   (let [dir (.getAbsoluteFile (io/file dir))
         nodes (into (sorted-map)
@@ -98,6 +99,7 @@
      :beginners (mapv :name first-ones)
      :masters (mapv :rpc (vals nodes))
      :class-path (or class-path (System/getProperty "java.class.path"))
+     :first-class-path first-class-path
      :java-options (or java-options default-java-options)
      :environment environment
      :disk disk
@@ -283,8 +285,8 @@
   (reset! process nil)
   (log/info name "has left"))
 
-(defn start-all! "Starts those that the cluster begins with." [{:keys [beginners nodes] :as cluster}]
-  (run! #(start! cluster (nodes %)) beginners))
+(defn start-all! "Starts those that the cluster begins with." [{:keys [beginners nodes first-class-path] :as cluster}]
+  (run! #(start! (update cluster :class-path (fn [own] (or first-class-path own))) (nodes %)) beginners))
 
 (defn dispose!
   "Kills what runs, unmounts what is mounted, and removes the networks."

@@ -14,13 +14,15 @@
     :wipe           a master loses its disk and comes back with an empty one
     :change         members come, go, or get or lose their vote; see td.membership
     :roll           all masters are restarted one after the other by scripts/roll
+    :transfer       the leader hands over to the next master
     :stop-load      ends td.generator/until-stopped"
   (:require [td.cluster :as cluster]
             [td.disk :as disk]
             [td.log :as log]
             [td.membership :as membership]
             [td.net :as net]
-            [td.roll :as roll]))
+            [td.roll :as roll])
+  (:import (io.cadastre.client MetadataClient)))
 
 ;; A machine with much else to do takes its time to start a process.
 (def ^:private patience-s 120)
@@ -34,6 +36,12 @@
     (cluster/kill! victim)
     {:killed (:name victim)
      :leader (cluster/await-leader (:admin test) patience-s (:name victim))}))
+
+(defn- transfer [test]
+  (let [from (:name (leading test))
+        to (second (drop-while #(not= from %) (cycle (map :name (nodes test)))))]
+    (.transferLeadership (.admin ^MetadataClient (:admin test)) to)
+    {:from from :to to}))
 
 (def ^:private failpoint-exit-code 71)
 
@@ -111,6 +119,7 @@
                               :wipe (membership/wipe! test value)
                               :change (membership/change! test patience-s value)
                               :roll (roll/roll! test)
+                              :transfer (transfer test)
                               :stop-load value))
     (catch Exception e
       (log/warn "A fault failed:" f e)

@@ -64,6 +64,7 @@ class ConfigKeysTest {
       cadastre.master.store.changes.life = 7d
       cadastre.master.store.events.gap.pause = 1m
       cadastre.master.clusters.silence = 10s
+      cadastre.master.clusters.silent.sync.interval = -1
       cadastre.master.clusters.followers.max = 64
       cadastre.master.store.events.compare.interval = 1d
       cadastre.master.file.incomplete.ttl = 24h

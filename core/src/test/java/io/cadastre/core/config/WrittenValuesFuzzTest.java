@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random text for everything that reads what people write: an answer or the declared error, soon,
@@ -187,19 +190,22 @@ class WrittenValuesFuzzTest {
     }
   }
 
-  @Test
-  void longInputIsReadInTimeAndNotRepeatedInTheError() {
+  static Collection<ConfigKey<?>> oneOfAKind() {
     Map<String, ConfigKey<?>> oneOfAKind = new HashMap<>();
     ConfigKeys.all().forEach(key -> oneOfAKind.putIfAbsent(key.unit(), key));
+    return oneOfAKind.values();
+  }
+
+  @ParameterizedTest
+  @MethodSource("oneOfAKind")
+  void longInputIsReadInTimeAndNotRepeatedInTheError(ConfigKey<?> key) {
     for (String piece : PIECES) {
       String text = piece.repeat(LONG / piece.length());
       for (String each : List.of(text, "a" + text + "b")) {
-        for (ConfigKey<?> key : oneOfAKind.values()) {
-          try {
-            key.parse(each, "fuzz");
-          } catch (MetadataException e) {
-            assertThat(e.getMessage()).as(key + " of many " + piece).hasSizeLessThan(2_000);
-          }
+        try {
+          key.parse(each, "fuzz");
+        } catch (MetadataException e) {
+          assertThat(e.getMessage()).as(key + " of many " + piece).hasSizeLessThan(2_000);
         }
       }
     }

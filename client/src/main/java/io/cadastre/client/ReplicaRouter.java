@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import io.cadastre.core.api.GroupIds;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.error.ErrorCode;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class ReplicaRouter {
     private final long rank;
     private volatile String node = "";
     private String cluster = "";
+    private String group = "";
     private boolean leads;
 
     /** Until it says what it is, after {@link #leftNanos}. */
@@ -64,6 +66,11 @@ final class ReplicaRouter {
   private final Map<String, Replica> replicas = new ConcurrentHashMap<>();
 
   private volatile String cluster;
+
+  /**
+   * Of the last leader; a master of another one is left from before a recovery. Null: not known.
+   */
+  private String group;
 
   /** Whether the cluster is known: an address may be that of another one's master. */
   private boolean joined;
@@ -133,6 +140,7 @@ final class ReplicaRouter {
     Replica replica = replica(master, nowNanos);
     replica.node = info.getNode();
     replica.cluster = info.getClusterId();
+    replica.group = GroupIds.of(info);
     replica.leads = info.getRole().equals(LeaderFinder.LEADER_ROLE);
     // A master that got slow shows after a few looks, one slow answer does not count.
     replica.roundTripNanos =
@@ -155,6 +163,7 @@ final class ReplicaRouter {
   /** This master leads. In a new term all are asked anew: what they refused may be over. */
   void leads(String master, long newTerm, long nowNanos) {
     cluster = replica(master, nowNanos).cluster;
+    group = replica(master, nowNanos).group;
     joined = true;
     if (newTerm != term && term != 0) {
       replicas.values().forEach(replica -> replica.leaveUntil(nowNanos));
@@ -205,7 +214,11 @@ final class ReplicaRouter {
   }
 
   private boolean mayAnswer(Replica replica) {
-    return joined && !replica.left && !replica.leads && replica.cluster.equals(cluster);
+    return joined
+        && !replica.left
+        && !replica.leads
+        && replica.cluster.equals(cluster)
+        && (group == null || replica.group.equals(group));
   }
 
   /** Another order of the masters for each client (rendezvous hashing): FNV-1a, then mixed. */

@@ -66,6 +66,17 @@ final class ReplicaRouterTest {
   }
 
   @Test
+  void aMasterFromBeforeARecoveryIsNotAsked() {
+    allServe();
+    NodeInfo.Builder recovered = NodeInfo.newBuilder().setClusterId("c").setGroupId("g");
+    router.heard(LEADER, recovered.setRole("LEADER").build(), 1, now);
+    router.leads(LEADER, 1, now);
+    assertThat(router.chosen()).isNull();
+    router.heard("h3:1", recovered.setRole("FOLLOWER").build(), 1, now);
+    assertThat(router.chosen()).isEqualTo("h3:1");
+  }
+
+  @Test
   void aClientStaysWithOneMaster() {
     allServe();
     String first = router.chosen();

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -29,8 +28,8 @@ import picocli.CommandLine.Option;
 
 /**
  * All masters are killed under load, and two of three storages are lost: the third one's goes on as
- * a new cluster. Its preview changes nothing, and names what is lost. A master that comes back on a
- * lost storage is not heard.
+ * the next life of the cluster. Its preview changes nothing, and names what is lost. A master that
+ * comes back on a lost storage is not heard.
  */
 @Command(name = "lost-quorum")
 public final class LostQuorumProof extends Proof {
@@ -87,7 +86,7 @@ public final class LostQuorumProof extends Proof {
         files(cluster.storage(left)).equals(before),
         "%s is left; its preview changed no byte",
         left);
-    UUID made = recovery.recover(preview).clusterId();
+    NodeIdentity made = recovery.recover(preview);
     cluster.start(left);
     try (MetadataClient opened = BenchSession.client(cluster)) {
       MetadataClient client = opened.withTimeout(PATIENCE);
@@ -147,9 +146,10 @@ public final class LostQuorumProof extends Proof {
     return files;
   }
 
-  private static void join(ProcessCluster cluster, MetadataClient client, String name, UUID made)
+  private static void join(
+      ProcessCluster cluster, MetadataClient client, String name, NodeIdentity made)
       throws IOException, InterruptedException {
-    NodeIdentity.format(cluster.storage(name), name, made, true, true);
+    NodeIdentity.format(cluster.storage(name), name, made.clusterId(), made.groupId(), true, true);
     cluster.start(name);
     ChangeMembersRequest add =
         ChangeMembersRequest.newBuilder().setAdd(cluster.place(name)).build();

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -53,9 +54,17 @@ public interface BackupTools {
   /**
    * Where a backup goes to.
    *
-   * @param clusterId null for a new cluster
+   * @param groupId as the first master's restore printed it; null for the first
+   * @param takeOver whether it goes on as the cluster that was backed up; else it is a copy
    */
-  record Target(Path storageDir, String node, UUID clusterId) {}
+  record Target(Path storageDir, String node, UUID groupId, boolean takeOver) {}
+
+  /**
+   * The cluster whose next life is begun.
+   *
+   * @param groupId of that life, whose members may run already; empty if it has none yet
+   */
+  record Recovery(String clusterId, String groupId) {}
 
   /**
    * What is to be restored: a backup, or with one of the others the moment that the log behind it
@@ -72,6 +81,11 @@ public interface BackupTools {
   interface Restore {
     /** What it will do. */
     Report preview();
+
+    /** Empty if it takes the place of no cluster. */
+    default Optional<Recovery> recovery() {
+      return Optional.empty();
+    }
 
     /** Does it. */
     Report run() throws InterruptedException;

@@ -51,11 +51,11 @@ public interface JournalTools {
    * @param joins whether the cluster runs already
    * @return the new identity
    */
-  Identity format(Path storageDir, String node, UUID clusterId, boolean joins);
+  Identity format(Path storageDir, String node, UUID clusterId, UUID groupId, boolean joins);
 
   /** As above, for a new cluster. */
   default Identity format(Path storageDir, String node, UUID clusterId) {
-    return format(storageDir, node, clusterId, false);
+    return format(storageDir, node, clusterId, clusterId, false);
   }
 
   /** Checks checksums, continuity and the store against the log. */

@@ -8,6 +8,8 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.JournalTools;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MetadataClientBuilder;
+import io.cadastre.core.api.GroupIds;
+import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
@@ -59,7 +61,7 @@ final class JournalFormatCommand extends CliCommand {
     if (join != null && clusterId != null) {
       throw CliFailure.usage("--join asks the cluster for its id; leave --cluster-id out.");
     }
-    UUID cluster = join == null ? clusterId : idOfRunningCluster();
+    QuorumInfo running = join == null ? null : runningCluster();
     JournalTools tools = context().journalTools();
     Path path = storage.path(context());
     String node = name.of(context());
@@ -78,7 +80,14 @@ final class JournalFormatCommand extends CliCommand {
             .orElse("Format " + path + " for master " + node + "?");
     Confirmation.require(context().environment(), yes, question);
     JournalTools.Identity made =
-        tools.format(path, node, cluster == null ? UUID.randomUUID() : cluster, join != null);
+        running == null
+            ? tools.format(path, node, clusterId == null ? UUID.randomUUID() : clusterId)
+            : tools.format(
+                path,
+                node,
+                UUID.fromString(running.getClusterId()),
+                UUID.fromString(GroupIds.of(running)),
+                true);
     if (json()) {
       output()
           .json(
@@ -94,7 +103,7 @@ final class JournalFormatCommand extends CliCommand {
     return ExitCodes.OK;
   }
 
-  private UUID idOfRunningCluster() {
+  private QuorumInfo runningCluster() {
     List<String> masters =
         ConfigKeys.MASTERS.parse(join, "--join").stream().map(HostPort::toString).toList();
     MetadataClientBuilder builder = MetadataClient.builder().masters(masters);
@@ -104,7 +113,7 @@ final class JournalFormatCommand extends CliCommand {
           ConfigKeys.USER_CALL_TIMEOUT.parse(context().options().timeout(), "--timeout"));
     }
     try (MetadataClient client = builder.build()) {
-      return UUID.fromString(client.admin().quorum().getClusterId());
+      return client.admin().quorum();
     }
   }
 

@@ -16,9 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     description = {
-      "Make the storage of a master from a backup, for a new cluster. What is there is moved aside;"
+      "Make the storage of a master from a backup, for a copy of the cluster or, with --take-over, in its place. What is there is moved aside;"
           + " asks first.",
-      "No request goes to the stores of its mounts before `fs update-mount --activate`.",
+      "No request goes to the stores of a copy before `fs update-mount --activate`.",
       "In the end it prints the command for the other masters."
     })
 final class JournalRestoreCommand extends CliCommand {
@@ -78,12 +78,18 @@ final class JournalRestoreCommand extends CliCommand {
   @Mixin private NameOption name;
 
   @Option(
-      names = "--cluster-id",
+      names = {"--cluster-id", "--group-id"},
       paramLabel = "UUID",
       description =
-          "Id of the restored cluster, as the first master's restore printed it; a new one without"
+          "Id of the copy, or of the Raft group that takes over, as the first master's restore printed it; a new one without"
               + " it.")
-  private UUID clusterId;
+  private UUID groupId;
+
+  @Option(
+      names = "--take-over",
+      description =
+          "Go on as the cluster that was backed up, which is gone for good: with its id, its mounts active, and its neighbours.")
+  private boolean takeOver;
 
   @ArgGroup private Point point = new Point();
 
@@ -104,7 +110,7 @@ final class JournalRestoreCommand extends CliCommand {
         tools.restore(
             from,
             moment(),
-            new BackupTools.Target(storage.path(context()), name.of(context()), clusterId),
+            new BackupTools.Target(storage.path(context()), name.of(context()), groupId, takeOver),
             output()::progressAnywhere);
     return StorageWork.carryOut(context(), restore, extent.dryRun, yes, "Restore it?");
   }

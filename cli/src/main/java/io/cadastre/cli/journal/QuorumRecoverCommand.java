@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description = {
-      "Make a new cluster of one stopped master, when a majority of its old one is lost for good.",
+      "Let a cluster go on with one stopped master alone, when its majority is lost for good.",
       "It first says what is there and what will be lost, then asks. While a majority can still"
           + " come back, let it.",
       "Also for a cluster whose members are all there, and cannot run: their inode stores are"

@@ -11,8 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A new cluster from the one storage that is left. */
+/** The next life of a cluster, from the one storage that is left. */
 final class RecoveryTools {
+  static final String GOES_ON =
+      "Clients and mounts go on; all mounts are compared with their stores again.";
+
   private RecoveryTools() {}
 
   static Restore of(Path storageDir, BackupTools.Place backups, long skip) {
@@ -42,6 +45,11 @@ final class RecoveryTools {
       @Override
       public Report preview() {
         return new Report(lines(preview), json(preview));
+      }
+
+      @Override
+      public Optional<BackupTools.Recovery> recovery() {
+        return Optional.of(new BackupTools.Recovery(preview.identity().clusterId().toString(), ""));
       }
 
       @Override
@@ -86,8 +94,9 @@ final class RecoveryTools {
         "If another storage is left too, look at it with --dry-run, and recover the one with the"
             + " highest term, then the highest index.");
     lines.add(
-        "It becomes a new cluster of this master alone. Its mounts are inactive until `cadastre fs"
-            + " update-mount --activate`. What is there now is moved to a directory replaced-TIME;"
+        "This master becomes the only member. "
+            + GOES_ON
+            + " What is there now is moved to a directory replaced-TIME;"
             + " `cadastre journal undo` puts it back.");
     return lines;
   }
@@ -113,6 +122,9 @@ final class RecoveryTools {
             "Then take each other master in: `cadastre journal format --join`, `master start`, and"
                 + " `quorum add`.",
             "Never start the old members again with the storage that they have."),
-        Json.object().put("name", identity.nodeName()).put("clusterId", identity.clusterId()));
+        Json.object()
+            .put("name", identity.nodeName())
+            .put("clusterId", identity.clusterId())
+            .put("groupId", identity.groupId()));
   }
 }

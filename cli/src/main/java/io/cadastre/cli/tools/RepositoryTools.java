@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -108,6 +109,8 @@ final class RepositoryTools implements BackupTools {
         .put("id", manifest.id())
         .time("created", manifest.createdMillis())
         .put("clusterId", source.clusterId())
+        .put("groupId", source.groupId())
+        .put("epoch", source.epoch())
         .put("node", source.node())
         .put("release", source.release())
         .put("stateIndex", source.stateIndex())
@@ -256,11 +259,19 @@ final class RepositoryTools implements BackupTools {
                     moment.backup(),
                     point(moment),
                     new JournalRestore.Target(
-                        target.storageDir(), target.node(), target.clusterId())));
+                        target.storageDir(), target.node(), target.groupId(), target.takeOver())));
     return new Restore() {
       @Override
       public Report preview() {
         return new Report(lines(preview), json(preview));
+      }
+
+      @Override
+      public Optional<Recovery> recovery() {
+        return target.takeOver()
+            ? Optional.of(
+                new Recovery(preview.clusterId().toString(), preview.target().groupId().toString()))
+            : Optional.empty();
       }
 
       @Override
@@ -316,8 +327,13 @@ final class RepositoryTools implements BackupTools {
     lines.add(
         "It becomes "
             + preview.target().node()
-            + " of a new cluster. Its mounts are inactive: nothing is asked of their stores before"
-            + " `cadastre fs update-mount --activate`.");
+            + (preview.target().takeOver()
+                ? " of cluster "
+                    + preview.clusterId()
+                    + ", whose old masters must never start again. What they acknowledged later is lost. "
+                    + RecoveryTools.GOES_ON
+                : " of a new cluster. Its mounts are inactive: nothing is asked of their stores before"
+                    + " `cadastre fs update-mount --activate`."));
     lines.add(
         "About "
             + SizeText.human(preview.neededBytes())
@@ -332,7 +348,8 @@ final class RepositoryTools implements BackupTools {
         .put("backup", json(preview.route()))
         .put("dir", preview.target().storage())
         .put("name", preview.target().node())
-        .put("clusterId", preview.target().clusterId())
+        .put("clusterId", preview.clusterId())
+        .put("groupId", preview.target().groupId())
         .put(
             "replaces",
             preview
@@ -366,8 +383,8 @@ final class RepositoryTools implements BackupTools {
             + " --backup "
             + preview.backup().id()
             + point
-            + " --cluster-id "
-            + made.clusterId()
+            + (preview.target().takeOver() ? " --take-over --group-id " : " --cluster-id ")
+            + made.groupId()
             + " --dir "
             + preview.target().storage()
             + " --name NAME",

@@ -38,12 +38,13 @@ public final class StorageTools implements JournalTools {
   }
 
   @Override
-  public Identity format(Path storageDir, String node, UUID clusterId, boolean joins) {
+  public Identity format(
+      Path storageDir, String node, UUID clusterId, UUID groupId, boolean joins) {
     NodeIdentity made =
         local(
             "format",
             storageDir,
-            () -> StorageFormat.format(storageDir, node, clusterId, joins, true));
+            () -> StorageFormat.format(storageDir, node, clusterId, groupId, joins, true));
     return new Identity(made.clusterId(), made.nodeName(), made.incarnation());
   }
 

@@ -24,6 +24,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final PolicyTable policies;
   private final TokenTable tokens;
   private final String clusterId;
+  private final String groupId;
   private final long recoveryEpoch;
   private final long nextInodeId;
   private final long operationCount;
@@ -49,6 +50,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.policies = policies;
     this.tokens = tokens;
     this.clusterId = state.clusterId;
+    this.groupId = state.groupId;
     this.recoveryEpoch = state.recoveryEpoch;
     this.nextInodeId = state.nextInodeId;
     this.operationCount = state.operationCount;
@@ -124,6 +126,11 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** Empty before the cluster's first record. */
   public String clusterId() {
     return clusterId;
+  }
+
+  /** The Raft group of this life of the cluster. */
+  public String groupId() {
+    return groupId;
   }
 
   public long recoveryEpoch() {

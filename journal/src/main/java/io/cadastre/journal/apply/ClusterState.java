@@ -17,6 +17,7 @@ final class ClusterState {
   long appliedIndex;
   long nextInodeId;
   String clusterId;
+  String groupId;
   long formatLevel;
   long recoveryEpoch;
   long indexBase;
@@ -39,6 +40,7 @@ final class ClusterState {
     }
     byte[] cluster = store.get(Family.STATE, StateKeys.CLUSTER_ID);
     state.clusterId = cluster == null ? "" : new String(cluster, StandardCharsets.UTF_8);
+    state.groupId = StateKeys.groupId(store);
     state.nextInodeId = number(store, StateKeys.NEXT_INODE_ID);
     state.formatLevel = number(store, StateKeys.FORMAT_LEVEL);
     state.recoveryEpoch = number(store, StateKeys.RECOVERY_EPOCH);

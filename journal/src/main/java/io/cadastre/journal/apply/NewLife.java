@@ -12,14 +12,18 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.StateKeys;
 import io.cadastre.journal.store.StoreBatch;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes a restored state that of a new cluster. What the old one was doing is not gone on with:
- * open intents go, tasks end. Stored answers stay: a call that is made again over the restore gets
- * the one that belongs to its effect. Nothing is asked of a store until its mount is activated: the
- * first comparison would delete again what was just restored. For the applier.
+ * Makes a restored or recovered state that of a new life. What the old one was doing is not gone on
+ * with, since it may have ended long ago: open intents go, tasks end. Stored answers stay: a call
+ * that is made again gets the one that belongs to its effect.
+ *
+ * <p>A copy asks nothing of a store until its mount is activated: the first comparison would delete
+ * again what was just restored. A recovery goes on with its mounts and compares them anew: the
+ * stores have the changes that its log has lost. For the applier.
  */
 final class NewLife {
   private static final byte[] FIRST = new byte[0];
@@ -33,8 +37,10 @@ final class NewLife {
 
   private final StoreBatch batch;
   private final ClusterState state;
+  private final PlaceMarks marks;
 
-  NewLife(StoreBatch batch, ClusterState state) {
+  NewLife(StoreBatch batch, ClusterState state, PlaceMarks marks) {
+    this.marks = marks;
     this.batch = batch;
     this.state = state;
   }
@@ -49,10 +55,23 @@ final class NewLife {
     batch.deleteRange(Family.INTENTS, FIRST, END);
     batch.delete(Family.STATE, StateKeys.VERDICT);
     state.changesFrom = state.stateIndex();
-    // To the others this is another cluster: it joins them anew.
-    batch.deleteRange(Family.PEERS, FIRST, KeyLayout.peer("\uffff"));
     endTasks();
     forgetEvents();
+    return life.getGroupId().isEmpty() ? copy(before) : recovery(life.getGroupId(), before);
+  }
+
+  private MountTable recovery(String groupId, MountTable mounts) {
+    state.groupId = groupId;
+    batch.put(Family.STATE, StateKeys.GROUP_ID, groupId.getBytes(StandardCharsets.UTF_8));
+    mounts.all().forEach(marks::allChanged);
+    return mounts;
+  }
+
+  private MountTable copy(MountTable before) {
+    state.groupId = state.clusterId;
+    batch.delete(Family.STATE, StateKeys.GROUP_ID);
+    // To the others this is another cluster: it joins them anew.
+    batch.deleteRange(Family.PEERS, FIRST, KeyLayout.peer("\uffff"));
     return deactivated(before);
   }
 

@@ -48,6 +48,11 @@ final class PlaceMarks {
     }
   }
 
+  /** Anything in the store of this mount may have changed. */
+  void allChanged(MountPoint mount) {
+    subtree(directory(mount.path()));
+  }
+
   private Map<String, List<Root>> roots(MountTable mounts) {
     if (mounts != known) {
       roots.clear();

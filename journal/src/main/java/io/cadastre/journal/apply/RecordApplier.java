@@ -257,6 +257,7 @@ final class RecordApplier {
         KeyLayout.id(InodeRow.ROOT_ID),
         new DirectoryRow(0, 0, InodeRow.ROOT_PARENT_ID, new byte[0]).encode());
     state.clusterId = init.getClusterId();
+    state.groupId = init.getClusterId();
     raiseFormat(init.getFormatLevel());
     state.recoveryEpoch = init.getRecoveryEpoch();
     state.nextInodeId = Math.max(state.nextInodeId, InodeRow.ROOT_ID + 1);
@@ -270,7 +271,7 @@ final class RecordApplier {
             + " docs/operations.md");
     state.indexBase = life.getIndexBase();
     stateIndex = state.stateIndex();
-    mounts = new NewLife(batch, state).begin(life, mounts);
+    mounts = new NewLife(batch, state, placeMarks).begin(life, mounts);
     changes.mountsChanged();
     changes.tasksChanged();
   }

@@ -70,7 +70,7 @@ public final class BackupWriter {
     this.files = files;
     this.source = source;
     this.progress = progress;
-    this.folder = source.clusterId() + "/";
+    this.folder = source.groupId() + "/";
   }
 
   /**

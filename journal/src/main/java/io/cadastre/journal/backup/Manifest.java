@@ -51,12 +51,14 @@ public record Manifest(
    *
    * @param release that made the backup
    * @param node the master whose store was read
+   * @param groupId the Raft group, which names the folder
    * @param clusterMillis cluster time
    */
   public record Source(
       String release,
       String node,
       String clusterId,
+      String groupId,
       long epoch,
       long formatLevel,
       long term,
@@ -135,6 +137,7 @@ public record Manifest(
             .put("release", source.release())
             .put("node", source.node())
             .put("clusterId", source.clusterId())
+            .put("groupId", source.groupId())
             .put("epoch", source.epoch())
             .put("formatLevel", source.formatLevel())
             .put("term", source.term())
@@ -199,6 +202,7 @@ public record Manifest(
             release,
             members.text("node"),
             members.text("clusterId"),
+            members.text(members.all().containsKey("groupId") ? "groupId" : "clusterId"),
             members.number("epoch"),
             members.number("formatLevel"),
             members.number("term"),

@@ -19,12 +19,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Backups of one or more clusters, for reading. Each cluster has a folder, named by its id:
+ * Backups of one or more clusters, for reading. Each life of a cluster has a log of its own, and so
+ * a folder, named by its Raft group. That of the first life is the cluster id.
  *
  * <pre>
- * CLUSTER-ID/chunks/SHA256             rows; one chunk may belong to many backups
- * CLUSTER-ID/backups/ID/SHA256.json    the manifest of a backup, written last
- * CLUSTER-ID/log/                      {@link LogArchive}
+ * GROUP-ID/chunks/SHA256             rows; one chunk may belong to many backups
+ * GROUP-ID/backups/ID/SHA256.json    the manifest of a backup, written last
+ * GROUP-ID/log/                      {@link LogArchive}
  * </pre>
  *
  * Every file is named by the SHA-256 of its content. A repository may also be the folder of one
@@ -40,18 +41,18 @@ public final class Repository {
   private static final Pattern MANIFEST = Pattern.compile("([0-9a-f]{64})\\.json");
 
   private final RepositoryFiles files;
-  private final String clusterId;
+  private final String groupId;
 
   public Repository(RepositoryFiles files) {
     this(files, "");
   }
 
   /**
-   * @param clusterId whose backups are looked at; empty for those of all
+   * @param groupId whose backups are looked at; empty for those of all
    */
-  public Repository(RepositoryFiles files, String clusterId) {
+  public Repository(RepositoryFiles files, String groupId) {
     this.files = files;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
   }
 
   RepositoryFiles files() {
@@ -163,8 +164,8 @@ public final class Repository {
   }
 
   private List<String> folders() throws IOException {
-    if (!clusterId.isEmpty()) {
-      return List.of(clusterId + "/");
+    if (!groupId.isEmpty()) {
+      return List.of(groupId + "/");
     }
     List<RepositoryFiles.Entry> all =
         files.list("").stream().filter(RepositoryFiles.Entry::isDirectory).toList();
@@ -205,7 +206,7 @@ public final class Repository {
     try {
       Manifest manifest = manifest(file, manifests.get(0));
       if (!manifest.id().equals(id)
-          || !(owner.isEmpty() || manifest.source().clusterId().equals(owner))) {
+          || !(owner.isEmpty() || manifest.source().groupId().equals(owner))) {
         throw new IllegalArgumentException("it is the manifest of another backup");
       }
       Backup whole = Backup.whole(folder, manifest);
@@ -335,8 +336,13 @@ public final class Repository {
 
   private static void requireOneCluster(List<Backup> backups) {
     Map<String, String> newest = new HashMap<>();
+    // Of a backup whose manifest cannot be read only the folder is known.
+    Map<String, String> owners = new HashMap<>();
+    backups.stream()
+        .filter(backup -> backup.manifest() != null)
+        .forEach(backup -> owners.put(backup.folder(), backup.clusterId()));
     for (Backup backup : backups) {
-      newest.put(backup.clusterId(), backup.id());
+      newest.put(owners.getOrDefault(backup.folder(), backup.clusterId()), backup.id());
     }
     if (newest.size() > 1) {
       throw MetadataException.invalid(

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** A time of which any moment can be restored: from a backup on, as far as the log has no gap. */
 public record Stretch(
-    String clusterId, long fromMillis, long toMillis, long fromIndex, long toIndex) {
+    String groupId, long fromMillis, long toMillis, long fromIndex, long toIndex) {
   /**
    * Those of all clusters, in order.
    *
@@ -44,14 +44,14 @@ public record Stretch(
         stretches.stream()
             .anyMatch(
                 one ->
-                    one.clusterId().equals(source.clusterId())
+                    one.groupId().equals(source.groupId())
                         && one.fromIndex() <= source.stateIndex()
                         && one.toIndex() >= source.stateIndex());
     LogRun run = LogRun.of(files, source.raftIndex());
     if (!within && run.millis() > source.clusterMillis()) {
       stretches.add(
           new Stretch(
-              source.clusterId(),
+              source.groupId(),
               source.clusterMillis(),
               run.millis(),
               source.stateIndex(),

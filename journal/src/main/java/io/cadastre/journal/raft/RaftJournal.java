@@ -131,7 +131,7 @@ public final class RaftJournal implements AutoCloseable {
       TermFence fence) {
     this.settings = settings;
     this.store = store;
-    this.groupId = RaftGroupId.valueOf(UUID.fromString(settings.clusterId()));
+    this.groupId = RaftGroupId.valueOf(UUID.fromString(settings.groupId()));
     this.selfId = RaftPeerId.valueOf(settings.raftId());
     this.first = Membership.first(settings.members());
     if (first.byName(settings.nodeName()).isEmpty()) {
@@ -139,7 +139,7 @@ public final class RaftJournal implements AutoCloseable {
               ErrorCode.INVALID_ARGUMENT, "This master is not among the members of the cluster")
           .with("name", settings.nodeName());
     }
-    StoreCheck.check(store, settings.clusterId());
+    StoreCheck.check(store, settings.groupId());
     noteMembers();
     this.hold = new LogHold(settings.storageDirectory(), groupId.getUuid(), settings.holdBytes());
     this.archive = new ArchiveHold(hold);

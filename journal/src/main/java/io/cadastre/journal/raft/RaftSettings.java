@@ -10,6 +10,7 @@ import java.util.Optional;
 /**
  * What the Raft node needs to know.
  *
+ * @param groupId of the Raft group: the cluster id, unless the cluster was recovered
  * @param raftId what this node is called in Raft: its name, unless it joined a running cluster; see
  *     {@link Membership.Member}
  * @param storageDirectory holds the log; the caller has checked the node's identity in its parent
@@ -29,7 +30,7 @@ import java.util.Optional;
  * @param tls between the members; empty: in clear
  */
 public record RaftSettings(
-    String clusterId,
+    String groupId,
     String nodeName,
     String raftId,
     Path storageDirectory,
@@ -49,7 +50,7 @@ public record RaftSettings(
     Optional<ReloadingTls> tls) {
   /** Of a node that the cluster began with. */
   public RaftSettings(
-      String clusterId,
+      String groupId,
       String nodeName,
       Path storageDirectory,
       List<ClusterMember> members,
@@ -66,7 +67,7 @@ public record RaftSettings(
       boolean lease,
       boolean commitCap) {
     this(
-        clusterId,
+        groupId,
         nodeName,
         nodeName,
         storageDirectory,
@@ -89,5 +90,10 @@ public record RaftSettings(
   /** Whether this node joined a running cluster: then Raft tells it who the members are. */
   boolean joins() {
     return !raftId.equals(nodeName);
+  }
+
+  /** The earlier name of {@link #groupId}. */
+  public String clusterId() {
+    return groupId;
   }
 }

@@ -99,10 +99,10 @@ public final class CheckpointFiles {
   }
 
   private void requireOurs(CheckpointManifest next) {
-    if (!own.clusterId().isEmpty() && !next.clusterId().equals(own.clusterId())) {
+    if (!own.groupId().isEmpty() && !next.groupId().equals(own.groupId())) {
       throw refused(next, "The checkpoint is of another cluster")
-          .with("cluster", next.clusterId())
-          .with("expected", own.clusterId());
+          .with("cluster", next.groupId())
+          .with("expected", own.groupId());
     }
     if (next.epoch() < own.epoch()) {
       throw refused(next, "The checkpoint is of an earlier life of this cluster")
@@ -309,7 +309,7 @@ public final class CheckpointFiles {
       StorePosition position = StorePosition.of(copy);
       if (position.index() != manifest.index()
           || position.term() != manifest.term()
-          || !position.clusterId().equals(manifest.clusterId())
+          || !position.groupId().equals(manifest.groupId())
           || position.configuration() == null) {
         throw refused(manifest, "The checkpoint holds another state than its manifest says")
             .with("index", position.index())

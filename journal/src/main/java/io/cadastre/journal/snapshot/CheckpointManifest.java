@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param epoch which life of the cluster it is of
  */
 public record CheckpointManifest(
-    String clusterId,
+    String groupId,
     String id,
     String node,
     long term,
@@ -75,7 +75,7 @@ public record CheckpointManifest(
       throw corrupt(description);
     }
     return new CheckpointManifest(
-        description.getClusterId(),
+        description.getGroupId(),
         description.getId(),
         description.getNode(),
         description.getTerm(),
@@ -102,7 +102,7 @@ public record CheckpointManifest(
   public CheckpointDescription toProto() {
     CheckpointDescription.Builder description =
         CheckpointDescription.newBuilder()
-            .setClusterId(clusterId)
+            .setGroupId(groupId)
             .setId(id)
             .setNode(node)
             .setTerm(term)

@@ -274,7 +274,7 @@ public final class CheckpointSource implements AutoCloseable {
     }
     hashed = known;
     return new CheckpointManifest(
-        position.clusterId(),
+        position.groupId(),
         id,
         node,
         position.term(),

@@ -10,12 +10,12 @@ import java.nio.ByteBuffer;
  * Which entry of the log a store stands behind, and whose it is.
  *
  * @param index -1 for a store that has applied nothing
- * @param clusterId empty before the first record of a cluster
+ * @param groupId empty before the first record of a cluster
  * @param epoch which life of the cluster
  * @param configuration the members in force there, as a Raft entry; null if the store does not say
  */
 public record StorePosition(
-    long term, long index, String clusterId, long formatLevel, long epoch, byte[] configuration) {
+    long term, long index, String groupId, long formatLevel, long epoch, byte[] configuration) {
   /** Reads it from the rows. */
   public static StorePosition of(RowReader store) {
     byte[] applied = store.get(Family.STATE, StateKeys.APPLIED);
@@ -23,11 +23,11 @@ public record StorePosition(
         applied == null
             ? ByteBuffer.allocate(16).putLong(0).putLong(-1).flip()
             : ByteBuffer.wrap(applied);
-    byte[] cluster = store.get(Family.STATE, StateKeys.CLUSTER_ID);
+
     return new StorePosition(
         position.getLong(),
         position.getLong(),
-        cluster == null ? "" : KeyLayout.text(cluster),
+        StateKeys.groupId(store),
         number(store, StateKeys.FORMAT_LEVEL),
         number(store, StateKeys.RECOVERY_EPOCH),
         store.get(Family.STATE, StateKeys.CONFIGURATION));

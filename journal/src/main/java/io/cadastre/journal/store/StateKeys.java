@@ -13,6 +13,9 @@ public final class StateKeys {
   /** UTF-8. */
   public static final byte[] CLUSTER_ID = key("cluster-id");
 
+  /** UTF-8: the Raft group of a cluster that was recovered; that of any other is its cluster id. */
+  public static final byte[] GROUP_ID = key("group-id");
+
   /** 8 bytes: the newest kinds of record that may be written. */
   public static final byte[] FORMAT_LEVEL = key("format-level");
 
@@ -50,5 +53,12 @@ public final class StateKeys {
 
   private static byte[] key(String name) {
     return name.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** The Raft group whose log a store has applied; empty for a new store. */
+  public static String groupId(RowReader store) {
+    byte[] group = store.get(Family.STATE, GROUP_ID);
+    byte[] id = group == null ? store.get(Family.STATE, CLUSTER_ID) : group;
+    return id == null ? "" : KeyLayout.text(id);
   }
 }

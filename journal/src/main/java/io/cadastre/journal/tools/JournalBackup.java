@@ -77,6 +77,7 @@ public final class JournalBackup {
         release,
         node,
         state.clusterId(),
+        state.groupId(),
         state.recoveryEpoch(),
         state.formatLevel(),
         state.appliedTerm(),

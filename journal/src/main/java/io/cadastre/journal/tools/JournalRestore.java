@@ -33,8 +33,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Makes a master's storage from a backup, for a new cluster beside the one that was backed up. The
- * backup is loaded, read back and compared beside what is there; only then that is moved aside.
+ * Makes a master's storage from a backup, for a new cluster beside the one that was backed up, or
+ * in its place. The backup is loaded, read back and compared beside what is there; only then that
+ * is moved aside.
  */
 public final class JournalRestore {
   private static final DateTimeFormatter SECOND =
@@ -43,9 +44,19 @@ public final class JournalRestore {
   /**
    * The master that is to be.
    *
-   * @param clusterId null for a new cluster
+   * @param groupId the Raft group that the first master's restore has made; null for the first
+   * @param takeOver whether it is the cluster that was backed up, in its next life; else a copy
    */
-  public record Target(Path storage, String node, UUID clusterId) {}
+  public record Target(Path storage, String node, UUID groupId, boolean takeOver) {
+    /** Of a copy, whose Raft group is its cluster id. */
+    public Target(Path storage, String node, UUID clusterId) {
+      this(storage, node, clusterId, false);
+    }
+
+    private Target in(UUID group) {
+      return new Target(storage, node, group, takeOver);
+    }
+  }
 
   /**
    * What a restore will do.
@@ -67,6 +78,11 @@ public final class JournalRestore {
     /** From which it begins. */
     public Backup backup() {
       return route.backup();
+    }
+
+    /** Of the cluster that it makes a member of. */
+    public UUID clusterId() {
+      return target.takeOver() ? UUID.fromString(backup().clusterId()) : target.groupId();
     }
   }
 
@@ -152,10 +168,10 @@ public final class JournalRestore {
     NodeIdentity.requireStorageOrNothing(target.storage());
     Optional<UUID> goesOn = goesOn(route, target);
     if (goesOn.isPresent()) {
-      Target same = new Target(target.storage(), target.node(), goesOn.get());
+      Target same = target.in(goesOn.get());
       return new Preview(route, same, true, Optional.empty(), 0, 0, free(target.storage()));
     }
-    UUID clusterId = NewCluster.of(route, target.clusterId()).id();
+    UUID groupId = cluster(route, target).groupId();
     Optional<NodeIdentity> replaced = Optional.empty();
     long replacedMillis = 0;
     if (Files.exists(target.storage().resolve(NodeIdentity.FILE))) {
@@ -163,7 +179,7 @@ public final class JournalRestore {
         replaced = Optional.of(stopped.identity());
         replacedMillis = lastChange(stopped);
       }
-      if (replaced.get().clusterId().equals(clusterId)) {
+      if (replaced.get().groupId().equals(groupId)) {
         throw MetadataException.invalid(
             "cluster-id",
             "the storage belongs to a member of that cluster already. If it was just restored,"
@@ -182,21 +198,20 @@ public final class JournalRestore {
                   + free
                   + " are free"));
     }
-    return new Preview(
-        route,
-        new Target(target.storage(), target.node(), clusterId),
-        false,
-        replaced,
-        replacedMillis,
-        needed,
-        free);
+    return new Preview(route, target.in(groupId), false, replaced, replacedMillis, needed, free);
+  }
+
+  private NewCluster cluster(Route route, Target target) {
+    return target.takeOver()
+        ? NewCluster.recovery(route, target.groupId(), repository.backups())
+        : NewCluster.copy(route, target.groupId());
   }
 
   private RestoredStorage restored(Target target) {
     return new RestoredStorage(new StorageDirectory(target.storage()), step);
   }
 
-  /** The new cluster's id, if this very restore was interrupted at its end. */
+  /** The new Raft group, if this very restore was interrupted at its end. */
   private Optional<UUID> goesOn(Route route, Target target) {
     try {
       return restored(target)
@@ -204,8 +219,9 @@ public final class JournalRestore {
           .filter(found -> found.backup().equals(name(route)))
           .map(RestoredStorage.UnderWay::identity)
           .filter(found -> found.nodeName().equals(target.node()))
-          .map(NodeIdentity::clusterId)
-          .filter(found -> target.clusterId() == null || target.clusterId().equals(found));
+          .filter(found -> target.takeOver() != found.groupId().equals(found.clusterId()))
+          .map(NodeIdentity::groupId)
+          .filter(found -> target.groupId() == null || target.groupId().equals(found));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -287,16 +303,12 @@ public final class JournalRestore {
           hash = StateHash.of(store);
         }
         OfflineApply.forgetLog(store);
-        first = firstEntry(route, StoredState.of(store), preview.target().clusterId());
+        first = firstEntry(route, StoredState.of(store), preview.target());
         FirstEntry.apply(store, first);
         store.sync();
       }
-      restored.complete(
-          preview.target().node(),
-          preview.target().clusterId(),
-          first,
-          second(Instant.now()),
-          name(route));
+      restored.complete(preview.target().node(), first, second(Instant.now()), name(route));
+
       whole = true;
       return hash;
     } finally {
@@ -307,9 +319,10 @@ public final class JournalRestore {
   }
 
   /** The same for all members that are restored to this point into this cluster. */
-  private static JournalEntry firstEntry(Route route, StoredState state, UUID clusterId) {
+  private JournalEntry firstEntry(Route route, StoredState state, Target target) {
     Manifest manifest = route.backup().manifest();
-    NewCluster cluster = NewCluster.of(route, clusterId);
+    NewCluster cluster = cluster(route, target);
+    long lives = Math.max(1, cluster.epoch() - manifest.source().epoch());
     if (state.nextInodeId() == 0) {
       throw new MetadataException(
           ErrorCode.CORRUPT,
@@ -317,10 +330,11 @@ public final class JournalRestore {
     }
     BeginLife life =
         BeginLife.newBuilder()
-            .setClusterId(clusterId.toString())
-            .setEpoch(1)
+            .setClusterId(cluster.id().toString())
+            .setGroupId(target.takeOver() ? cluster.groupId().toString() : "")
+            .setEpoch(cluster.epoch())
             .setIndexBase(cluster.indexBase())
-            .setNextInodeId(state.nextInodeId() + FirstEntry.AHEAD_INODE_IDS)
+            .setNextInodeId(state.nextInodeId() + lives * FirstEntry.AHEAD_INODE_IDS)
             .setOrigin(ByteString.copyFrom(cluster.origin()))
             .setFromClusterId(manifest.source().clusterId())
             .setFromEpoch(manifest.source().epoch())

@@ -54,7 +54,7 @@ public record JournalStat(
       LogSegments log = stopped.log();
       Map<Family, Long> rows = new EnumMap<>(Family.class);
       Map<Family, Long> bytes = new EnumMap<>(Family.class);
-      StoredState state = new StoredState(0, -1, "", 0, 0, 0, 0, 0, 0);
+      StoredState state = new StoredState(0, -1, "", "", 0, 0, 0, 0, 0, 0);
       if (stopped.hasStore()) {
         try (RocksInodeStore store = stopped.openStore()) {
           state = StoredState.of(store);

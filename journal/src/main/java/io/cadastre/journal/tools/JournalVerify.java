@@ -66,10 +66,10 @@ public final class JournalVerify {
       store.verifyChecksums();
       StoredState state = StoredState.of(store);
       log.verifyApplied(state.appliedTerm(), state.appliedIndex());
-      String cluster = stopped.identity().clusterId().toString();
-      if (!state.clusterId().isEmpty() && !state.clusterId().equals(cluster)) {
+      String group = stopped.identity().groupId().toString();
+      if (!state.groupId().isEmpty() && !state.groupId().equals(group)) {
         findings.error(
-            "The inode store is of another cluster (" + state.clusterId() + ")",
+            "The inode store is of another cluster (" + state.groupId() + ")",
             "put back the files of this master");
       }
       new StoreVerify(store, state, findings).verify();

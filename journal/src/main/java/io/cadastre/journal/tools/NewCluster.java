@@ -1,21 +1,24 @@
 package io.cadastre.journal.tools;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.backup.Backup;
+import io.cadastre.journal.backup.Manifest;
 import io.cadastre.journal.backup.Route;
 import io.cadastre.journal.snapshot.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
 
 /**
- * The cluster that a backup becomes. Half of its id is random, the other half comes from what is
- * restored: so members that were restored from different backups never have the same id, and do not
- * hear each other.
+ * The life that a backup begins: of a new cluster, or the next one of the cluster that was backed
+ * up. Half of the id of its Raft group is random, the other half comes from what is restored: so
+ * members that were restored from different backups do not hear each other.
  *
  * @param indexBase above all state indexes that the old cluster can have issued since
  * @param origin SHA-256 of the random half and what is restored
  */
-record NewCluster(UUID id, long indexBase, byte[] origin) {
+record NewCluster(UUID id, UUID groupId, long epoch, long indexBase, byte[] origin) {
   /** State indexes of one life; there is room for 9,000 lives before JSON loses digits. */
   private static final long LIFE_INDEXES = 1_000_000_000_000L;
 
@@ -32,32 +35,60 @@ record NewCluster(UUID id, long indexBase, byte[] origin) {
    * @param wanted what the first member's restore printed; null to begin a new cluster
    * @throws MetadataException INVALID_ARGUMENT if that was restored from something else
    */
-  static NewCluster of(Route route, UUID wanted) {
+  static NewCluster copy(Route route, UUID wanted) {
+    return of(route, wanted, 1, indexBase(route.stateIndex()));
+  }
+
+  /** As above, but behind all lives of the cluster that have one of these backups. */
+  static NewCluster recovery(Route route, UUID wanted, List<Backup> backups) {
+    Manifest.Source from = route.backup().manifest().source();
+    long epoch = from.epoch();
+    long stateIndex = route.stateIndex();
+    for (Backup backup : backups) {
+      Manifest.Source other = backup.manifest() == null ? from : backup.manifest().source();
+      // Members that were restored before this one may have made a backup already.
+      if (other.clusterId().equals(from.clusterId())
+          && !other.groupId().equals(String.valueOf(wanted))) {
+        epoch = Math.max(epoch, other.epoch());
+        stateIndex = Math.max(stateIndex, other.stateIndex());
+      }
+    }
+    return of(route, wanted, nextEpoch(epoch), indexBase(stateIndex));
+  }
+
+  private static NewCluster of(Route route, UUID wanted, long epoch, long base) {
     long random = (wanted == null ? UUID.randomUUID() : wanted).getMostSignificantBits();
     long high = random & ~0xF000L | VERSION_8;
-    long base = indexBase(route.stateIndex());
+
     String restored =
         high
             + " "
             + route.backup().manifest().hash().hash()
             + " "
             + base
-            + (route.entries() == 0 ? "" : " " + route.stateIndex());
+            + (route.entries() == 0 ? "" : " " + route.stateIndex())
+            + (epoch == 1 ? "" : " epoch " + epoch);
     byte[] origin = Sha256.digest().digest(restored.getBytes(StandardCharsets.US_ASCII));
     UUID id = new UUID(high, ByteBuffer.wrap(origin).getLong() >>> 2 | VARIANT);
     if (wanted != null && !id.equals(wanted)) {
       throw MetadataException.invalid(
-          "cluster-id",
+          epoch == 1 ? "cluster-id" : "group-id",
           wanted
               + " was not restored from this backup, or to another point. Leave it out for the"
               + " first master; for the others, use the whole command that the first one's restore"
               + " printed");
     }
-    return new NewCluster(id, base, origin);
+    UUID cluster = epoch == 1 ? id : UUID.fromString(route.backup().clusterId());
+    return new NewCluster(cluster, id, epoch, base, origin);
   }
 
   /** For a life that begins behind this state index. */
   static long indexBase(long stateIndex) {
     return ((stateIndex + AHEAD_INDEXES) / LIFE_INDEXES + 1) * LIFE_INDEXES;
+  }
+
+  /** A state that names no epoch is of the first one. */
+  static long nextEpoch(long epoch) {
+    return Math.max(1, epoch) + 1;
   }
 }

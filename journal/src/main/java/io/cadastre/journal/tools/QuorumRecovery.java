@@ -35,7 +35,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Makes a new cluster of one master, when a majority of its old one is lost for good, or can no
+ * Begins the next life of a cluster with one master, when a majority is lost for good, or can no
  * longer run. All of its log takes effect, also what the others may never have acknowledged. What
  * was there is moved aside.
  *
@@ -46,7 +46,7 @@ public final class QuorumRecovery {
   private static final String TABLE = ".sst";
 
   /**
-   * What is there, and will be the new cluster's.
+   * What is there, and will be the new life's.
    *
    * @param voters Raft ids of the old cluster's voters, this master among them
    * @param lastTerm term of the last entry of the log
@@ -168,8 +168,7 @@ public final class QuorumRecovery {
 
   /** As far as the cluster's backups and their log lead: all of that has taken effect. */
   private Route route(NodeIdentity identity) {
-    return Route.find(
-        new Repository(backups, identity.clusterId().toString()), "", RestorePoint.END);
+    return Route.find(new Repository(backups, identity.groupId().toString()), "", RestorePoint.END);
   }
 
   private static long[] end(Route route) {
@@ -178,9 +177,7 @@ public final class QuorumRecovery {
 
   private long[] applied(StoppedStorage stopped) {
     if (!stopped.hasStore()) {
-      throw new MetadataException(
-              ErrorCode.NOT_FOUND, "This master has no namespace, so nothing can be recovered here")
-          .with("directory", storage);
+      throw noNamespace();
     }
     try (RocksInodeStore store = stopped.openStore()) {
       StoredState state = StoredState.of(store);
@@ -220,6 +217,12 @@ public final class QuorumRecovery {
     } catch (InvalidProtocolBufferException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private MetadataException noNamespace() {
+    return new MetadataException(
+            ErrorCode.NOT_FOUND, "This master has no namespace, so nothing can be recovered here")
+        .with("directory", storage);
   }
 
   private MetadataException damaged(IOException e) {
@@ -273,10 +276,10 @@ public final class QuorumRecovery {
   private void prepare(RestoredStorage restored, Preview preview, StorageDirectory directory)
       throws IOException, InterruptedException {
     NodeIdentity old = preview.identity();
-    UUID clusterId = UUID.randomUUID();
+
     JournalEntry first;
     try (RocksInodeStore store = store(directory, restored.store(), preview)) {
-      apply(store, LogSegments.of(directory.raft(), old.clusterId()));
+      apply(store, LogSegments.of(directory.raft(), old.groupId()));
       StoredState state = StoredState.of(store);
       if (state.appliedIndex() != preview.lastIndex()) {
         throw new IOException(
@@ -285,14 +288,16 @@ public final class QuorumRecovery {
                 + ", and was applied to "
                 + state.appliedIndex());
       }
+      if (state.clusterId().isEmpty()) {
+        throw noNamespace();
+      }
       OfflineApply.forgetLog(store);
-      first = FirstEntry.of(life(clusterId, state), state.clusterMillis());
+      first = FirstEntry.of(life(state), state.clusterMillis());
       FirstEntry.apply(store, first);
       store.sync();
     }
     restored.complete(
         old.nodeName(),
-        clusterId,
         first,
         JournalRestore.second(Instant.now()),
         "recovery",
@@ -302,19 +307,21 @@ public final class QuorumRecovery {
   private RocksInodeStore store(StorageDirectory directory, Path target, Preview preview)
       throws IOException, InterruptedException {
     if (preview.route().isPresent()) {
-      String cluster = preview.identity().clusterId().toString();
+      String group = preview.identity().groupId().toString();
       return Replay.load(
-          new Repository(backups, cluster), preview.route().get(), target, Progress.NONE);
+          new Repository(backups, group), preview.route().get(), target, Progress.NONE);
     }
     copy(directory.store(), target);
     return RocksInodeStore.open(target, StoppedStorage.SETTINGS);
   }
 
-  private static BeginLife life(UUID clusterId, StoredState state) {
+  /** The group is random: two survivors that are both recovered must not hear each other. */
+  private static BeginLife life(StoredState state) {
     String from = state.clusterId() + " " + state.appliedTerm() + " " + state.appliedIndex();
     return BeginLife.newBuilder()
-        .setClusterId(clusterId.toString())
-        .setEpoch(1)
+        .setClusterId(state.clusterId())
+        .setGroupId(UUID.randomUUID().toString())
+        .setEpoch(NewCluster.nextEpoch(state.recoveryEpoch()))
         .setIndexBase(NewCluster.indexBase(state.indexBase() + state.appliedIndex()))
         .setNextInodeId(state.nextInodeId() + FirstEntry.AHEAD_INODE_IDS)
         .setOrigin(

@@ -61,7 +61,7 @@ final class StoppedStorage implements AutoCloseable {
 
   LogSegments log() {
     try {
-      return LogSegments.of(directory.raft(), identity.clusterId());
+      return LogSegments.of(directory.raft(), identity.groupId());
     } catch (IOException e) {
       throw unlisted(e);
     }
@@ -78,7 +78,7 @@ final class StoppedStorage implements AutoCloseable {
    */
   void requireNoForeignLog() {
     try {
-      LogSegments.requireNoForeign(directory.raft(), identity.clusterId());
+      LogSegments.requireNoForeign(directory.raft(), identity.groupId());
     } catch (IOException e) {
       throw unlisted(e);
     }

@@ -22,7 +22,7 @@ public final class StorageFormat {
    *     INVALID_ARGUMENT if the name is none
    */
   public static NodeIdentity format(
-      Path storage, String nodeName, UUID clusterId, boolean joins, boolean wipe) {
+      Path storage, String nodeName, UUID clusterId, UUID groupId, boolean joins, boolean wipe) {
     NodeIdentity.requireStorageOrNothing(storage);
     try {
       Files.createDirectories(storage);
@@ -31,7 +31,7 @@ public final class StorageFormat {
     }
     StorageLock lock = StorageLock.acquire(storage);
     try {
-      return NodeIdentity.format(storage, nodeName, clusterId, joins, wipe);
+      return NodeIdentity.format(storage, nodeName, clusterId, groupId, joins, wipe);
     } finally {
       lock.close();
     }
@@ -43,6 +43,6 @@ public final class StorageFormat {
    * @throws io.cadastre.core.error.MetadataException as above
    */
   public static NodeIdentity format(Path storage, String nodeName, UUID clusterId, boolean wipe) {
-    return format(storage, nodeName, clusterId, false, wipe);
+    return format(storage, nodeName, clusterId, clusterId, false, wipe);
   }
 }

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A repository that fails at any of the requests of a backup. */
 class FailingRepositoryTest {
+  private static final String CLUSTER = "00000000-0000-4000-8000-00000000f001";
   private static final Manifest.Source SOURCE =
-      new Manifest.Source(
-          "test", "m1", "00000000-0000-4000-8000-00000000f001", 1, 4, 1, 202, 202, 5);
+      new Manifest.Source("test", "m1", CLUSTER, CLUSTER, 1, 4, 1, 202, 202, 5);
 
   @TempDir Path directory;
   private RocksInodeStore store;

@@ -252,4 +252,19 @@ class GoldenFormatTest {
     TestFiles.copy(made, target.resolve("storage"));
     Files.writeString(target.resolve("state-hash"), hash.hash() + " " + hash.rows() + "\n");
   }
+
+  /** Made of format-4-tokens by `quorum recover`; its log begins with the new life. */
+  @Test
+  void aRecoveredStorageOpensInItsOwnGroup() throws Exception {
+    theToolsFindItWhole("4-recovered");
+    NodeIdentity identity = NodeIdentity.read(storage);
+    assertThat(identity.groupId()).isNotEqualTo(identity.clusterId());
+    try (TestCluster cluster =
+        new TestCluster(directory, 1)
+            .with(s -> at(s, identity.groupId(), storage.resolve("raft")))) {
+      TestNode node = cluster.start("m1");
+      await().atMost(TestCluster.PATIENCE).until(node::leads);
+      assertThat(node.hash()).isEqualTo(recorded);
+    }
+  }
 }

@@ -134,6 +134,7 @@ class KeyLayoutTest {
             StateKeys.APPLIED,
             StateKeys.NEXT_INODE_ID,
             StateKeys.CLUSTER_ID,
+            StateKeys.GROUP_ID,
             StateKeys.FORMAT_LEVEL,
             StateKeys.RECOVERY_EPOCH,
             StateKeys.INDEX_BASE,

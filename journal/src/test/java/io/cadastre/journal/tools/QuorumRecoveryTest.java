@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that goes on from the one storage that is left of it. */
 class QuorumRecoveryTest {
@@ -53,14 +55,16 @@ class QuorumRecoveryTest {
   }
 
   @Test
-  void itIsANewClusterAndTheOldStorageStaysAside() throws Exception {
+  void itIsTheNextLifeAndTheOldStorageStaysAside() throws Exception {
     JournalStat whole = JournalStat.of(storage);
     NodeIdentity old = NodeIdentity.read(storage);
     NodeIdentity made = recover();
-    assertThat(made.clusterId()).isNotEqualTo(old.clusterId());
+    assertThat(made.clusterId()).isEqualTo(old.clusterId());
+    assertThat(made.groupId()).isNotEqualTo(old.groupId());
     assertThat(made.nodeName()).isEqualTo(old.nodeName());
     assertThat(JournalVerify.verify(storage).findings()).isEmpty();
     JournalStat stat = JournalStat.of(storage);
+    assertThat(stat.recoveryEpoch()).isEqualTo(2);
     assertThat(stat.appliedIndex()).isEqualTo(1);
     assertThat(stat.indexBase()).isGreaterThan(whole.indexBase() + whole.appliedIndex());
     assertThat(JournalStat.of(aside())).isEqualTo(whole);
@@ -107,5 +111,18 @@ class QuorumRecoveryTest {
     assertThat(preview.skipped()).contains("\"index\":" + last, "\"entry\"");
     recovery.recover(preview);
     assertThat(JournalVerify.verify(storage).findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"format-1", "format-2", "format-3", "format-4-tokens"})
+  void everyFormatIsRecoveredAgainAndAgain(String format) throws Exception {
+    storage = directory.resolve(format);
+    TestFiles.copy(Path.of("src/test/resources", format, "storage"), storage);
+    JournalStat before = JournalStat.of(storage);
+    assertThat(recover().groupId()).isNotEqualTo(recover().groupId());
+    assertThat(JournalVerify.verify(storage).findings()).isEmpty();
+    JournalStat after = JournalStat.of(storage);
+    assertThat(after.recoveryEpoch()).isEqualTo(3);
+    assertThat(after.rows()).containsEntry(Family.CHILDREN, before.rows().get(Family.CHILDREN));
   }
 }

@@ -24,7 +24,7 @@ public final class BackupShelf {
   private static final long LEADS_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
   private final Repositories repositories;
-  private final String clusterId;
+  private final String groupId;
   private final long intervalMillis;
   private final Duration keep;
   private final Map<String, Boolean> confirmed = new HashMap<>();
@@ -37,10 +37,9 @@ public final class BackupShelf {
    * @param interval the newest backup is not to be older
    * @param keep older ones go
    */
-  public BackupShelf(
-      Repositories repositories, String clusterId, Duration interval, Duration keep) {
+  public BackupShelf(Repositories repositories, String groupId, Duration interval, Duration keep) {
     this.repositories = repositories;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.intervalMillis = interval.toMillis();
     this.keep = keep;
   }
@@ -56,7 +55,7 @@ public final class BackupShelf {
       firstMillis = lookedMillis;
     }
     Repository.Newest newest =
-        repositories.use(files -> new Repository(files, clusterId).newest(confirmed));
+        repositories.use(files -> new Repository(files, groupId).newest(confirmed));
     if (newest.confirmedMillis() > confirmedMillis) {
       failure = "";
     }
@@ -69,7 +68,7 @@ public final class BackupShelf {
     Pruning old =
         repositories.use(
             files -> {
-              Repository repository = new Repository(files, clusterId);
+              Repository repository = new Repository(files, groupId);
               Pruning found = Pruning.of(repository, keep, System.currentTimeMillis());
               found.run(repository);
               return found;

@@ -44,7 +44,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final long LATE_SECONDS = 60;
 
   private final Repositories repositories;
-  private final String clusterId;
+  private final String groupId;
   private final RaftJournal journal;
   private final long intervalMillis;
   private final ScheduledExecutorService watch;
@@ -62,9 +62,9 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
    * @param interval 0 for no archive
    */
   public LogArchiver(
-      Repositories repositories, String clusterId, RaftJournal journal, Duration interval) {
+      Repositories repositories, String groupId, RaftJournal journal, Duration interval) {
     this.repositories = repositories;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.journal = journal;
     this.intervalMillis = repositories.configured().uri().isEmpty() ? 0 : interval.toMillis();
     this.watch =
@@ -104,7 +104,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   }
 
   private LogArchive archive(RepositoryFiles files) {
-    return new LogArchive(files, clusterId + "/");
+    return new LogArchive(files, groupId + "/");
   }
 
   @Override
@@ -153,7 +153,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
           gap.set(0);
           if (newest.isPresent()) {
             journal.archived(next - 1);
-            Repository.Newest backup = new Repository(files, clusterId).newest();
+            Repository.Newest backup = new Repository(files, groupId).newest();
             long from = raftIndex(backup.stateIndex());
             LogRun run = LogRun.of(archive(files).files(backup.millis() - QUIET_MILLIS), from);
             gap.set(from < next - 1 && run.end() < next - 1 ? next : 0);

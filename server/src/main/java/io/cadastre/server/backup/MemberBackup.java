@@ -46,7 +46,7 @@ public final class MemberBackup implements AutoCloseable {
    *
    * @param release of this program
    */
-  public record Maker(String node, String clusterId, String release) {}
+  public record Maker(String node, String release) {}
 
   private final Maker maker;
   private final Repositories repositories;
@@ -190,7 +190,8 @@ public final class MemberBackup implements AutoCloseable {
         new Manifest.Source(
             maker.release(),
             maker.node(),
-            maker.clusterId(),
+            view.clusterId(),
+            view.groupId(),
             view.recoveryEpoch(),
             view.formatLevel(),
             view.term(),

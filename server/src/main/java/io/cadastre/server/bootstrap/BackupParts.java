@@ -50,7 +50,7 @@ record BackupParts(
             configuration.get(ConfigKeys.BACKUP_RATE));
     MemberBackup backup =
         new MemberBackup(
-            new MemberBackup.Maker(name, storage.clusterId(), Version.TEXT),
+            new MemberBackup.Maker(name, Version.TEXT),
             repositories,
             () -> storage.store().rows(),
             () -> journal.engine().applied().term());
@@ -58,14 +58,14 @@ record BackupParts(
     BackupShelf shelf =
         new BackupShelf(
             repositories,
-            storage.clusterId(),
+            storage.groupId(),
             configuration.get(ConfigKeys.BACKUP_INTERVAL),
             configuration.get(ConfigKeys.BACKUP_KEEP));
     metrics.gauge(MetricNames.BACKUP_AGE_SECONDS, shelf::ageSeconds);
     LogArchiver archiver =
         new LogArchiver(
             repositories,
-            storage.clusterId(),
+            storage.groupId(),
             journal,
             configuration.get(ConfigKeys.ARCHIVE_INTERVAL));
     if (archiver.isOn()) {

@@ -41,11 +41,11 @@ record CheckpointParts(
                 configuration.get(ConfigKeys.CHECKPOINT_LIFE),
                 configuration.get(ConfigKeys.CHECKPOINT_TRANSFERS)));
     CheckpointGrpcService service =
-        new CheckpointGrpcService(node, storage.clusterId(), source, journal, rate);
+        new CheckpointGrpcService(node, storage.groupId(), source, journal, rate);
     CheckpointFetch fetch =
         new CheckpointFetch(
             new CheckpointFetch.Place(
-                node, storage.clusterId(), storage.directory().path(), storage.store()),
+                node, storage.groupId(), storage.directory().path(), storage.store()),
             journal,
             rate,
             new CheckpointFiles.Room(disk::freeNow, disk.min()),

@@ -31,7 +31,7 @@ record JournalParts(RaftJournal journal, MasterRole role, DirectoryCache cache) 
         new RaftJournal(
             raftSettings(
                 configuration,
-                storage.clusterId(),
+                storage.groupId(),
                 storage.identity(),
                 members,
                 storage.directory().raft(),
@@ -68,14 +68,14 @@ record JournalParts(RaftJournal journal, MasterRole role, DirectoryCache cache) 
 
   private static RaftSettings raftSettings(
       Configuration configuration,
-      String clusterId,
+      String groupId,
       NodeIdentity identity,
       ClusterMembers members,
       Path raftDirectory,
       Optional<ReloadingTls> tls,
       boolean commitCap) {
     return new RaftSettings(
-        clusterId,
+        groupId,
         identity.nodeName(),
         identity.raftId(),
         raftDirectory,

@@ -190,7 +190,7 @@ public final class MasterServer implements AutoCloseable {
             disk::isLow,
             dialer,
             metrics);
-    others = new MemberInfos(name, storage.clusterId(), journal::membership, dialer);
+    others = new MemberInfos(name, storage.groupId(), journal::membership, dialer);
     status = status(configuration, name);
     haltIfDifferent(name, fatal);
     replica =
@@ -253,6 +253,7 @@ public final class MasterServer implements AutoCloseable {
   private MasterStatus status(Configuration configuration, String name) {
     return new MasterStatus(
         storage.clusterId(),
+        storage.groupId(),
         name,
         configuration.get(ConfigKeys.LEADER_PREFERENCE),
         journal,
@@ -362,7 +363,7 @@ public final class MasterServer implements AutoCloseable {
                 status,
                 journal,
                 checks,
-                new MemberChanges(role, journal, others, hosts, storage.clusterId(), dialer),
+                new MemberChanges(role, journal, others, hosts, storage.groupId(), dialer),
                 backups.backup(),
                 executors.admin,
                 audit,
@@ -458,6 +459,7 @@ public final class MasterServer implements AutoCloseable {
 
   private ApiSources apiSources() {
     return new ApiSources(
+        storage.groupId(),
         rpc.calls(),
         status,
         replica.link(),

@@ -25,6 +25,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private static final int MOST_INTENTS = 10;
 
   private final String clusterId;
+  private final String groupId;
   private final String node;
   private final int leaderPreference;
   private final RaftJournal journal;
@@ -43,6 +44,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
    */
   MasterStatus(
       String clusterId,
+      String groupId,
       String node,
       int leaderPreference,
       RaftJournal journal,
@@ -55,6 +57,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       BackupParts backups) {
     this.backups = backups;
     this.clusterId = clusterId;
+    this.groupId = groupId;
     this.node = node;
     this.leaderPreference = leaderPreference;
     this.journal = journal;
@@ -105,6 +108,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
     boolean leads = role.current() != null;
     return NodeInfo.newBuilder()
         .setClusterId(clusterId)
+        .setGroupId(groupId)
         .setNode(node)
         .setRole(roleName())
         .setTerm(journal.currentTerm())
@@ -169,6 +173,8 @@ final class MasterStatus implements NodeStatus, HealthSource {
     add(report, "master", "leader", role.current() != null ? node : role.leaderName());
     add(report, "cluster", "id", clusterId);
     try (AppliedView view = journal.view()) {
+      add(report, "cluster", "epoch", view.recoveryEpoch());
+      add(report, "cluster", "raft group", groupId);
       add(report, "cluster", "state index", view.stateIndex());
       add(report, "cluster", "format level", view.formatLevel());
       add(report, "cluster", "format level that this master reads", FormatVersion.LEVEL);

@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.api.GroupIds;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
@@ -73,7 +74,7 @@ final class QuorumStatus {
       if (answer == null) {
         member.setState(AWAY);
       } else if (!answer.getClusterId().isEmpty()
-          && !answer.getClusterId().equals(self.getClusterId())) {
+          && !GroupIds.of(answer).equals(GroupIds.of(self))) {
         member.setState(OTHER_CLUSTER);
       } else {
         say(member, answer);
@@ -86,6 +87,7 @@ final class QuorumStatus {
   private QuorumInfo.Builder quorum(NodeInfo self) {
     return QuorumInfo.newBuilder()
         .setClusterId(self.getClusterId())
+        .setGroupId(self.getGroupId())
         .setTerm(self.getTerm())
         .setLeader(self.getLeaderNode());
   }

@@ -34,12 +34,12 @@ record ReplicaParts(
     RaftJournal journal = following.journal();
     MasterRole role = following.role();
     ReadPoints points =
-        new ReadPoints(role::require, journal, changes.gate(), syncs.sync(), storage.clusterId());
+        new ReadPoints(role::require, journal, changes.gate(), syncs.sync(), storage.groupId());
     LeaderLink link =
         new LeaderLink(
             () -> journal.membership().byName(journal.leader()),
             points,
-            storage.clusterId(),
+            storage.groupId(),
             journal.raftId(),
             dialer);
     ReadBarriers barriers =

@@ -31,7 +31,7 @@ record StorageParts(
     NodeIdentity identity = NodeIdentity.load(storage, name);
     StorageLock lock = StorageLock.acquire(storage);
     StorageDirectory directory = new StorageDirectory(storage);
-    StoreSwap.complete(directory, identity.clusterId());
+    StoreSwap.complete(directory, identity.groupId());
     if (identity.joined() && !RaftJournal.hasLog(directory.raft())) {
       throw new MetadataException(
               ErrorCode.CORRUPT,
@@ -56,6 +56,10 @@ record StorageParts(
 
   String clusterId() {
     return identity.clusterId().toString();
+  }
+
+  String groupId() {
+    return identity.groupId().toString();
   }
 
   /** For sorting and for deletes that wait; made if it is missing. */

@@ -77,11 +77,6 @@ public final class Calls {
     return settings.defaultTimeoutMillis();
   }
 
-  /** Which cluster this is. */
-  public String clusterId() {
-    return settings.clusterId();
-  }
-
   /** Which master this is. */
   public String node() {
     return settings.node();

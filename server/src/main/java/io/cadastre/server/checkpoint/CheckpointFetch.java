@@ -40,7 +40,7 @@ public final class CheckpointFetch implements AutoCloseable {
    *
    * @param storage its storage directory
    */
-  public record Place(String node, String clusterId, Path storage, RocksInodeStore store) {}
+  public record Place(String node, String groupId, Path storage, RocksInodeStore store) {}
 
   private final Place place;
   private final RaftJournal journal;
@@ -175,7 +175,7 @@ public final class CheckpointFetch implements AutoCloseable {
         id ->
             new MemberLender(
                 place.node(),
-                place.clusterId(),
+                place.groupId(),
                 member.name(),
                 member.clientAddress().orElseThrow(),
                 dialer));

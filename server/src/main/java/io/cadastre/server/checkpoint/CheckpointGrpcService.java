@@ -36,7 +36,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   private static final int THREADS = 2;
   private static final int QUEUE = 64;
 
-  private final String clusterId;
+  private final String groupId;
   private final CheckpointSource source;
   private final RaftJournal journal;
   private final TransferRate rate;
@@ -45,11 +45,11 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
 
   public CheckpointGrpcService(
       String node,
-      String clusterId,
+      String groupId,
       CheckpointSource source,
       RaftJournal journal,
       TransferRate rate) {
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.source = source;
     this.journal = journal;
     this.rate = rate;
@@ -79,7 +79,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     answer(
         observer,
         () -> {
-          requireSameCluster(request.getClusterId());
+          requireSameCluster(request.getGroupId());
           BorrowResult.Builder result = BorrowResult.newBuilder();
           source
               .borrow(request.getBorrower(), request.getLeastIndex())
@@ -126,7 +126,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     answer(
         observer,
         () -> {
-          requireSameCluster(request.getClusterId());
+          requireSameCluster(request.getGroupId());
           journal.fetching(request.getMember(), request.getIndex(), request.getPercent());
           return FetchReportResult.getDefaultInstance();
         });
@@ -134,10 +134,10 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
 
   /** Who is to join is no member yet: it needs the copy for that. */
   private void requireSameCluster(String cluster) {
-    if (!cluster.equals(clusterId)) {
+    if (!cluster.equals(groupId)) {
       throw new MetadataException(
               ErrorCode.INVALID_ARGUMENT, "This master belongs to another cluster")
-          .with("cluster", clusterId)
+          .with("cluster", groupId)
           .with("asked", cluster);
     }
   }

@@ -33,13 +33,13 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
   private static final long PART_SECONDS = 60;
 
   private final String self;
-  private final String clusterId;
+  private final String groupId;
   private final String node;
   private final ManagedChannel channel;
 
-  MemberLender(String self, String clusterId, String node, HostPort address, Dialer dialer) {
+  MemberLender(String self, String groupId, String node, HostPort address, Dialer dialer) {
     this.self = self;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.node = node;
     this.channel = dialer.dial(address).maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
   }
@@ -64,7 +64,7 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
     BorrowRequest request =
         BorrowRequest.newBuilder()
             .setBorrower(self)
-            .setClusterId(clusterId)
+            .setGroupId(groupId)
             .setLeastIndex(leastIndex)
             .build();
     BorrowResult result = ask(ASK_SECONDS, stub -> stub.borrow(request));
@@ -102,7 +102,7 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
     FetchReport report =
         FetchReport.newBuilder()
             .setMember(self)
-            .setClusterId(clusterId)
+            .setGroupId(groupId)
             .setIndex(index)
             .setPercent(percent)
             .build();

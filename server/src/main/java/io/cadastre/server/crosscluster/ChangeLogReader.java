@@ -41,6 +41,7 @@ final class ChangeLogReader {
   static ChangePosition end(AppliedView view) {
     return ChangePosition.newBuilder()
         .setEpoch(view.recoveryEpoch())
+        .setGroupId(view.groupId())
         .setStateIndex(view.stateIndex())
         .build();
   }
@@ -51,7 +52,9 @@ final class ChangeLogReader {
    * @param position not behind the newest state of the cluster, unless that never was
    */
   String gone(ChangePosition position) {
-    if (position.getEpoch() != view.recoveryEpoch()) {
+    boolean sameGroup =
+        position.getGroupId().isEmpty() || position.getGroupId().equals(view.groupId());
+    if (position.getEpoch() != view.recoveryEpoch() || !sameGroup) {
       return "the cluster was recovered (its epoch is " + view.recoveryEpoch() + ")";
     }
     if (position.getStateIndex() > view.stateIndex()) {

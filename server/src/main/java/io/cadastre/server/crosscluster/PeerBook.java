@@ -103,7 +103,7 @@ record PeerBook(String ownId, List<Peer> peers) {
     int room = MOST - peers.size();
     for (ClusterEntry entry : heard) {
       Optional<PutPeer> known = entry(entry.getClusterId());
-      if (known.isPresent() && known.get().getVersion() >= entry.getVersion()) {
+      if (known.isPresent() && outdoes(known.get(), entry)) {
         continue;
       }
       if (entry.getClusterId().equals(ownId)) {
@@ -116,6 +116,13 @@ record PeerBook(String ownId, List<Peer> peers) {
       }
     }
     return records;
+  }
+
+  /** After a recovery this cluster may give a version that its lost log had given already. */
+  private boolean outdoes(PutPeer known, ClusterEntry heard) {
+    return known.getVersion() == heard.getVersion()
+        ? !known.getClusterId().equals(ownId) || toProto(known).equals(heard)
+        : known.getVersion() > heard.getVersion();
   }
 
   List<ClusterEntry> toProto() {

@@ -184,6 +184,7 @@ final class PeerFollower implements Runnable {
       question.setPosition(
           ChangePosition.newBuilder()
               .setEpoch(from.getEpoch())
+              .setGroupId(from.getGroupId())
               .setStateIndex(from.getStateIndex())
               .setChangeIndex(from.getChangeIndex())
               .setChangeMillis(from.getChangeMillis()));
@@ -236,6 +237,7 @@ final class PeerFollower implements Runnable {
         .clearPlaces()
         .setClusterId(peerId)
         .setEpoch(through.getEpoch())
+        .setGroupId(through.getGroupId())
         .setStateIndex(through.getStateIndex())
         .setChangeIndex(through.getChangeIndex())
         .setChangeMillis(through.getChangeMillis())

@@ -51,7 +51,7 @@ final class Api {
   }
 
   void handle(HttpExchange exchange) throws IOException {
-    ApiExchange call = new ApiExchange(exchange, readers, sources.calls().clusterId());
+    ApiExchange call = new ApiExchange(exchange, readers, sources.groupId());
     HostPort leader = sources.ports().get().get(sources.leaderName().get());
     if (leader != null) {
       call.setHeader("Cadastre-Leader", leader.toString());

@@ -18,15 +18,15 @@ final class ApiExchange {
 
   private final HttpExchange exchange;
   private final SlowReaders readers;
-  private final String clusterId;
+  private final String groupId;
   private Arguments arguments;
   private Peer peer;
   private boolean begun;
 
-  ApiExchange(HttpExchange exchange, SlowReaders readers, String clusterId) {
+  ApiExchange(HttpExchange exchange, SlowReaders readers, String groupId) {
     this.exchange = exchange;
     this.readers = readers;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
   }
 
   /** What the request says, and who sent it: known once it is in order. */
@@ -40,8 +40,8 @@ final class ApiExchange {
   }
 
   /** Which cluster is asked. */
-  String clusterId() {
-    return clusterId;
+  String groupId() {
+    return groupId;
   }
 
   /** Who is there. */

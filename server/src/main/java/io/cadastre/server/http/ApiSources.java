@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  *     UNAVAILABLE if it cannot
  */
 public record ApiSources(
+    String groupId,
     Calls calls,
     NodeStatus status,
     LeaderCalls leader,

@@ -3,7 +3,6 @@ package io.cadastre.server.http;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.namespace.listing.Listing;
 import java.util.List;
 import java.util.Optional;
@@ -12,13 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tags of answers. They name the cluster, as another one begins to count anew, and hold on every
- * master.
+ * Tags of answers. They name the Raft group, as another cluster, or another life of this one,
+ * counts on its own, and hold on every master.
  *
  * <p>A status has inode id and change index, so that any change gives another tag. A listing has
  * the state that it was read at, which is known before its first line: it holds until an entry has
- * a newer change index. A later life of the cluster may have lost changes that the tag has seen, so
- * the epoch is in it, too.
+ * a newer change index.
  */
 final class Etags {
   static final String ETAG = "ETag";
@@ -31,8 +29,8 @@ final class Etags {
 
   private Etags() {}
 
-  static String of(FileStatus status, String clusterId) {
-    return "\"" + status.getId() + "-" + status.getChangeIndex() + "-" + clusterId + "\"";
+  static String of(FileStatus status, String groupId) {
+    return "\"" + status.getId() + "-" + status.getChangeIndex() + "-" + groupId + "\"";
   }
 
   /**
@@ -40,16 +38,17 @@ final class Etags {
    *
    * @throws MetadataException INODE_CHANGED if it is another cluster's
    */
-  static long changeIndex(String etag, String clusterId) {
+  static long changeIndex(String etag, String groupId) {
     Matcher parts = OF_STATUS.matcher(plain(etag));
     if (!parts.matches()) {
       throw MetadataException.invalid(
           IF_MATCH, "got " + etag + "; expected the ETag of one status, in its quotes");
     }
-    if (!parts.group(2).equals(clusterId)) {
+    if (!parts.group(2).equals(groupId)) {
       throw new MetadataException(
-              ErrorCode.INODE_CHANGED, "The ETag in If-Match is of another cluster")
-          .with("cluster", clusterId);
+              ErrorCode.INODE_CHANGED,
+              "The ETag in If-Match is of another cluster, or from before a recovery")
+          .with("cluster", groupId);
     }
     return Long.parseLong(parts.group(1));
   }
@@ -88,8 +87,7 @@ final class Etags {
   }
 
   private static String tail(Listing listing) {
-    AppliedView view = listing.view();
-    return "-" + view.clusterId() + "-" + view.recoveryEpoch();
+    return "-" + listing.view().groupId();
   }
 
   private static Stream<String> tags(String header) {

@@ -110,7 +110,7 @@ final class FileChanges {
     arguments.count("size").ifPresent(set::setSize);
     exchange
         .header(Etags.IF_MATCH)
-        .ifPresent(etag -> set.setIfChangeIndex(Etags.changeIndex(etag, exchange.clusterId())));
+        .ifPresent(etag -> set.setIfChangeIndex(Etags.changeIndex(etag, exchange.groupId())));
     return CallRequest.newBuilder().setSetAttributes(set);
   }
 

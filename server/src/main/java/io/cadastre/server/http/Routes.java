@@ -26,7 +26,7 @@ final class Routes {
 
   /** Without anything to answer from: for the reference page. */
   static List<Route> all() {
-    return of(new ApiSources(null, null, null, null, null, null, null), null);
+    return of(new ApiSources("", null, null, null, null, null, null, null), null);
   }
 
   /**
@@ -95,7 +95,7 @@ final class Routes {
             new LoadsResource(calls)),
         Route.post(
             "/v1/loads",
-            "Begin a load that goes on without its caller, as `fs load-metadata --background`.",
+            "Begin a load that goes on without its caller, as `fs load-metadata --async`.",
             List.of(
                 PATH,
                 optional("recursive", Field.Type.FLAG, "Everything below, too."),

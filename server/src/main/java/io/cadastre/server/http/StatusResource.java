@@ -25,7 +25,7 @@ final class StatusResource implements Route.Resource {
                     GetStatus.newBuilder()
                         .setPath(path)
                         .setSync(ReadFields.sync(exchange.arguments()))));
-    String etag = Etags.of(response.getStatus(), exchange.clusterId());
+    String etag = Etags.of(response.getStatus(), exchange.groupId());
     exchange.setHeader(Etags.ETAG, etag);
     if (exchange
         .header(Etags.IF_NONE_MATCH)

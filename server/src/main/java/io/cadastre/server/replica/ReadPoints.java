@@ -28,7 +28,7 @@ public final class ReadPoints {
   private final RaftJournal journal;
   private final ReadGate gate;
   private final SyncService sync;
-  private final String clusterId;
+  private final String groupId;
 
   /**
    * @param leaderships throws NOT_LEADER if this master does not lead
@@ -38,12 +38,12 @@ public final class ReadPoints {
       RaftJournal journal,
       ReadGate gate,
       SyncService sync,
-      String clusterId) {
+      String groupId) {
     this.leaderships = leaderships;
     this.journal = journal;
     this.gate = gate;
     this.sync = sync;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
   }
 
   /**
@@ -54,7 +54,7 @@ public final class ReadPoints {
   public CompletableFuture<BarrierResponse> barrier(BarrierRequest request) {
     BarrierResponse.Builder answer = BarrierResponse.newBuilder().setNumber(request.getNumber());
     return answered(
-            request.getClusterId(),
+            request.getGroupId(),
             leadership ->
                 gate.pass(leadership, System.nanoTime() + MOST_WAIT_NANOS)
                     .thenApply(unused -> point(leadership, request, answer)))
@@ -87,7 +87,7 @@ public final class ReadPoints {
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
     return answered(
-            request.getClusterId(),
+            request.getGroupId(),
             leadership ->
                 sync.beforeRead(
                         leadership,
@@ -120,7 +120,7 @@ public final class ReadPoints {
 
   private <T> CompletableFuture<T> answered(String wantedCluster, Question<T> question) {
     try {
-      if (!wantedCluster.equals(clusterId)) {
+      if (!wantedCluster.equals(groupId)) {
         throw new MetadataException(
             ErrorCode.EPOCH_CHANGED, "The question is for another cluster than this one");
       }

@@ -44,7 +44,7 @@ public final class LeaderLink implements LeaderQuestions, LeaderCalls, AutoClose
 
   private final Supplier<Optional<Membership.Member>> leader;
   private final ReadPoints own;
-  private final String clusterId;
+  private final String groupId;
   private final String raftId;
   private final Dialer dialer;
   // Guarded by this.
@@ -58,12 +58,12 @@ public final class LeaderLink implements LeaderQuestions, LeaderCalls, AutoClose
   public LeaderLink(
       Supplier<Optional<Membership.Member>> leader,
       ReadPoints own,
-      String clusterId,
+      String groupId,
       String raftId,
       Dialer dialer) {
     this.leader = leader;
     this.own = own;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.raftId = raftId;
     this.dialer = dialer;
   }
@@ -71,7 +71,7 @@ public final class LeaderLink implements LeaderQuestions, LeaderCalls, AutoClose
   @Override
   public CompletableFuture<BarrierResponse> barrier() {
     BarrierRequest.Builder request =
-        BarrierRequest.newBuilder().setClusterId(clusterId).setRaftId(raftId);
+        BarrierRequest.newBuilder().setGroupId(groupId).setRaftId(raftId);
     try {
       Connection current = connection();
       CompletableFuture<BarrierResponse> answer =
@@ -90,7 +90,7 @@ public final class LeaderLink implements LeaderQuestions, LeaderCalls, AutoClose
 
   @Override
   public CompletableFuture<CompareResponse> compare(CompareRequest request) {
-    CompareRequest question = request.toBuilder().setClusterId(clusterId).build();
+    CompareRequest question = request.toBuilder().setGroupId(groupId).build();
     try {
       Connection current = connection();
       return current == null ? own.compare(question) : current.compare(question);

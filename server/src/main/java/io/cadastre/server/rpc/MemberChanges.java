@@ -48,13 +48,13 @@ public final class MemberChanges {
       RaftJournal journal,
       MemberInfos others,
       MasterHosts hosts,
-      String clusterId,
+      String groupId,
       Dialer dialer) {
     this.leaderships = leaderships;
     this.journal = journal;
     this.others = others;
     this.hosts = hosts;
-    this.newcomers = new Newcomers(journal, clusterId, dialer);
+    this.newcomers = new Newcomers(journal, groupId, dialer);
   }
 
   /**

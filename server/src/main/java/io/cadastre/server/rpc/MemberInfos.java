@@ -1,5 +1,6 @@
 package io.cadastre.server.rpc;
 
+import io.cadastre.core.api.GroupIds;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
@@ -15,13 +16,13 @@ public final class MemberInfos {
   private static final long PATIENCE_MILLIS = 2_000;
 
   private final String node;
-  private final String clusterId;
+  private final String groupId;
   private final Supplier<Membership> members;
   private final Dialer dialer;
 
-  public MemberInfos(String node, String clusterId, Supplier<Membership> members, Dialer dialer) {
+  public MemberInfos(String node, String groupId, Supplier<Membership> members, Dialer dialer) {
     this.node = node;
-    this.clusterId = clusterId;
+    this.groupId = groupId;
     this.members = members;
     this.dialer = dialer;
   }
@@ -48,7 +49,7 @@ public final class MemberInfos {
     return askAll(patienceMillis)
         .thenApply(
             answers -> {
-              answers.values().removeIf(info -> !info.getClusterId().equals(clusterId));
+              answers.values().removeIf(info -> !GroupIds.of(info).equals(groupId));
               return answers;
             });
   }

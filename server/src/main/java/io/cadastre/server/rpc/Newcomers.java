@@ -1,5 +1,6 @@
 package io.cadastre.server.rpc;
 
+import io.cadastre.core.api.GroupIds;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.config.ClusterMember;
@@ -12,7 +13,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 
 /** Whether a master may be taken into the cluster. It has to run, and to be meant for it. */
-record Newcomers(RaftJournal journal, String clusterId, Dialer dialer) {
+record Newcomers(RaftJournal journal, String groupId, Dialer dialer) {
   static ClusterMember parse(String text) {
     try {
       List<ClusterMember> places = ClusterMembers.parse(text).all();
@@ -59,13 +60,13 @@ record Newcomers(RaftJournal journal, String clusterId, Dialer dialer) {
               + ". Prepare its storage with `cadastre journal format --join`, and start it",
           e);
     }
-    if (!info.getClusterId().equals(clusterId)) {
+    if (!GroupIds.of(info).equals(groupId)) {
       throw MetadataException.invalid(
           "add",
           place.name()
               + " is of another cluster, "
-              + info.getClusterId()
-              + ". Format its storage with --join");
+              + GroupIds.of(info)
+              + ", or from before a recovery. Format its storage with --join");
     }
     if (!info.getNode().equals(place.name())) {
       throw MetadataException.invalid(

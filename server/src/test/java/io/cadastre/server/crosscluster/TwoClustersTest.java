@@ -12,6 +12,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.JoinClusters;
 import io.cadastre.core.api.proto.ManageRequest;
+import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -134,6 +135,25 @@ class TwoClustersTest {
                 .getClusters(0)
                 .getResets())
         .isZero();
+  }
+
+  @Test
+  void aRecoveredClusterKeepsItsNeighbours() {
+    joinBoth();
+    write("before", 1);
+    await().atMost(PATIENCE).until(() -> size("before") == 1);
+    assertThat(size("lost")).isEqualTo(-1);
+    london.stop();
+    // As if the entries that tell of it were lost.
+    store.write("lost", 2);
+    new Shell(london.directory(), london.address())
+        .run("quorum", "recover", "--yes", "--dir", london.directory().resolve("data").toString())
+        .succeeds();
+    london.start();
+    await().atMost(PATIENCE).until(() -> size("lost") == 2);
+    assertThat(size("after")).isEqualTo(-1);
+    write("after", 3);
+    await().atMost(PATIENCE).until(() -> size("after") == 3 && state(london).equals("CONNECTED"));
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three disks are lost: the third one's namespace goes on as a new cluster. */
+/** Two of three disks are lost: the third one's namespace goes on. */
 @Timeout(300)
 class LostQuorumTest {
   private static final int LEFT = 0;
@@ -31,7 +31,7 @@ class LostQuorumTest {
       assertThat(shell.run("quorum", "recover", "--dir", dir, "--dry-run").succeeds().out())
           .contains("m1, m2, m3", "is lost");
       shell.run("quorum", "recover", "--dir", dir, "--yes").succeeds();
-      UUID made = NodeIdentity.read(cluster.storage(LEFT)).clusterId();
+      UUID made = NodeIdentity.read(cluster.storage(LEFT)).groupId();
       IntStream.range(1, MasterCluster.SIZE).forEach(lost -> cluster.replaceDisk(lost, made));
       cluster.startAll();
       try (MetadataClient client = cluster.client()) {

@@ -108,9 +108,10 @@ public final class MasterCluster implements AutoCloseable {
     replaceDisk(member, UUID.fromString(clusterId));
   }
 
-  /** The same for another cluster. */
-  public void replaceDisk(int member, UUID cluster) {
-    NodeIdentity.format(storage(member), name(member), cluster, true, true);
+  /** The same for any life of the cluster. */
+  public void replaceDisk(int member, UUID group) {
+    NodeIdentity.format(
+        storage(member), name(member), UUID.fromString(clusterId), group, true, true);
   }
 
   public List<String> addresses() {

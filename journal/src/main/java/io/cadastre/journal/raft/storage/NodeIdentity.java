@@ -26,16 +26,22 @@ import java.util.stream.Stream;
  * makes one by itself: an empty disk under a known name has lost its votes and its log, and must
  * not vote as if it had not.
  *
- * @param clusterId the Raft group
+ * @param clusterId names the namespace
  * @param nodeName this member
  * @param incarnation tells apart two lives of one name
  * @param joined whether the node has started before, so that its log must be there
  * @param raftId what it is called in Raft: its name if the cluster began with it; with a part of
  *     the incarnation if it is to join a running one, so that nobody takes it for an earlier member
  *     of its name
+ * @param groupId the Raft group: the cluster id, unless the cluster was recovered
  */
 public record NodeIdentity(
-    UUID clusterId, String nodeName, UUID incarnation, boolean joined, String raftId) {
+    UUID clusterId,
+    String nodeName,
+    UUID incarnation,
+    boolean joined,
+    String raftId,
+    UUID groupId) {
   /** File in the storage directory. */
   public static final String FILE = "identity.properties";
 
@@ -43,6 +49,9 @@ public record NodeIdentity(
 
   /** With a line `raft-id`. Releases that cannot join a running cluster refuse it. */
   private static final String VERSION_WITH_RAFT_ID = "2";
+
+  /** With a line `group-id` too. Releases that know no recovery refuse it. */
+  private static final String VERSION_WITH_GROUP_ID = "3";
 
   private static final int RAFT_ID_DIGITS = 8;
 
@@ -86,6 +95,12 @@ public record NodeIdentity(
    */
   public static NodeIdentity format(
       Path named, String nodeName, UUID clusterId, boolean joins, boolean wipe) {
+    return format(named, nodeName, clusterId, clusterId, joins, wipe);
+  }
+
+  /** As above, for any life of the cluster. */
+  public static NodeIdentity format(
+      Path named, String nodeName, UUID clusterId, UUID groupId, boolean joins, boolean wipe) {
     if (!NAME.matcher(nodeName).matches()) {
       throw MetadataException.invalid(
           "name", "a master's name has 1 to 64 letters, digits, '-' and '_', got: " + nodeName);
@@ -114,7 +129,8 @@ public record NodeIdentity(
       UUID incarnation = UUID.randomUUID();
       String raftId =
           joins ? nodeName + "." + incarnation.toString().substring(0, RAFT_ID_DIGITS) : nodeName;
-      NodeIdentity identity = new NodeIdentity(clusterId, nodeName, incarnation, false, raftId);
+      NodeIdentity identity =
+          new NodeIdentity(clusterId, nodeName, incarnation, false, raftId, groupId);
       identity.write(storage);
       return identity;
     } catch (IOException e) {
@@ -237,7 +253,8 @@ public record NodeIdentity(
     try (Reader in = new StringReader(Files.readString(file))) {
       properties.load(in);
       String version = properties.getProperty("version");
-      if (!VERSION.equals(version) && !VERSION_WITH_RAFT_ID.equals(version)) {
+      if (version == null
+          || !List.of(VERSION, VERSION_WITH_RAFT_ID, VERSION_WITH_GROUP_ID).contains(version)) {
         throw new MetadataException(
                 ErrorCode.CORRUPT,
                 "The identity file has a version that this release does not know")
@@ -249,7 +266,12 @@ public record NodeIdentity(
           required(properties, "node", file),
           UUID.fromString(required(properties, "incarnation", file)),
           truth(required(properties, "joined", file)),
-          required(properties, version.equals(VERSION) ? "node" : "raft-id", file));
+          required(properties, version.equals(VERSION) ? "node" : "raft-id", file),
+          UUID.fromString(
+              required(
+                  properties,
+                  version.equals(VERSION_WITH_GROUP_ID) ? "group-id" : "cluster-id",
+                  file)));
     } catch (IOException | IllegalArgumentException e) {
       throw new MetadataException(
               ErrorCode.CORRUPT, "The identity file cannot be read: " + text(e), e)
@@ -285,7 +307,8 @@ public record NodeIdentity(
 
   /** Notes on disk that the node has joined: from now on its log must be there at each start. */
   public NodeIdentity markJoined(Path storage) {
-    NodeIdentity joinedIdentity = new NodeIdentity(clusterId, nodeName, incarnation, true, raftId);
+    NodeIdentity joinedIdentity =
+        new NodeIdentity(clusterId, nodeName, incarnation, true, raftId, groupId);
     try {
       joinedIdentity.write(storage);
     } catch (IOException e) {
@@ -294,18 +317,29 @@ public record NodeIdentity(
     return joinedIdentity;
   }
 
+  /** The oldest that can say it all. */
+  private String version() {
+    if (!groupId.equals(clusterId)) {
+      return VERSION_WITH_GROUP_ID;
+    }
+    return joins() ? VERSION_WITH_RAFT_ID : VERSION;
+  }
+
   private void write(Path storage) throws IOException {
     StringWriter text = new StringWriter();
     text.write(
         "# Who this storage belongs to. Written by `cadastre journal format`; do not edit or"
             + " copy.\n");
-    text.write("version=" + (joins() ? VERSION_WITH_RAFT_ID : VERSION) + "\n");
+    text.write("version=" + version() + "\n");
     text.write("cluster-id=" + clusterId + "\n");
     text.write("node=" + nodeName + "\n");
     text.write("incarnation=" + incarnation + "\n");
     text.write("joined=" + joined + "\n");
-    if (joins()) {
+    if (!version().equals(VERSION)) {
       text.write("raft-id=" + raftId + "\n");
+    }
+    if (version().equals(VERSION_WITH_GROUP_ID)) {
+      text.write("group-id=" + groupId + "\n");
     }
     Path temporary = storage.resolve(FILE + ".tmp");
     Files.writeString(temporary, text.toString(), StandardCharsets.UTF_8);

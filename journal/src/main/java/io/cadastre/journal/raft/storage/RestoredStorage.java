@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft.storage;
 
+import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.snapshot.DirectoryTree;
 import java.io.IOException;
@@ -96,13 +97,13 @@ public final class RestoredStorage {
   /**
    * Completes the new storage; nothing else has changed yet.
    *
-   * @param first the entry that the store has applied already
+   * @param first the entry that begins the new life, which the store has applied already
    * @param time part of the name of the directory for what is there now
    * @param backup what is restored
    */
-  public void complete(String node, UUID clusterId, JournalEntry first, String time, String backup)
+  public void complete(String node, JournalEntry first, String time, String backup)
       throws IOException {
-    complete(node, clusterId, first, time, backup, new byte[0]);
+    complete(node, first, time, backup, new byte[0]);
   }
 
   /**
@@ -111,10 +112,12 @@ public final class RestoredStorage {
    * @param members the Raft configuration to begin with, as Ratis keeps it; empty for that of the
    *     configuration file
    */
-  public void complete(
-      String node, UUID clusterId, JournalEntry first, String time, String backup, byte[] members)
+  public void complete(String node, JournalEntry first, String time, String backup, byte[] members)
       throws IOException {
-    Path log = restoring.resolve("raft").resolve(clusterId.toString()).resolve("current");
+    BeginLife life = first.getOperations(0).getRecords(0).getBeginLife();
+    UUID clusterId = UUID.fromString(life.getClusterId());
+    UUID groupId = life.getGroupId().isEmpty() ? clusterId : UUID.fromString(life.getGroupId());
+    Path log = restoring.resolve("raft").resolve(groupId.toString()).resolve("current");
     Files.createDirectories(log);
     OneEntryLog.write(
         log.resolve(OneEntryLog.name(FIRST_INDEX)),
@@ -129,7 +132,7 @@ public final class RestoredStorage {
       Files.write(log.resolve(Survivor.FILE), members);
     }
     Files.writeString(log.resolve("raft-meta"), "term=" + FIRST_TERM + "\nvotedFor=\n");
-    NodeIdentity.format(identity(), node, clusterId, true).markJoined(identity());
+    NodeIdentity.format(identity(), node, clusterId, groupId, false, true).markJoined(identity());
     sync(restoring);
     step.run();
     Path written = restoring.resolve("ready.tmp");

@@ -18,7 +18,7 @@ public final class StoreCheck {
    * @throws MetadataException UNSUPPORTED if a newer release wrote it, CORRUPT if it belongs to
    *     another cluster
    */
-  public static void check(RocksInodeStore store, String clusterId) {
+  public static void check(RocksInodeStore store, String groupId) {
     byte[] level = store.get(Family.STATE, StateKeys.FORMAT_LEVEL);
     if (level != null && KeyLayout.idOf(level) > FormatVersion.LEVEL) {
       throw new MetadataException(
@@ -29,15 +29,15 @@ public final class StoreCheck {
           .with("level", KeyLayout.idOf(level))
           .with("known", FormatVersion.LEVEL);
     }
-    byte[] cluster = store.get(Family.STATE, StateKeys.CLUSTER_ID);
-    if (cluster != null && cluster.length > 0 && !KeyLayout.text(cluster).equals(clusterId)) {
+    String group = StateKeys.groupId(store);
+    if (!group.isEmpty() && !group.equals(groupId)) {
       throw new MetadataException(
               ErrorCode.CORRUPT,
               "The inode store belongs to another cluster than the identity file says: files of two"
                   + " masters were mixed. Nothing was changed; put this master's own files back")
           .with("directory", store.directory())
-          .with("store", KeyLayout.text(cluster))
-          .with("identity", clusterId);
+          .with("store", group)
+          .with("identity", groupId);
     }
   }
 }

@@ -28,7 +28,7 @@ public record Survivor(List<String> voters, byte[] alone) {
    */
   public static Survivor of(StorageDirectory storage, NodeIdentity identity) throws IOException {
     Path file =
-        storage.raft().resolve(identity.clusterId().toString()).resolve("current").resolve(FILE);
+        storage.raft().resolve(identity.groupId().toString()).resolve("current").resolve(FILE);
     if (Files.exists(file)) {
       RaftConfigurationProto members =
           LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry();

@@ -157,7 +157,8 @@ class ClientReadsTest {
             .run("fs", "stat", "--json", "--read-from", "any", "--session", token, "/typed")
             .succeeds();
     assertThat(said.out()).contains("\"epoch\":1,\"ageMillis\":").contains("\"node\":\"m");
-    shell.run("fs", "ls", "/typed", "--read-level", "bounded=5s").succeeds();
+    // A bounded read need not show what was just made.
+    shell.run("fs", "ls", "/", "--read-level", "bounded=5s").succeeds();
     assertThat(shell.run("fs", "mounts", "--json", "--print-session").succeeds().out())
         .startsWith("{\"session\":\"s1:");
   }
@@ -205,12 +206,11 @@ class ClientReadsTest {
   @Test
   @Order(6)
   void whatIsLeftOfAClusterShowsWhatItHas() {
-    int left = (cluster.leader() + 1) % MasterCluster.SIZE;
-    for (int member = 0; member < MasterCluster.SIZE; member++) {
-      if (member != left) {
-        cluster.kill(member);
-      }
-    }
+    int leader = cluster.leader();
+    int left = (leader + 1) % MasterCluster.SIZE;
+    // The leader last: else the one that is left may be elected meanwhile, and answer by its lease.
+    cluster.kill((leader + 2) % MasterCluster.SIZE);
+    cluster.kill(leader);
     ReadOptions local = ReadOptions.DEFAULT.withReadLevel(ReadLevel.LOCAL);
     assertThat(any.exists("/many", local).served().node()).isEqualTo(MasterCluster.name(left));
 

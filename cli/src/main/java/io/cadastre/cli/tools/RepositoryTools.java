@@ -147,7 +147,7 @@ final class RepositoryTools implements BackupTools {
     }
     long fresh =
         manifest.chunks().stream()
-            .filter(chunk -> known.add(chunk.id()))
+            .filter(chunk -> known.add(backup.folder() + chunk.id()))
             .mapToLong(Manifest.Chunk::bytes)
             .sum();
     return new Listed(

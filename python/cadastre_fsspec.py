@@ -15,7 +15,7 @@ import time
 from contextlib import suppress
 from datetime import datetime, timezone
 from functools import cache
-from http.client import HTTPException
+from http.client import BadStatusLine, HTTPException
 from pathlib import Path
 from typing import Any, Callable, Iterator, Optional, TypeVar, Union
 from urllib import error as urlerror, parse, request
@@ -122,7 +122,7 @@ class CadastreFileSystem(AbstractFileSystem):
                         break
                     raise ERRORS.get(code, OSError)(why) from None
             except (HTTPException, OSError, ValueError) as failure:
-                why = f"no whole answer: {failure}"
+                why = "is not the HTTP port of a master" if type(failure) is BadStatusLine else f"no whole answer: {failure}"
             if attempt % len(self._masters) == 0:
                 if time.monotonic() > end:
                     break

@@ -68,11 +68,12 @@ class Dying(BaseHTTPRequestHandler):
     """A master whose answers break off."""
 
     def do_GET(self):
-        self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + cut)
+        self.wfile.write(head + cut)
 
     do_POST = do_GET
 
 
+head = b"HTTP/1.0 200 OK\r\n\r\n"
 server = HTTPServer(("127.0.0.1", 0), Dying)
 threading.Thread(target=server.serve_forever, daemon=True).start()
 address = f"127.0.0.1:{server.server_port}"
@@ -85,4 +86,6 @@ for call in (dying.exists, dying.isfile, dying.isdir):
     raises(NoAnswer, lambda: call("/t"))
 assert "not known whether the change took effect" in raises(NoAnswer, lambda: dying.rm_file("/t"))
 assert CadastreFileSystem(f"{address},{options['masters']}").isdir("/data")
+head = b"\0\0\x12\x04"  # As the gRPC port begins.
+assert "not the HTTP port" in raises(NoAnswer, lambda: dying.ls("/t"))
 print("1 passed, 0 failed")

@@ -4,6 +4,7 @@
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [td.checker :as checker]
+            [td.cluster :as cluster]
             [td.core :as core]
             [td.disk :as disk]
             [td.generator :as gen]
@@ -69,6 +70,10 @@
 
 (defn verdict [results] (if (true? (:valid? results)) :pass :fail))
 
+(def gentle-rate
+  "Operations a second that leave two processors time for an election, and for a master that starts."
+  100)
+
 ;; ---- 2: the leader is killed, again and again
 
 (defn- outside-mounts [options kills]
@@ -76,7 +81,8 @@
                  (replicas-too
                   (test-map options "leader-kills" (workload/mixed)
                             {:concurrency 16
-                             :rate 400
+                             :rate (if (:small options) gentle-rate 400)
+                             :java-options (when (:small options) cluster/restarted-java-options)
                              :faults (concat [(gen/sleep 3)]
                                              (mapcat (fn [_] [(fault :kill-leader) (gen/sleep 1) (fault :restart) (gen/sleep 1)])
                                                      (range kills))
@@ -110,7 +116,8 @@
         results (core/run-test!
                  (-> (test-map options "leader-kills-mount" (workload/mounted)
                                {:concurrency 16
-                                :rate 200
+                                :rate (if (:small options) gentle-rate 200)
+                                :java-options (when (:small options) cluster/restarted-java-options)
                                 :failpoints (distinct points)
                                 :properties {"cadastre.master.ufs.deadline" "1s"}
                                 :faults (concat [(gen/sleep 3)]

@@ -67,10 +67,6 @@
     (proven (str "All masters are restarted one after the other by scripts/roll, under 16 writers; no gap above " most-ms " ms")
             (planned options "rolling-restart" {:rolls (if small 1 10) :most-ms most-ms}))))
 
-(def ^:private gentle-rate
-  "Operations a second that leave two processors time for an election, and for a master that starts."
-  100)
-
 (defn- mostly-within [most-ms]
   (fn [test history]
     (let [{:keys [p95-ms]} ((checker/write-gaps #{:roll :transfer} most-ms) test history)]
@@ -79,7 +75,7 @@
 (defn hand-over [{:keys [small] :as options}]
   (let [[transfers p95-ms] (if small [5 3000] [50 300])]
     (proven (str transfers " hand-overs of leadership and a roll, under 16 writers; p95 of the gaps at most " p95-ms " ms")
-            (planned options "hand-over" {:transfers transfers :rolls 1 :rate gentle-rate :most-ms 3000 :checkers {:p95 (mostly-within p95-ms)}}))))
+            (planned options "hand-over" {:transfers transfers :rolls 1 :rate proof/gentle-rate :most-ms 3000 :checkers {:p95 (mostly-within p95-ms)}}))))
 
 (defn- format-level [{:keys [^MetadataClient admin masters]}]
   (some (fn [^ReportLine line] (when (= "format level" (.getKey line)) (parse-long (.getValue line))))
@@ -90,7 +86,7 @@
   [{:keys [release] :as options}]
   (assert release "--release DIR is needed; scripts/prove/upgrade builds one")
   (proven "A cluster of an earlier release rolls to this one under 16 writers, and raises its format level; no gap above 3000 ms"
-          (-> (planned options "upgrade" {:rolls 1 :rate gentle-rate :most-ms 3000})
+          (-> (planned options "upgrade" {:rolls 1 :rate proof/gentle-rate :most-ms 3000})
               (assoc-in [:cluster :first-class-path] (str release "/lib/*"))
               (assoc :before #(assert (< (format-level %) FormatVersion/LEVEL) "the release has this one's format level")
                      :after (fn [test]

@@ -153,6 +153,7 @@ final class CallEngine {
     refuseOnLoop();
     CompletableFuture<NodeAnswer> answer = new CompletableFuture<>();
     master.askNodeInfo(
+        0,
         settings.probeTimeout(),
         (NodeInfo info, MetadataException failure) ->
             answer.complete(

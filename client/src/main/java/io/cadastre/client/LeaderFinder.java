@@ -36,6 +36,12 @@ final class LeaderFinder {
   /** A change of leaders is over before this, and nobody is told of it. */
   private static final long TELL_NANOS = 1_000_000_000;
 
+  /**
+   * A master that is asked again may keep the question so long, until there is news. Clients that
+   * only polled would take the processors that the election needs.
+   */
+  private static final int WAIT_MILLIS = 400;
+
   /** Told on the I/O thread. */
   interface Listener {
     /**
@@ -90,6 +96,7 @@ final class LeaderFinder {
   private final Set<MasterChannel> asked = new HashSet<>();
   private final Map<MasterChannel, Integer> timesMute = new HashMap<>();
   private final Map<MasterChannel, Integer> timesUnreachable = new HashMap<>();
+  private final Map<MasterChannel, Long> roundTrips = new HashMap<>();
   private final Map<String, String> lastWords = new ConcurrentSkipListMap<>();
   private Leader current;
   private Leader doubted;
@@ -194,14 +201,25 @@ final class LeaderFinder {
   }
 
   private void ask(MasterChannel master) {
+    ask(master, 0);
+  }
+
+  private void ask(MasterChannel master, int waitMillis) {
     if (asked.add(master)) {
       long begin = System.nanoTime();
       int doublings = Math.min(timesMute.getOrDefault(master, 0), MAX_DOUBLINGS);
       master.askNodeInfo(
+          waitMillis,
           settings.probeTimeout().multipliedBy(1L << doublings),
           (info, failure) -> {
             asked.remove(master);
-            listener.onAnswer(master, info, System.nanoTime() - begin);
+            long took = System.nanoTime() - begin;
+            if (info == null) {
+              roundTrips.remove(master);
+            } else if (waitMillis == 0) {
+              roundTrips.put(master, took);
+            }
+            listener.onAnswer(master, info, roundTrips.getOrDefault(master, took));
             answered(master, info, failure);
           });
     }
@@ -334,7 +352,7 @@ final class LeaderFinder {
       return;
     }
     if (wanted.getAsBoolean()) {
-      ask(master);
+      ask(master, roundTrips.containsKey(master) ? WAIT_MILLIS : 0);
     } else {
       search = null;
       doubted = null;

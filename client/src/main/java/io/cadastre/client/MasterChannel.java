@@ -51,17 +51,20 @@ final class MasterChannel {
   /**
    * Asks the master what it is.
    *
+   * @param waitMillis how long it may wait for a new leader, before the timeout begins
    * @param answer gets either an answer or an error, on the I/O thread
    */
-  void askNodeInfo(Duration timeout, BiConsumer<NodeInfo, MetadataException> answer) {
+  void askNodeInfo(
+      int waitMillis, Duration timeout, BiConsumer<NodeInfo, MetadataException> answer) {
     ManagedChannel target = channel();
     // A refused connection would otherwise be tried again only after a second or more.
     target.resetConnectBackoff();
     CallOptions options =
-        CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        CallOptions.DEFAULT.withDeadlineAfter(
+            timeout.plusMillis(waitMillis).toNanos(), TimeUnit.NANOSECONDS);
     ClientCalls.asyncUnaryCall(
         target.newCall(AdminServiceGrpc.getGetNodeInfoMethod(), options),
-        NodeInfoRequest.getDefaultInstance(),
+        NodeInfoRequest.newBuilder().setWaitMillis(waitMillis).build(),
         new StreamObserver<>() {
           private NodeInfo info;
 

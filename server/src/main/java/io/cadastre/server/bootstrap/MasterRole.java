@@ -11,6 +11,10 @@ import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.LeaderTasks;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
@@ -29,6 +33,7 @@ final class MasterRole implements LeadershipListener, LeadershipSource {
   private volatile RaftJournal journal;
   private volatile Leadership current;
   private final LongAdder leaderChanges = new LongAdder();
+  private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
   private String lastLeader = "";
   private LeaderTasks running;
 
@@ -48,6 +53,7 @@ final class MasterRole implements LeadershipListener, LeadershipSource {
     Leadership leadership = opener.apply(term);
     running = new LeaderTasks(leadership, tasks);
     current = leadership;
+    wake();
     LOG.info(
         "This master leads in term {} (write gate open after {} ms)",
         term,
@@ -73,7 +79,23 @@ final class MasterRole implements LeadershipListener, LeadershipSource {
     if (!node.equals(lastLeader)) {
       leaderChanges.increment();
       lastLeader = node;
+      wake();
     }
+  }
+
+  /** Completes when this master leads, hears of another leader than before, or after this long. */
+  CompletableFuture<Void> news(long millis) {
+    CompletableFuture<Void> news = new CompletableFuture<>();
+    waiting.add(news);
+    news.thenRun(() -> waiting.remove(news));
+    if (current != null) {
+      news.complete(null);
+    }
+    return news.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void wake() {
+    waiting.forEach(news -> news.complete(null));
   }
 
   /** How often this master has seen another leader than before. */

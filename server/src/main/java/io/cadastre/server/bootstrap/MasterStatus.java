@@ -91,6 +91,11 @@ final class MasterStatus implements NodeStatus, HealthSource {
     return all;
   }
 
+  @Override
+  public CompletableFuture<NodeInfo> nextInfo(long waitMillis) {
+    return role.news(waitMillis).thenApply(unused -> info());
+  }
+
   private String roleName() {
     if (role.current() != null) {
       return QuorumStatus.LEADER;

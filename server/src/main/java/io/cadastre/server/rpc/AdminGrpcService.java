@@ -47,6 +47,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
   private static final long DEFAULT_CHANGE_MILLIS = 60_000;
   private static final long DEFAULT_CHECK_MILLIS = 60_000;
   private static final long SPARE_MILLIS = 5_000;
+  private static final long LONGEST_WAIT_MILLIS = 1_000;
 
   private final NodeStatus status;
   private final RaftJournal journal;
@@ -81,8 +82,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
   @Override
   public void getNodeInfo(NodeInfoRequest request, StreamObserver<NodeInfo> observer) {
-    observer.onNext(status.info());
-    observer.onCompleted();
+    long wait = Math.min(LONGEST_WAIT_MILLIS, Integer.toUnsignedLong(request.getWaitMillis()));
+    tell(
+        wait == 0 ? CompletableFuture.completedFuture(status.info()) : status.nextInfo(wait),
+        observer);
   }
 
   @Override
@@ -91,7 +94,11 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         request.getAskMembers()
             ? status.askedQuorum()
             : CompletableFuture.completedFuture(status.quorum());
-    quorum.whenComplete(
+    tell(quorum, observer);
+  }
+
+  private static <T> void tell(CompletableFuture<T> answer, StreamObserver<T> observer) {
+    answer.whenComplete(
         (info, failure) -> {
           if (failure == null) {
             observer.onNext(info);

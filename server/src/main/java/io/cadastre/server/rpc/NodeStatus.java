@@ -12,6 +12,9 @@ import java.util.concurrent.CompletableFuture;
 public interface NodeStatus {
   NodeInfo info();
 
+  /** The same as soon as this master leads or hears of a new leader, else after this long. */
+  CompletableFuture<NodeInfo> nextInfo(long waitMillis);
+
   QuorumInfo quorum();
 
   /** The same with what each member says of itself; within about a second. */

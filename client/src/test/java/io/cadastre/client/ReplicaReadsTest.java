@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 final class ReplicaReadsTest {
+  private static final Duration SOON = Duration.ofMillis(300);
   private static final Operation<FileStatus> STAT = Operation.getStatus("/a", ReadOptions.DEFAULT);
 
   private final FakeMaster leader = FakeMaster.leader("m1", 1);
@@ -81,11 +82,22 @@ final class ReplicaReadsTest {
 
   /** A client that knows all three masters, and what they do. */
   private MetadataClient client(ReadFrom from) {
+    // A master that seems silent is timed anew, and may then lose the reads to the other one.
+    return client(from, Duration.ofMinutes(1));
+  }
+
+  private MetadataClient client(ReadFrom from, Duration silentAfter) {
     MetadataClient client =
-        client(Clients.of(leader, two, three).readFrom(from).silentAfter(Duration.ofMillis(100)));
+        client(
+            Clients.of(leader, two, three)
+                .readFrom(from)
+                .silentAfter(silentAfter)
+                .probeTimeout(silentAfter.plusSeconds(1)));
     MetadataClient any = client.withReadFrom(ReadFrom.ANY);
     await().until(() -> !any.exists("/begun").served().node().equals("m1"));
     await().until(() -> two.probes.get() > 0 && three.probes.get() > 0);
+    // Behind these answers: so the client has made its choice.
+    client.admin().nodeInfos();
     List.of(leader, two, three).forEach(master -> master.received.clear());
     return client;
   }
@@ -183,6 +195,9 @@ final class ReplicaReadsTest {
     assertThat(client.exists("/b").served().node()).isNotEqualTo(first);
     behind.handler = behind::ok;
 
+    // Else it would have to be the quicker one, too.
+    (first.equals("m2") ? three : two).close();
+
     await().until(() -> client.exists("/c").served().node().equals(first));
   }
 
@@ -205,12 +220,12 @@ final class ReplicaReadsTest {
   @Test
   void whenAllOthersDieTheLeaderTakesTheReadsStepByStep() {
     MetadataClient client = client(ReadFrom.ANY);
-    FakeMaster first = named(client.exists("/a").served().node());
     client.batch(IntStream.range(0, 1_000).mapToObj(i -> STAT).toList()).forEach(Clients::get);
     await().pollDelay(Duration.ofSeconds(1)).until(() -> client.exists("/a").value());
     client.batch(IntStream.range(0, 1_000).mapToObj(i -> STAT).toList()).forEach(Clients::get);
     assertThat(received(leader)).isEmpty();
-    first.handler = call -> null;
+    two.handler = call -> null;
+    three.handler = call -> null;
     List<CompletableFuture<Answer<FileStatus>>> answers =
         client.batch(IntStream.range(0, 1_000).mapToObj(i -> STAT).toList());
 
@@ -224,7 +239,7 @@ final class ReplicaReadsTest {
 
   @Test
   void aFrozenMasterIsLeft() {
-    MetadataClient client = client(ReadFrom.ANY);
+    MetadataClient client = client(ReadFrom.ANY, SOON);
     String first = client.exists("/a").served().node();
     named(first).frozen = true;
 
@@ -237,7 +252,7 @@ final class ReplicaReadsTest {
 
   @Test
   void aSlowReadIsWaitedForWhileItsMasterIsThere() {
-    MetadataClient client = client(ReadFrom.ANY);
+    MetadataClient client = client(ReadFrom.ANY, SOON);
     FakeMaster first = named(client.exists("/a").served().node());
     first.received.clear();
     first.handler = call -> null;
@@ -338,7 +353,7 @@ final class ReplicaReadsTest {
 
   @Test
   void aFrozenMasterIsLeftInTheMiddleOfAListing() {
-    MetadataClient client = client(ReadFrom.AUTO);
+    MetadataClient client = client(ReadFrom.AUTO, SOON);
     String holder = listedBy(client);
     named(holder).lister = (request, out) -> out.onNext(page(holder, false));
     try (ListStream pages = client.list("/d")) {

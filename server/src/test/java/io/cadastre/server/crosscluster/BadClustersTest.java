@@ -11,6 +11,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutPeer;
+import io.cadastre.server.testing.JdkServers;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
  * not.
  */
 class BadClustersTest {
+  static {
+    JdkServers.configure();
+  }
+
   private static TestMaster london;
   private static TestMaster paris;
 

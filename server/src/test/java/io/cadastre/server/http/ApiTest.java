@@ -490,14 +490,16 @@ class ApiTest {
         .containsEntry("differences", (long) lines.length - 1);
   }
 
-  /** With the JDK's own setting this takes four seconds and more. */
+  /** With the JDK's own setting nearly each of them takes 40 ms. */
   @Test
   void answersOnAKeptConnectionDoNotWaitForAcknowledgements() throws Exception {
     get("/v1/status?path=/data");
-    long start = System.nanoTime();
+    int quick = 0;
     for (int i = 0; i < 100; i++) {
+      long start = System.nanoTime();
       assertThat(get("/v1/list?path=/data").statusCode()).isEqualTo(200);
+      quick += System.nanoTime() - start < Duration.ofMillis(40).toNanos() ? 1 : 0;
     }
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(3_500));
+    assertThat(quick).isGreaterThan(25);
   }
 }

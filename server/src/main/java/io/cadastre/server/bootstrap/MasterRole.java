@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 final class MasterRole implements LeadershipListener, LeadershipSource {
   private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);
 
+  /** Clients beyond these are answered at once, and ask again. */
+  static final int MOST_WAITING = 4_096;
+
   private volatile LongFunction<Leadership> opener;
   private volatile List<LeaderTask> tasks = List.of();
   private volatile RaftJournal journal;
@@ -88,7 +91,7 @@ final class MasterRole implements LeadershipListener, LeadershipSource {
     CompletableFuture<Void> news = new CompletableFuture<>();
     waiting.add(news);
     news.thenRun(() -> waiting.remove(news));
-    if (current != null) {
+    if (current != null || waiting.size() > MOST_WAITING) {
       news.complete(null);
     }
     return news.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);

@@ -24,4 +24,15 @@ class RoleNewsTest {
   void noLongerThanTheClientSays() {
     assertThat(role.news(1)).succeedsWithin(Duration.ofMinutes(1));
   }
+
+  @Test
+  void notAtAllIfTooManyWait() {
+    long millis = Duration.ofHours(1).toMillis();
+    for (int i = 0; i < MasterRole.MOST_WAITING; i++) {
+      assertThat(role.news(millis)).isNotDone();
+    }
+    assertThat(role.news(millis)).isCompleted();
+    role.leaderChanged("m1");
+    assertThat(role.news(millis)).isNotDone();
+  }
 }

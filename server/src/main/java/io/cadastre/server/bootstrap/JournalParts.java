@@ -31,7 +31,6 @@ record JournalParts(RaftJournal journal, MasterRole role, DirectoryCache cache) 
         new RaftJournal(
             raftSettings(
                 configuration,
-                storage.groupId(),
                 storage.identity(),
                 members,
                 storage.directory().raft(),
@@ -68,14 +67,13 @@ record JournalParts(RaftJournal journal, MasterRole role, DirectoryCache cache) 
 
   private static RaftSettings raftSettings(
       Configuration configuration,
-      String groupId,
       NodeIdentity identity,
       ClusterMembers members,
       Path raftDirectory,
       Optional<ReloadingTls> tls,
       boolean commitCap) {
     return new RaftSettings(
-        groupId,
+        identity.groupId().toString(),
         identity.nodeName(),
         identity.raftId(),
         raftDirectory,

@@ -79,7 +79,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     answer(
         observer,
         () -> {
-          requireSameCluster(request.getGroupId());
+          requireSameGroup(request.getGroupId());
           BorrowResult.Builder result = BorrowResult.newBuilder();
           source
               .borrow(request.getBorrower(), request.getLeastIndex())
@@ -126,19 +126,19 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     answer(
         observer,
         () -> {
-          requireSameCluster(request.getGroupId());
+          requireSameGroup(request.getGroupId());
           journal.fetching(request.getMember(), request.getIndex(), request.getPercent());
           return FetchReportResult.getDefaultInstance();
         });
   }
 
   /** Who is to join is no member yet: it needs the copy for that. */
-  private void requireSameCluster(String cluster) {
-    if (!cluster.equals(groupId)) {
+  private void requireSameGroup(String group) {
+    if (!group.equals(groupId)) {
       throw new MetadataException(
               ErrorCode.INVALID_ARGUMENT, "This master belongs to another cluster")
           .with("cluster", groupId)
-          .with("asked", cluster);
+          .with("asked", group);
     }
   }
 

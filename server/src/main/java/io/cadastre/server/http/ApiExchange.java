@@ -39,7 +39,7 @@ final class ApiExchange {
     return arguments;
   }
 
-  /** Which cluster is asked. */
+  /** The Raft group of this master, which ETags name. */
   String groupId() {
     return groupId;
   }

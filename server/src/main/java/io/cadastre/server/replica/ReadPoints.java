@@ -118,9 +118,9 @@ public final class ReadPoints {
     CompletableFuture<T> ask(Leadership leadership);
   }
 
-  private <T> CompletableFuture<T> answered(String wantedCluster, Question<T> question) {
+  private <T> CompletableFuture<T> answered(String wantedGroup, Question<T> question) {
     try {
-      if (!wantedCluster.equals(groupId)) {
+      if (!wantedGroup.equals(groupId)) {
         throw new MetadataException(
             ErrorCode.EPOCH_CHANGED, "The question is for another cluster than this one");
       }

@@ -32,7 +32,8 @@ final class RatisProperties {
     RaftServerConfigKeys.Rpc.setTimeoutMin(p, min);
     RaftServerConfigKeys.Rpc.setTimeoutMax(p, max);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, min);
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, max);
+    // A wide range lets a leader outlast pauses; a cluster that starts has none to wait for.
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, TimeDuration.min(max, min.multiply(2)));
     // The default of 10 s would keep a leader that lost its quorum for a moment, and has the
     // longest log, from standing.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(

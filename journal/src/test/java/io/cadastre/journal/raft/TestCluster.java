@@ -107,8 +107,9 @@ final class TestCluster implements AutoCloseable {
             directory.resolve(name).resolve("raft"),
             List.copyOf(members),
             "127.0.0.1",
-            Duration.ofMillis(300),
-            Duration.ofMillis(600),
+            // Longer than the pauses of a busy machine, which would else change the leader.
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(2),
             64 << 20,
             0,
             1L << 40,

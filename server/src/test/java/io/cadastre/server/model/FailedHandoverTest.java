@@ -20,6 +20,7 @@ import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class FailedHandoverTest {
   private static final Duration HANDOVER = Duration.ofSeconds(3);
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          // The leader hears one follower only, and steps down if that is silent for so long.
+          "cadastre.master.raft.election.timeout.max", "10s",
+          "cadastre.user.file.metadata.load.type", "NEVER");
 
   @Test
   void aChangeThatTheStoreMakesMeanwhileIsSettled(@TempDir Path directory) throws Exception {
     String name = "handover-" + UUID.randomUUID();
     MemoryStore store = MemoryStore.named(name);
-    try (MasterCluster cluster = ModelSettings.cluster(directory, PlantedBug.NONE);
+    try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, SETTINGS);
         MetadataClient client = cluster.client()) {
       client.mount("/rw", store.uri(), MountOptions.DEFAULT.withWritable(true));
       int down = (cluster.leader() + 1) % MasterCluster.SIZE;
@@ -71,7 +77,7 @@ class FailedHandoverTest {
     String name = "handover-" + UUID.randomUUID();
     MemoryStore store = MemoryStore.named(name);
     store.write("a/file", 1);
-    try (MasterCluster cluster = ModelSettings.cluster(directory, PlantedBug.NONE);
+    try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, SETTINGS);
         MetadataClient client = cluster.client()) {
       client.mount("/m", store.uri(), MountOptions.DEFAULT);
       int down = (cluster.leader() + 1) % MasterCluster.SIZE;

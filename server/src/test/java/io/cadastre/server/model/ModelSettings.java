@@ -14,9 +14,19 @@ final class ModelSettings {
         directory,
         bug,
         Map.of(
-            "cadastre.security.superuser", Namespace.USER,
-            "cadastre.security.supergroup", Namespace.GROUP,
+            "cadastre.security.superuser",
+            Namespace.USER,
+            "cadastre.security.supergroup",
+            Namespace.GROUP,
+            // A run has many elections and stores that hang; the model allows for more of both.
+            "cadastre.master.raft.election.timeout.min",
+            "200ms",
+            "cadastre.master.raft.election.timeout.max",
+            "400ms",
+            "cadastre.master.ufs.deadline",
+            "500ms",
             // What is not asked for is not loaded, so that the model knows what is known.
-            "cadastre.user.file.metadata.load.type", "NEVER"));
+            "cadastre.user.file.metadata.load.type",
+            "NEVER"));
   }
 }

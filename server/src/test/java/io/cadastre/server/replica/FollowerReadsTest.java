@@ -20,6 +20,7 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -58,11 +60,23 @@ class FollowerReadsTest {
         new MasterCluster(
             directory.resolve("masters"),
             PlantedBug.NONE,
-            Map.of("cadastre.master.read.wait.max", "1s"));
+            Map.of("cadastre.master.read.wait.max", "3s"));
     client = cluster.client();
     for (String address : cluster.addresses()) {
       channels.add(NettyChannelBuilder.forTarget(address).usePlaintext().build());
     }
+    awaitAllAnswer();
+  }
+
+  /** A master that has just started refuses reads until it has heard the leader. */
+  private void awaitAllAnswer() {
+    await()
+        .atMost(MasterCluster.PATIENCE)
+        .ignoreException(StatusRuntimeException.class)
+        .until(
+            () ->
+                IntStream.range(0, MasterCluster.SIZE)
+                    .noneMatch(master -> ask(master, mounts()).hasError()));
   }
 
   @AfterAll
@@ -213,6 +227,7 @@ class FollowerReadsTest {
   @ValueSource(booleans = {true, false})
   @Order(6)
   void withoutAMajorityOldStateIsToldAsOldAndNewStateIsRefusedWithTheReason(boolean led) {
+    awaitAllAnswer();
     int leader = cluster.leader();
     int left = led ? leader : (leader + 1) % MasterCluster.SIZE;
     assertThat(ask(left, mounts()).hasError()).isFalse();

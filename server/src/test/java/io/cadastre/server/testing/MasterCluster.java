@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 public final class MasterCluster implements AutoCloseable {
   public static final int SIZE = 3;
 
-  /** A busy machine may elect nobody for a minute, as these election timeouts are short. */
+  /** A busy machine may elect nobody for a minute, if election timeouts are short. */
   public static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final String SUPERUSER = "admin";
@@ -136,11 +136,11 @@ public final class MasterCluster implements AutoCloseable {
     settings.put("cadastre.master.name", name(member));
     settings.put("cadastre.master.storage.dir", storage(member).toString());
     settings.put("cadastre.master.http.enabled", "false");
-    settings.put("cadastre.master.raft.election.timeout.min", "200ms");
-    settings.put("cadastre.master.raft.election.timeout.max", "400ms");
+    // Longer than the pauses of a busy machine: the leader changes only when a test says so.
+    settings.put("cadastre.master.raft.election.timeout.min", "1500ms");
+    settings.put("cadastre.master.raft.election.timeout.max", "3s");
     settings.put("cadastre.master.raft.segment.size", "1MB");
     settings.put("cadastre.master.raft.log.preservation", "0");
-    settings.put("cadastre.master.ufs.deadline", "500ms");
     // It goes by the wall clock, and a run must be the same when it is repeated.
     settings.put("cadastre.master.ufs.breaker.failures", "0");
     settings.put("cadastre.master.store.block.cache", "8MB");

@@ -63,7 +63,8 @@ public final class TestMaster implements AutoCloseable {
     settings.put("cadastre.master.http.enabled", "false");
     this.httpPort = ports.get(2);
     settings.put("cadastre.master.raft.election.timeout.min", "100ms");
-    settings.put("cadastre.master.raft.election.timeout.max", "200ms");
+    // Even a lone leader steps down after a pause of its process of three times this.
+    settings.put("cadastre.master.raft.election.timeout.max", "2s");
     settings.put("cadastre.master.raft.segment.size", "1MB");
     settings.put("cadastre.security.superuser", "admin");
   }

@@ -110,7 +110,7 @@ final class LoneLeader implements AutoCloseable {
         List.of(new ClusterMember("m1", "127.0.0.1", FreePorts.find(1).get(0), 1, 2)),
         "127.0.0.1",
         Duration.ofMillis(100),
-        Duration.ofMillis(200),
+        Duration.ofSeconds(2),
         1 << 20,
         0,
         1L << 40,

@@ -71,6 +71,11 @@ public final class ReplicaReads {
   public AppliedView view(Recency recency) {
     AppliedView view = engine.view();
     try {
+      if (view.clusterId().isEmpty()) {
+        throw new MetadataException(
+            ErrorCode.UNAVAILABLE,
+            "This master has no namespace yet: it is new, or has not joined its cluster");
+      }
       recency.check(view);
       return view;
     } catch (RuntimeException e) {

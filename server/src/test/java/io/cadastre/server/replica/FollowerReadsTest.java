@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -253,5 +254,39 @@ class FollowerReadsTest {
     assertThat(local.getMounts().getMountsList()).hasSize(1);
     assertThat(local.getServed().getAgeMillis()).isGreaterThan(500);
     cluster.startAll();
+  }
+
+  /** An empty disk is no old state of the namespace: "not found" would be a wrong answer. */
+  @Test
+  @Order(7)
+  void aMasterWithoutANamespaceRefusesEvenLocalReads() {
+    cluster.killAll();
+    IntStream.range(0, MasterCluster.SIZE).forEach(cluster::replaceDisk);
+    cluster.startAll();
+    for (ReadLevel level : List.of(ReadLevel.LOCAL, ReadLevel.SESSION)) {
+      CallResponse found =
+          await()
+              .atMost(MasterCluster.PATIENCE)
+              .ignoreException(StatusRuntimeException.class)
+              .until(() -> ask(0, exists("/").setReadLevel(level)), Objects::nonNull);
+      ListRequest root =
+          ListRequest.newBuilder()
+              .setPath("/")
+              .setCaller(ADMIN)
+              .setAnyMaster(true)
+              .setReadLevel(level)
+              .build();
+      ListPage listed = MetadataServiceGrpc.newBlockingStub(channels.get(0)).list(root).next();
+      assertThat(
+              List.of(
+                  found.getError(),
+                  listed.getError(),
+                  ask(0, mounts().setReadLevel(level)).getError()))
+          .allSatisfy(
+              error -> {
+                assertThat(error.getCode()).isEqualTo("UNAVAILABLE");
+                assertThat(error.getMessage()).contains("no namespace yet");
+              });
+    }
   }
 }

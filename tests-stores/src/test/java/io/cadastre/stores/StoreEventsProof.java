@@ -60,6 +60,11 @@ class StoreEventsProof {
   void whatIsToldIsSeenSoonAndWhatIsLostIsFound(@TempDir Path directory) throws Exception {
     Map<String, String> settings =
         Map.of(
+            // The product's defaults: the election is part of what is measured.
+            "cadastre.master.raft.election.timeout.min",
+            "500ms",
+            "cadastre.master.raft.election.timeout.max",
+            "900ms",
             "cadastre.master.store.events.compare.interval",
             COMPARED_SECONDS + "s",
             "cadastre.master.ufs.deadline",

@@ -84,9 +84,8 @@
     <os.plugin.version>1.7.1</os.plugin.version>
 
     <surefire.forks>3</surefire.forks>
-    <!-- The slower of the two compilers costs a test more than its code gains. The sizes spare full collections, which
-         pause a cluster. Only Linux knows the option for huge pages. -->
-    <surefire.jvm>-Xms768m -Xmx768m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</surefire.jvm>
+    <!-- The slower of the two compilers costs a test more than its code gains. -->
+    <surefire.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm>
   </properties>
 
   <dependencyManagement>

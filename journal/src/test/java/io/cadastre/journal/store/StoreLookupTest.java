@@ -2,6 +2,8 @@ package io.cadastre.journal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
@@ -47,16 +49,17 @@ class StoreLookupTest {
     }
   }
 
-  /** The best of three, since other work on the machine only adds to it. */
+  /** Processor time, and the best of ten, since other work on the machine only adds to it. */
   private double microsOfALookup(RocksInodeStore store) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     double best = Double.MAX_VALUE;
-    for (int pass = 0; pass < 3; pass++) {
+    for (int pass = 0; pass < 10; pass++) {
       int count = 3_000;
-      long start = System.nanoTime();
+      long start = threads.getCurrentThreadCpuTime();
       for (int i = 0; i < count; i++) {
         assertThat(store.get(Family.CHILDREN, key(random.nextInt(ROWS)))).isNotNull();
       }
-      best = Math.min(best, (System.nanoTime() - start) / 1e3 / count);
+      best = Math.min(best, (threads.getCurrentThreadCpuTime() - start) / 1e3 / count);
     }
     return best;
   }

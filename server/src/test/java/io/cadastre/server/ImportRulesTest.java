@@ -34,7 +34,8 @@ class ImportRulesTest {
           List.of("replica"),
           List.of("sync"),
           List.of("transaction"),
-          List.of("lock", "cache", "mount"));
+          List.of("lock", "cache", "mount"),
+          List.of("admission"));
 
   private static final List<List<String>> SYNC_LAYERS =
       List.of(

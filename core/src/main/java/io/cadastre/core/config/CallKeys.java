@@ -23,10 +23,27 @@ public interface CallKeys {
       key("cadastre.master.calls.max", ValueTypes.integer(1, 10_000_000, "calls"))
           .defaultValue("10000")
           .doc(
-              "The maximum number of calls in progress on one master, for all clients together."
-                  + " Further calls fail with BUSY. The master stops reading from a client's stream"
-                  + " while that client has half of this number in progress. At most a quarter may"
-                  + " wait for the store of one mount.");
+              "The maximum number of calls in progress on one master, over gRPC and HTTP together."
+                  + " Each user gets a share: up to 84 % for a user who is alone. Further calls are"
+                  + " queued. The master stops reading from a client's stream while that client has"
+                  + " half of this number open. At most a quarter may wait for the store of one"
+                  + " mount.");
+
+  ConfigKey<Integer> QUEUE_MAX =
+      key("cadastre.master.queue.max", ValueTypes.integer(1, 10_000_000, "calls"))
+          .defaultValue("10000")
+          .doc(
+              "The maximum number of calls that wait for room in their user's share of"
+                  + " `cadastre.master.calls.max`. As many listings may wait for a view. Each user"
+                  + " gets a share of the queue; further calls fail with BUSY.");
+
+  ConfigKey<Duration> QUEUE_TIMEOUT =
+      key("cadastre.master.queue.timeout", DurationType.between("0", "1h"))
+          .defaultValue("5s")
+          .doc(
+              "How long a call or listing waits for room in its user's share before it fails with"
+                  + " BUSY. It never waits for more than half of its own timeout. 0 disables"
+                  + " queueing.");
 
   ConfigKey<Integer> PLANNER_THREADS =
       key("cadastre.master.planner.threads", ValueTypes.integer(1, 1024, "threads"))
@@ -61,7 +78,7 @@ public interface CallKeys {
       key("cadastre.master.operations.max", ValueTypes.integer(1, 1_000_000_000, "operations"))
           .defaultValue("1000000")
           .doc(
-              "The number of responses that are retained for retries. Above this number,"
-                  + " responses older than 2 minutes are removed early, and a retry that needs one"
-                  + " gets OPERATION_ID_EXPIRED. No write is refused.");
+              "The number of responses that are retained for retries. Above this number, the"
+                  + " users with more than a fair share lose their responses after 2 minutes, and a"
+                  + " retry that needs one gets OPERATION_ID_EXPIRED. No write is refused.");
 }

@@ -50,12 +50,16 @@ public interface NamespaceKeys {
           .defaultValue("64")
           .doc(
               "The maximum number of open views on one master. A view is the point-in-time"
-                  + " state that a listing reads. A listing that needs one more fails with BUSY.");
+                  + " state that a listing reads. Each user gets a share, and"
+                  + " further listings are queued.");
 
   ConfigKey<Duration> LIST_VIEW_IDLE =
       key("cadastre.master.list.view.idle", DurationType.between("1s", "24h"))
           .defaultValue("60s")
-          .doc("A view is closed if its listing requests no page for this long.");
+          .doc(
+              "How long the view of an interrupted listing is kept for resuming. A listing whose"
+                  + " client reads nothing for this long loses its view as soon as another listing waits"
+                  + " for one.");
 
   ConfigKey<Duration> LIST_VIEW_LIFE =
       key("cadastre.master.list.view.ttl", DurationType.between("1s", "24h"))

@@ -26,7 +26,7 @@ public final class MetricNames {
       CALLS
           .gauge("cadastre.calls.in.progress")
           .unit("calls")
-          .advice("At `cadastre.master.calls.max`, further calls fail with BUSY.")
+          .advice("Near `cadastre.master.calls.max`, further calls are queued.")
           .help("Calls in progress.");
   public static final MetricName CALLS_REPEATED =
       CALLS
@@ -38,9 +38,40 @@ public final class MetricNames {
           .gauge("cadastre.operations.stored")
           .unit("responses")
           .advice(
-              "Above `cadastre.master.operations.max`, responses are retained for only 2"
-                  + " minutes. HTTP clients should [acknowledge them](../clients/http.md#retries).")
+              "Above `cadastre.master.operations.max`, the users with the most responses keep"
+                  + " them for only 2 minutes. HTTP clients should [acknowledge them](../clients/http.md#retries).")
           .help("Responses that are retained for retries.");
+
+  private static final MetricGroup ADMISSION = group("Fair shares");
+  public static final MetricName ADMISSION_USED =
+      ADMISSION
+          .gauge("cadastre.admission.used", "limit")
+          .unit("slots")
+          .help(
+              "Slots in use. The limit is `calls` (`cadastre.master.calls.max`) or `views`"
+                  + " (`cadastre.master.list.views.max`).");
+  public static final MetricName ADMISSION_USERS =
+      ADMISSION
+          .gauge("cadastre.admission.users", "limit")
+          .unit("users")
+          .help("Users who share the slots in use.");
+  public static final MetricName ADMISSION_QUEUED =
+      ADMISSION
+          .gauge("cadastre.admission.queued", "limit")
+          .unit("calls")
+          .advice("If it stays above 0, a user sends more than its share allows.")
+          .help("Calls and listings that wait for room in their user's share.");
+  public static final MetricName ADMISSION_WAIT_MICROS =
+      ADMISSION
+          .timer("cadastre.admission.wait.micros", "limit")
+          .help("Time in the queue, of the requests that were queued and then admitted.");
+  public static final MetricName ADMISSION_REFUSED =
+      ADMISSION
+          .counter("cadastre.admission.refused", "limit", "reason")
+          .unit("calls")
+          .advice("If it rises, see [Fair shares](../operating/fair-shares.md).")
+          .help(
+              "Calls and listings that failed with BUSY. The reason is `queue_full` or `timeout`.");
 
   private static final MetricGroup JOURNAL = group("Journal");
   public static final MetricName JOURNAL_ENTRIES =
@@ -603,7 +634,7 @@ public final class MetricNames {
       LISTINGS
           .gauge("cadastre.views.open")
           .unit("views")
-          .advice("At `cadastre.master.list.views.max`, new listings fail with BUSY.")
+          .advice("Near `cadastre.master.list.views.max`, new listings are queued.")
           .help("Point-in-time views that listings hold open.");
   public static final MetricName VIEWS_EXPIRED =
       LISTINGS
@@ -611,7 +642,7 @@ public final class MetricNames {
           .unit("views")
           .advice(
               "If it rises, listings exceed `cadastre.master.list.view.idle` or"
-                  + " `cadastre.master.list.view.ttl`.")
+                  + " `cadastre.master.list.view.ttl`, or stall while others wait for a view.")
           .help("Views that were closed before their listing finished.");
   public static final MetricName LIST_ENTRIES =
       LISTINGS

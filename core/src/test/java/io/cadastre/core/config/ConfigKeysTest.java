@@ -88,6 +88,8 @@ class ConfigKeysTest {
       cadastre.master.call.timeout = 30s
       cadastre.master.read.wait.max = 2s
       cadastre.master.calls.max = 10000
+      cadastre.master.queue.max = 10000
+      cadastre.master.queue.timeout = 5s
       cadastre.master.planner.threads = max(2, cores)
       cadastre.master.lock.timeout = 10s
       cadastre.master.lock.exclusive.grace = 50ms

@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.server.admission.FairExecutor;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,17 +17,23 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class MasterExecutors implements AutoCloseable {
   private static final int PLANNER_QUEUE = 20_000;
-  private static final int SCAN_QUEUE = 1_000;
+  private static final int STORE_QUEUE = 1_000;
   private static final int ADMIN_QUEUE = 64;
 
+  /** A count keeps its thread for long, so the scan pool has threads for several busy users. */
+  private static final int BUSY_SCAN_USERS = 3;
+
+  private final ThreadPoolExecutor plannerPool;
+  private final ThreadPoolExecutor scanPool;
+
   /** Plans operations and answers reads. */
-  final ThreadPoolExecutor planner;
+  final FairExecutor planner;
 
   /** Builds answers and hands them to the network. */
   final ThreadPoolExecutor responders;
 
   /** Listings, counts: what reads many rows. */
-  final ThreadPoolExecutor scans;
+  final FairExecutor scans;
 
   /** Admin calls that wait for the disk or the quorum. */
   final ThreadPoolExecutor admin;
@@ -44,11 +51,15 @@ final class MasterExecutors implements AutoCloseable {
   final ScheduledExecutorService timer;
 
   MasterExecutors(String node, int plannerThreads, int storeThreads, int prefetchThreads) {
-    planner = pool(node + "-plan", plannerThreads, PLANNER_QUEUE);
+    plannerPool = pool(node + "-plan", plannerThreads, PLANNER_QUEUE);
+    planner = new FairExecutor(plannerPool, plannerThreads, plannerThreads, PLANNER_QUEUE);
     responders = pool(node + "-respond", 2, PLANNER_QUEUE);
-    scans = pool(node + "-scan", Math.max(4, plannerThreads), SCAN_QUEUE);
+    int scansPerUser = Math.max(4, plannerThreads);
+    int scanThreads = BUSY_SCAN_USERS * scansPerUser;
+    scanPool = pool(node + "-scan", scanThreads, PLANNER_QUEUE);
+    scans = new FairExecutor(scanPool, scanThreads, scansPerUser, PLANNER_QUEUE);
     admin = pool(node + "-admin", 4, ADMIN_QUEUE);
-    stores = pool(node + "-store", storeThreads, SCAN_QUEUE);
+    stores = pool(node + "-store", storeThreads, STORE_QUEUE);
     syncs = Executors.newCachedThreadPool(threads(node + "-sync"));
     prefetch =
         prefetchThreads == 0 ? null : pool(node + "-prefetch", prefetchThreads, PLANNER_QUEUE);
@@ -79,8 +90,10 @@ final class MasterExecutors implements AutoCloseable {
 
   @Override
   public void close() {
+    planner.close();
+    scans.close();
     for (ExecutorService executor :
-        new ExecutorService[] {planner, responders, scans, admin, stores, syncs, timer}) {
+        new ExecutorService[] {plannerPool, responders, scanPool, admin, stores, syncs, timer}) {
       executor.shutdownNow();
     }
     if (prefetch != null) {

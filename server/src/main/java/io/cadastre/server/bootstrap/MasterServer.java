@@ -10,11 +10,14 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
 import io.cadastre.server.call.CallerResolver;
@@ -314,11 +317,13 @@ public final class MasterServer implements AutoCloseable {
                     "'" + name + "' is not in cadastre.cluster.members " + members.names()));
   }
 
-  private static ListViews listViews(Configuration configuration) {
+  private ListViews listViews(Configuration configuration) {
     return new ListViews(
-        configuration.get(ConfigKeys.LIST_VIEWS_MAX),
+        Admission.Settings.of(Limit.VIEWS, configuration),
         configuration.get(ConfigKeys.LIST_VIEW_IDLE),
-        configuration.get(ConfigKeys.LIST_VIEW_LIFE));
+        configuration.get(ConfigKeys.LIST_VIEW_LIFE),
+        TimeSource.system(),
+        metrics);
   }
 
   private void haltIfDifferent(String name, FatalHandler fatal) {
@@ -378,7 +383,7 @@ public final class MasterServer implements AutoCloseable {
             self.rpcPort(),
             name,
             storage.clusterId(),
-            configuration.get(ConfigKeys.CALLS_MAX),
+            Admission.Settings.of(Limit.CALLS, configuration),
             configuration.get(ConfigKeys.CALL_TIMEOUT).toMillis(),
             tls),
         new RpcServer.Services(
@@ -513,7 +518,7 @@ public final class MasterServer implements AutoCloseable {
       views.sweep();
       memberMetrics.update();
       replica.sweep(leadership);
-      rpc.checkTokens();
+      rpc.sweep();
       if (journal.hasLostItsVote()) {
         again("it became a reader");
       }

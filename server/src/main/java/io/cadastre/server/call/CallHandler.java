@@ -99,7 +99,7 @@ public final class CallHandler {
               : TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
       Caller known = caller;
       namespace
-          .call(request, caller, arrivalNanos, start + timeout)
+          .call(request, caller, arrivalNanos, arrivalNanos + timeout)
           .whenComplete(
               (response, failure) -> finish(request, known, start, response, failure, answer));
     } catch (RuntimeException e) {

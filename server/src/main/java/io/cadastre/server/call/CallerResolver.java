@@ -88,6 +88,11 @@ public final class CallerResolver {
     }
   }
 
+  /** Whether the caller is a super-user or a member of the operators' group. */
+  boolean isOperator(Caller caller) {
+    return caller.superuser() || caller.groups().contains(names.operators());
+  }
+
   /** Whether the peer has authenticated, or does not have to. */
   public boolean isAuthenticated(Principal principal) {
     return authentication.contains(Authentication.SIMPLE) || hasValidProof(principal);

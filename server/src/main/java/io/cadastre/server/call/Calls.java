@@ -4,13 +4,17 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -22,33 +26,37 @@ public final class Calls {
   private final Authenticator authenticator;
   private final CallerResolver callers;
   private final CallHandler handler;
-  private final CallPermits permits;
+  private final CallAdmission admission;
   private final Executor planner;
+  private final Executor scans;
   private final AuditLog audit;
   private final Settings settings;
 
   /**
-   * @param most calls that may be in progress
    * @param defaultTimeoutMillis for calls that do not say
    */
-  public record Settings(String node, String clusterId, int most, long defaultTimeoutMillis) {}
+  public record Settings(String node, String clusterId, long defaultTimeoutMillis) {}
 
   /**
    * @param planner runs calls; bounded
+   * @param scans runs listings; bounded
    */
   public Calls(
       NamespaceService namespace,
       Authenticator authenticator,
       CallerResolver callers,
       CallHandler handler,
+      Admission admission,
       Executor planner,
+      Executor scans,
       AuditLog audit,
       Settings settings) {
     this.namespace = namespace;
     this.authenticator = authenticator;
     this.callers = callers;
     this.handler = handler;
-    this.permits = new CallPermits(settings.most());
+    this.admission = new CallAdmission(admission, callers, settings.defaultTimeoutMillis());
+    this.scans = scans;
     this.planner = planner;
     this.audit = audit;
     this.settings = settings;
@@ -59,8 +67,8 @@ public final class Calls {
     return handler;
   }
 
-  public CallPermits permits() {
-    return permits;
+  public CallAdmission admission() {
+    return admission;
   }
 
   public AuditLog audit() {
@@ -83,33 +91,69 @@ public final class Calls {
   }
 
   /**
-   * Runs one call.
+   * Runs one call as soon as its user's share allows, or answers BUSY. Never blocks.
    *
-   * @param answer called once, on any thread
+   * @param answer called once, on any thread, unless the call is cancelled while it is queued
+   * @return only for {@link Permit#cancel}; the call releases it by itself
    */
-  public void call(CallRequest request, Principal principal, Consumer<CallResponse> answer) {
+  public Permit call(CallRequest request, Principal principal, Consumer<CallResponse> answer) {
     long arrival = System.nanoTime();
-    if (!permits.take(1)) {
-      answer.accept(CallPermits.busy(request));
-      return;
+    return admit(
+        admission.user(request, principal),
+        request.getTimeoutMillis(),
+        new Start(
+            planner,
+            permit ->
+                handler.handle(
+                    request,
+                    request.getCaller(),
+                    "",
+                    principal,
+                    arrival,
+                    response -> {
+                      permit.close();
+                      answer.accept(withNode(response));
+                    }),
+            busy -> answer.accept(CallAdmission.refusals(List.of(request), busy).get(0))));
+  }
+
+  /** Hands admitted work to a pool, in its user's name. */
+  private record Start(Executor pool, Consumer<Permit> work, Consumer<MetadataException> refusal)
+      implements Admission.Listener {
+    @Override
+    public void admitted(Permit permit) {
+      try {
+        permit.user().on(pool).execute(() -> work.accept(permit));
+      } catch (RejectedExecutionException e) {
+        permit.close();
+        refused(MetadataExceptions.unwrap(e));
+      }
     }
-    try {
-      planner.execute(
-          () ->
-              handler.handle(
-                  request,
-                  request.getCaller(),
-                  "",
-                  principal,
-                  arrival,
-                  response -> {
-                    permits.give(1);
-                    answer.accept(withNode(response));
-                  }));
-    } catch (RejectedExecutionException e) {
-      permits.give(1);
-      answer.accept(CallPermits.busy(request));
+
+    @Override
+    public void refused(MetadataException busy) {
+      refusal.accept(busy);
     }
+  }
+
+  /**
+   * Counts other work than {@link #call} and {@link #list} as one call in progress, until the
+   * permit is closed. Never blocks.
+   *
+   * @param timeoutMillis 0 for the default
+   */
+  public Permit admit(User user, int timeoutMillis, Admission.Listener listener) {
+    return admission.request(user, timeoutMillis, listener);
+  }
+
+  /** Whose share a request counts against. Never fails. */
+  public User user(io.cadastre.core.api.proto.Caller requested, Principal principal) {
+    return admission.user(requested, principal);
+  }
+
+  /** Runs a caller's tasks that read many rows, in turn with those of other users. */
+  public Executor scans(Caller caller) {
+    return caller.share().on(scans);
   }
 
   /**
@@ -134,13 +178,41 @@ public final class Calls {
   }
 
   /**
-   * Opens a listing; close it. Called on a thread that may read the store.
+   * Opens a listing; close it. Until it is open, it counts as a call in progress. Never blocks.
    *
    * @param caller as {@link #caller} has found
+   * @return fails with BUSY if the user's share of calls or views has no room in time
    */
   public CompletableFuture<Listing> list(ListRequest request, Caller caller) {
-    return namespace.list(
-        request, caller, System.nanoTime(), deadlineNanos(request.getTimeoutMillis()));
+    long arrival = System.nanoTime();
+    CompletableFuture<Listing> opened = new CompletableFuture<>();
+    admit(
+        caller.share(),
+        request.getTimeoutMillis(),
+        new Start(
+            scans,
+            permit ->
+                open(request, caller, arrival)
+                    .whenComplete(
+                        (listing, failure) -> {
+                          permit.close();
+                          if (failure != null) {
+                            opened.completeExceptionally(failure);
+                          } else if (!opened.complete(listing)) {
+                            listing.close();
+                          }
+                        }),
+            opened::completeExceptionally));
+    return opened;
+  }
+
+  private CompletableFuture<Listing> open(ListRequest request, Caller caller, long arrivalNanos) {
+    long deadline = arrivalNanos + admission.timeoutNanos(request.getTimeoutMillis());
+    try {
+      return namespace.list(request, caller, arrivalNanos, deadline);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /**
@@ -170,13 +242,5 @@ public final class Calls {
    */
   public void check(Right right, Principal principal) {
     callers.check(right, principal);
-  }
-
-  private long deadlineNanos(int timeoutMillis) {
-    long millis =
-        timeoutMillis == 0
-            ? settings.defaultTimeoutMillis()
-            : Integer.toUnsignedLong(timeoutMillis);
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
   }
 }

@@ -99,7 +99,7 @@ public final class NamespaceReads {
                     need,
                     pass,
                     (view, unused) -> CallResponse.newBuilder().setCount(count(view, path, call))),
-            scans);
+            call.caller().share().on(scans));
   }
 
   CompletableFuture<CallResponse.Builder> mounts(Call call) {
@@ -148,14 +148,21 @@ public final class NamespaceReads {
                 deadlineNanos)
             : ReadNeed.ofState(recency, arrivalNanos, deadlineNanos);
     CompletableFuture<ReadPass> ready = replica.ready(need, leaderships::require);
+    Executor turns = caller.share().on(scans);
     if (need.depth() == SyncDepth.ALL && need.sync().getFreshTables()) {
-      ready = ready.thenComposeAsync(pass -> withTablesBelow(need, pass, caller), scans);
+      ready = ready.thenComposeAsync(pass -> withTablesBelow(need, pass, caller), turns);
     }
-    return ready.thenApply(
-        pass -> {
-          AppliedView view = replica.view(recency);
-          return lists.open(request, caller, view, served(view, pass));
-        });
+    // Only now, so that a listing that waits for a store holds no slot.
+    return ready.thenCompose(
+        pass ->
+            lists.admit(
+                caller,
+                deadlineNanos,
+                turns,
+                slot -> {
+                  AppliedView view = replica.view(recency);
+                  return lists.open(request, caller, slot, view, served(view, pass));
+                }));
   }
 
   /** Syncs the tables that a recursive listing passes through; keeps the first stale reason. */

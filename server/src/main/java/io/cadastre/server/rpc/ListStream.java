@@ -3,7 +3,6 @@ package io.cadastre.server.rpc;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.listing.Listing;
@@ -20,10 +19,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  * thread while it waits.
  */
 final class ListStream {
-  /** Opens the listing, behind the read gate. */
+  /** Opens the listing without blocking. */
   interface Opener {
     CompletableFuture<Listing> open();
   }
+
+  private static final int PAGES_PER_TURN = 4;
 
   private final ServerCallStreamObserver<byte[]> client;
   private final ListRequest request;
@@ -51,40 +52,33 @@ final class ListStream {
   }
 
   void start(Opener opener) {
-    try {
-      scans.execute(
-          () -> {
-            try {
-              opener
-                  .open()
-                  .whenComplete(
-                      (opened, failure) -> {
-                        if (failure != null) {
-                          fail(MetadataExceptions.unwrap(failure));
-                        } else {
-                          listing = opened;
-                          opened.onOverdue(this::schedule);
-                          schedule();
-                        }
-                      });
-            } catch (RuntimeException e) {
-              fail(MetadataExceptions.unwrap(e));
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      fail(MetadataExceptions.unwrap(e));
-    }
+    opener
+        .open()
+        .whenComplete(
+            (opened, failure) -> {
+              if (failure != null) {
+                fail(MetadataExceptions.unwrap(failure));
+              } else {
+                listing = opened;
+                opened.onOverdue(this::schedule);
+                schedule();
+              }
+            });
   }
 
   /** Has it pumped. Nothing yet while it is not open: the opener comes by here with the listing. */
   private void schedule() {
     Listing open = listing;
     if (open != null && pumping.getAndIncrement() == 0) {
-      try {
-        scans.execute(this::pump);
-      } catch (RejectedExecutionException e) {
-        refused(open, e);
-      }
+      submit(open);
+    }
+  }
+
+  private void submit(Listing open) {
+    try {
+      scans.execute(this::pump);
+    } catch (RejectedExecutionException e) {
+      refused(open, e);
     }
   }
 
@@ -104,32 +98,35 @@ final class ListStream {
     int seen;
     do {
       seen = pumping.get();
-      sendPages();
+      if (sendPages()) {
+        submit(listing);
+        return;
+      }
     } while (!pumping.compareAndSet(seen, 0));
   }
 
-  private void sendPages() {
+  /** Returns true if it has stopped only to let other listings have the thread. */
+  private boolean sendPages() {
     Listing open = listing;
     if (open == null || over) {
-      return;
+      return false;
     }
     try {
-      while (!client.isCancelled()) {
+      for (int pages = 0; !client.isCancelled(); pages++) {
         // First of all: a client that takes nothing more may not keep the view either.
-        if (!open.isLive()) {
-          throw new MetadataException(
-              ErrorCode.VIEW_EXPIRED,
-              "The listing exceeded the time limit for holding a consistent view");
-        }
+        open.checkLive();
         if (!client.isReady()) {
-          return;
+          return false;
+        }
+        if (pages == PAGES_PER_TURN) {
+          return true;
         }
         client.onNext(open.nextPage());
         if (open.isComplete()) {
           end(open);
           client.onCompleted();
           audit("OK");
-          return;
+          return false;
         }
       }
       end(open);
@@ -138,6 +135,7 @@ final class ListStream {
       end(open);
       fail(MetadataExceptions.unwrap(e));
     }
+    return false;
   }
 
   private void end(Listing open) {

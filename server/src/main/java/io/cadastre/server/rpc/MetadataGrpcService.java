@@ -13,6 +13,7 @@ import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.Permit;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.namespace.SyncCommands;
 import io.cadastre.server.sync.Loads;
@@ -85,13 +86,16 @@ public final class MetadataGrpcService {
   }
 
   private void call(CallRequest request, StreamObserver<CallResponse> observer) {
-    calls.call(
-        request,
-        AuthInterceptor.current(),
-        response -> {
-          observer.onNext(response);
-          observer.onCompleted();
-        });
+    // gRPC accepts the handler only until this method returns, and never runs it before that.
+    Permit permit =
+        calls.call(
+            request,
+            AuthInterceptor.current(),
+            response -> {
+              observer.onNext(response);
+              observer.onCompleted();
+            });
+    ((ServerCallStreamObserver<CallResponse>) observer).setOnCancelHandler(permit::cancel);
   }
 
   private StreamObserver<RequestFrame> pipeline(StreamObserver<ResponseFrame> observer) {
@@ -103,7 +107,7 @@ public final class MetadataGrpcService {
         calls.node(),
         AuthInterceptor.current(),
         maxOpenOfOne,
-        calls.permits());
+        calls.admission());
   }
 
   private Caller caller(
@@ -124,7 +128,7 @@ public final class MetadataGrpcService {
             (ServerCallStreamObserver<byte[]>) observer,
             request,
             caller,
-            executors.scans(),
+            calls.scans(caller),
             calls.audit())
         .start(() -> calls.list(request, caller));
   }
@@ -159,8 +163,8 @@ public final class MetadataGrpcService {
                 : TimeUnit.MILLISECONDS.toNanos(
                     Integer.toUnsignedLong(request.getTimeoutMillis())));
     try {
-      executors
-          .scans()
+      calls
+          .scans(caller)
           .execute(
               () -> {
                 try {
@@ -193,8 +197,8 @@ public final class MetadataGrpcService {
             calls.audit(),
             READER_PATIENCE);
     try {
-      executors
-          .scans()
+      calls
+          .scans(caller)
           .execute(
               () -> {
                 try {

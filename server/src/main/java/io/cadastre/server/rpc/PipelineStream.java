@@ -7,14 +7,20 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.call.CallAdmission;
 import io.cadastre.server.call.CallHandler;
-import io.cadastre.server.call.CallPermits;
 import io.cadastre.server.call.Principal;
+import io.cadastre.server.transaction.MetadataExceptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,8 +33,8 @@ import java.util.function.Consumer;
  * their order; one of lookups, which need none, is cut into several. Answers leave in frames that
  * carry whatever is ready. The next frame is asked for only while fewer than a limit of calls are
  * open and few bytes of answers wait to be read, so a client that sends faster than it reads is
- * held back by the network, not by memory. What all clients together have too many of is answered
- * BUSY.
+ * held back by the network, not by memory. The calls of one user in a frame are admitted, queued or
+ * refused together.
  */
 final class PipelineStream implements StreamObserver<RequestFrame> {
   private static final int FRAME_RESPONSES = 512;
@@ -43,6 +49,9 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
    */
   private static final int RUN_OF_CALLS = 32;
 
+  /** Calls that a task runs before it lets other users have the thread. */
+  private static final int CALLS_PER_TURN = 4 * RUN_OF_CALLS;
+
   private final ServerCallStreamObserver<ResponseFrame> client;
   private final CallHandler handler;
   private final Executor planner;
@@ -50,7 +59,8 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   private final String node;
   private final Principal principal;
   private final int maxOpen;
-  private final CallPermits permits;
+  private final CallAdmission admission;
+  private final Set<Permit> queued = ConcurrentHashMap.newKeySet();
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger owedRequests = new AtomicInteger();
   private final ConcurrentLinkedQueue<CallResponse> ready = new ConcurrentLinkedQueue<>();
@@ -71,7 +81,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
       String node,
       Principal principal,
       int maxOpen,
-      CallPermits permits) {
+      CallAdmission admission) {
     this.client = client;
     this.handler = handler;
     this.planner = planner;
@@ -79,10 +89,10 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     this.node = node;
     this.principal = principal;
     this.maxOpen = maxOpen;
-    this.permits = permits;
+    this.admission = admission;
     client.disableAutoRequest();
     client.setOnReadyHandler(this::scheduleSend);
-    client.setOnCancelHandler(() -> finished = true);
+    client.setOnCancelHandler(this::abandon);
     client.request(1);
   }
 
@@ -112,36 +122,78 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     open.addAndGet(frame.getCallsCount());
     owedRequests.incrementAndGet();
     askForMore();
-    List<CallRequest> calls = frame.getCallsList();
-    if (!permits.take(calls.size())) {
-      refuse(calls);
-      return;
+    admission
+        .byUser(frame.getCallsList(), caller, principal)
+        .forEach((user, calls) -> new Frame(calls, caller, clusterId, arrival).admit(user));
+  }
+
+  /** Calls of one user that came together. */
+  private final class Frame implements Admission.Listener {
+    private final List<CallRequest> calls;
+    private final io.cadastre.core.api.proto.Caller caller;
+    private final String clusterId;
+    private final long arrivalNanos;
+    private volatile Permit permit;
+    private volatile boolean decided;
+
+    Frame(
+        List<CallRequest> calls,
+        io.cadastre.core.api.proto.Caller caller,
+        String clusterId,
+        long arrivalNanos) {
+      this.calls = calls;
+      this.caller = caller;
+      this.clusterId = clusterId;
+      this.arrivalNanos = arrivalNanos;
     }
-    Frame received = new Frame(calls, caller, clusterId, arrival);
-    if (calls.stream().anyMatch(CallRequest::getAnyMaster)) {
-      handler.prepare(calls, arrival).thenRun(() -> plan(received));
-    } else {
-      plan(received);
+
+    void admit(User user) {
+      Permit requested = admission.request(user, calls, this);
+      if (!decided) {
+        permit = requested;
+        queued.add(requested);
+        // Another thread may have decided before the permit was in the set.
+        if (decided) {
+          queued.remove(requested);
+        }
+      }
+    }
+
+    private void leaveQueue() {
+      decided = true;
+      if (permit != null) {
+        queued.remove(permit);
+      }
+    }
+
+    @Override
+    public void admitted(Permit granted) {
+      leaveQueue();
+      permit = granted;
+      if (calls.stream().anyMatch(CallRequest::getAnyMaster)) {
+        handler.prepare(calls, arrivalNanos).thenRun(() -> plan(this));
+      } else {
+        plan(this);
+      }
+    }
+
+    @Override
+    public void refused(MetadataException busy) {
+      leaveQueue();
+      refuse(calls, busy);
     }
   }
 
-  /** Calls that came together. */
-  private record Frame(
-      List<CallRequest> calls,
-      io.cadastre.core.api.proto.Caller caller,
-      String clusterId,
-      long arrivalNanos) {}
-
   private void plan(Frame frame) {
-    List<CallRequest> calls = frame.calls();
+    List<CallRequest> calls = frame.calls;
+    Executor turns = frame.permit.user().on(planner);
     int cut = calls.stream().allMatch(PipelineStream::isLookup) ? RUN_OF_CALLS : calls.size();
     for (int from = 0; from < calls.size(); from += cut) {
       List<CallRequest> task = calls.subList(from, Math.min(calls.size(), from + cut));
       try {
-        planner.execute(() -> handle(task, frame));
+        turns.execute(() -> handle(task, frame));
       } catch (RejectedExecutionException e) {
-        permits.give(task.size());
-        refuse(task);
+        reject(task, frame, e);
       }
     }
   }
@@ -150,10 +202,13 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     return call.hasGetStatus() || call.hasExists();
   }
 
-  private void refuse(List<CallRequest> calls) {
-    for (CallRequest call : calls) {
-      answer(CallPermits.busy(call));
-    }
+  private void reject(List<CallRequest> calls, Frame frame, RejectedExecutionException cause) {
+    frame.permit.release(calls.size());
+    refuse(calls, MetadataExceptions.unwrap(cause));
+  }
+
+  private void refuse(List<CallRequest> calls, MetadataException reason) {
+    CallAdmission.refusals(calls, reason).forEach(this::answer);
   }
 
   /**
@@ -161,15 +216,23 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
    * on this thread: waking another one for each answer would cost more than a lookup.
    */
   private void handle(List<CallRequest> calls, Frame frame) {
-    for (int from = 0; from < calls.size(); from += RUN_OF_CALLS) {
-      Run run = new Run();
+    int turn = Math.min(calls.size(), CALLS_PER_TURN);
+    for (int from = 0; from < turn; from += RUN_OF_CALLS) {
+      Run run = new Run(frame.permit);
       try {
         for (CallRequest call : calls.subList(from, Math.min(calls.size(), from + RUN_OF_CALLS))) {
-          handler.handle(
-              call, frame.caller(), frame.clusterId(), principal, frame.arrivalNanos(), run);
+          handler.handle(call, frame.caller, frame.clusterId, principal, frame.arrivalNanos, run);
         }
       } finally {
         run.end();
+      }
+    }
+    if (turn < calls.size()) {
+      List<CallRequest> rest = calls.subList(turn, calls.size());
+      try {
+        frame.permit.user().resume(planner, () -> handle(rest, frame));
+      } catch (RejectedExecutionException e) {
+        reject(rest, frame, e);
       }
     }
   }
@@ -178,13 +241,18 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   private final class Run implements Consumer<CallResponse> {
     private final Thread thread = Thread.currentThread();
     private List<CallResponse> answers = new ArrayList<>(RUN_OF_CALLS);
+    private final Permit permit;
+
+    Run(Permit permit) {
+      this.permit = permit;
+    }
 
     @Override
     public void accept(CallResponse response) {
       if (Thread.currentThread() == thread && answers != null) {
         answers.add(response);
       } else {
-        permits.give(1);
+        permit.release(1);
         answer(response);
       }
     }
@@ -193,7 +261,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
       List<CallResponse> gathered = answers;
       answers = null;
       if (!gathered.isEmpty()) {
-        permits.give(gathered.size());
+        permit.release(gathered.size());
         readyBytes.addAndGet(bytes(gathered));
         ready.addAll(gathered);
         if (sending.getAndIncrement() == 0) {
@@ -273,8 +341,14 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
 
   @Override
   public void onError(Throwable failure) {
+    abandon();
+  }
+
+  /** The client has gone: its queued calls never run. */
+  private void abandon() {
     finished = true;
     ready.clear();
+    queued.forEach(Permit::cancel);
   }
 
   @Override

@@ -4,7 +4,10 @@ import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
 import io.cadastre.server.call.CallHandler;
@@ -32,8 +35,7 @@ public final class RpcServer implements AutoCloseable {
   private static final int MAX_HEADER_BYTES = 72 << 10;
 
   /**
-   * @param maxOpenCalls calls that may be in progress, of all clients together; one client's stream
-   *     is held back at half of them
+   * @param calls the limit of calls in progress; one client's stream is held back at half of it
    * @param defaultTimeoutMillis for calls that do not say
    * @param tls empty: in clear
    */
@@ -42,7 +44,7 @@ public final class RpcServer implements AutoCloseable {
       int port,
       String node,
       String clusterId,
-      int maxOpenCalls,
+      Admission.Settings calls,
       long defaultTimeoutMillis,
       Optional<ReloadingTls> tls) {}
 
@@ -99,15 +101,14 @@ public final class RpcServer implements AutoCloseable {
             authenticator,
             callers,
             handler,
+            new Admission(Limit.CALLS, settings.calls(), TimeSource.system(), metrics),
             executors.planner(),
+            executors.scans(),
             audit,
             new Calls.Settings(
-                settings.node(),
-                settings.clusterId(),
-                settings.maxOpenCalls(),
-                settings.defaultTimeoutMillis()));
+                settings.node(), settings.clusterId(), settings.defaultTimeoutMillis()));
     MetadataGrpcService metadata =
-        new MetadataGrpcService(calls, services.commands(), executors, settings.maxOpenCalls());
+        new MetadataGrpcService(calls, services.commands(), executors, settings.calls().slots());
     this.interceptor = new AuthInterceptor(callers, authenticator, audit);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
@@ -154,8 +155,12 @@ public final class RpcServer implements AutoCloseable {
     }
   }
 
-  /** Ends calls and streams whose token does not count any more; to be called often. */
-  public void checkTokens() {
+  /**
+   * Ends the calls whose token is no longer valid, and those that have been queued for too long.
+   * Must be called periodically.
+   */
+  public void sweep() {
+    calls.admission().sweep();
     interceptor.checkTokens();
   }
 

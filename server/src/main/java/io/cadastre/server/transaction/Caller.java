@@ -1,5 +1,6 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.server.admission.User;
 import java.util.List;
 
 /**
@@ -26,6 +27,11 @@ public record Caller(
   /** Who calls for himself, and is believed. */
   public Caller(String user, List<String> groups, boolean superuser, String address) {
     this(user, groups, superuser, address, "", "");
+  }
+
+  /** Whose share of the master's limits the call counts against. */
+  public User share() {
+    return new User(user, superuser);
   }
 
   /** The master itself. */

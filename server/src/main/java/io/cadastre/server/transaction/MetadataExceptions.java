@@ -21,7 +21,10 @@ public final class MetadataExceptions {
       return known;
     }
     if (cause instanceof RejectedExecutionException) {
-      return new MetadataException(ErrorCode.BUSY, "The master has too many calls in progress");
+      return new MetadataException(
+          ErrorCode.BUSY,
+          "The master has too many calls in progress: a thread pool's queue is full, or the master"
+              + " is stopping. Retry later");
     }
     return new MetadataException(
         ErrorCode.INTERNAL, "Internal error in the master; its log has the details", cause);

@@ -20,6 +20,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.server.admission.Admission;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
 import io.cadastre.server.call.CallerResolver;
@@ -68,7 +69,14 @@ class AuditedRequestsTest {
         new AuditLog("m1", lines -> Collections.addAll(audited, lines.toString().split("\n")));
     server =
         new RpcServer(
-            new RpcServer.Settings("127.0.0.1", port, "m1", "c-1", 10, 1_000, Optional.empty()),
+            new RpcServer.Settings(
+                "127.0.0.1",
+                port,
+                "m1",
+                "c-1",
+                new Admission.Settings(10, 10, 0),
+                1_000,
+                Optional.empty()),
             new RpcServer.Services(
                 null,
                 null,

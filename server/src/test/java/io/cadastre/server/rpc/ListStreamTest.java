@@ -7,6 +7,9 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
+import io.cadastre.server.admission.Admission;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.listing.ListService;
@@ -99,13 +102,22 @@ class ListStreamTest {
   }
 
   private static ListViews views(Duration life) {
-    return new ListViews(1, Duration.ZERO, life);
+    return new ListViews(
+        new Admission.Settings(1, 1, 0), Duration.ZERO, life, TimeSource.system(), new Metrics());
   }
 
   private void open(ListViews views) {
     ListService lists =
         new ListService("m1", new PathResolver(new DirectoryCache(10)), views, 2_000);
-    opening.complete(lists.open(REQUEST, ADMIN, master.view(), ServedAt.getDefaultInstance()));
+    opening.complete(
+        lists
+            .admit(
+                ADMIN,
+                0,
+                scans,
+                slot ->
+                    lists.open(REQUEST, ADMIN, slot, master.view(), ServedAt.getDefaultInstance()))
+            .join());
   }
 
   /** All of it, and its view is given back. */

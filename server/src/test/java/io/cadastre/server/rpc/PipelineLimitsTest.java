@@ -4,37 +4,78 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.Exists;
+import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
-import io.cadastre.server.call.CallPermits;
+import io.cadastre.core.config.Authentication;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.call.CallAdmission;
+import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.call.Principal;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** How much of its clients' calls and answers a master takes into its memory. */
 class PipelineLimitsTest {
   private static final int FRAME = 1_000;
 
-  /** Nobody is answered otherwise: the planner keeps what it is given. */
-  private static PipelineStream stream(
-      TestingReader<ResponseFrame> client, int maxOpen, CallPermits permits) {
+  private final ManualTimeSource time = new ManualTimeSource();
+  private final List<Runnable> planned = new ArrayList<>();
+  private Admission admission;
+  private CallAdmission calls;
+
+  private void limit(int slots, Duration wait, Authentication authentication) {
+    admission =
+        new Admission(
+            Limit.CALLS,
+            new Admission.Settings(slots, 10_000, wait.toNanos()),
+            time,
+            new Metrics());
+    CallerResolver callers =
+        new CallerResolver(
+            new CallerResolver.Names("admin", "admins", "operators", Set.of("gateway")),
+            Set.of(authentication));
+    calls = new CallAdmission(admission, callers, 30_000);
+  }
+
+  /** No admitted call is answered: the planner keeps what it is given. */
+  private PipelineStream stream(
+      TestingReader<ResponseFrame> client, int maxOpen, Principal principal) {
     return new PipelineStream(
-        client,
-        null,
-        task -> {},
-        Runnable::run,
-        "m1",
-        Principal.unproven("test"),
-        maxOpen,
-        permits);
+        client, null, planned::add, Runnable::run, "m1", principal, maxOpen, calls);
+  }
+
+  private PipelineStream stream(TestingReader<ResponseFrame> client, int maxOpen) {
+    return stream(client, maxOpen, Principal.unproven("test"));
+  }
+
+  private static Caller.Builder caller(String user) {
+    return Caller.newBuilder().setUser(user);
+  }
+
+  private static CallRequest.Builder exists() {
+    return CallRequest.newBuilder().setExists(Exists.newBuilder().setPath("/"));
+  }
+
+  private int held(String user) {
+    return admission.held(new User(user, user.equals("admin")));
   }
 
   private static RequestFrame frame() {
-    RequestFrame.Builder frame = RequestFrame.newBuilder();
+    RequestFrame.Builder frame = RequestFrame.newBuilder().setCaller(caller("alice"));
     for (int i = 0; i < FRAME; i++) {
-      frame.addCalls(
-          CallRequest.newBuilder().setCallId(i).setExists(Exists.newBuilder().setPath("/")));
+      frame.addCalls(exists().setCallId(i));
     }
     return frame.build();
   }
@@ -44,45 +85,103 @@ class PipelineLimitsTest {
   }
 
   @Test
-  void whatAllClientsHaveTooManyOfIsBusyUntilOthersAreAnswered() {
-    CallPermits permits = new CallPermits(FRAME);
+  void aFrameBeyondItsUsersShareIsQueuedAndThenRefused() {
+    limit(FRAME, Duration.ofSeconds(5), Authentication.SIMPLE);
     TestingReader<ResponseFrame> first = new TestingReader<>();
     TestingReader<ResponseFrame> second = new TestingReader<>();
-    stream(first, FRAME, permits).onNext(frame());
-    PipelineStream late = stream(second, FRAME, permits);
+    stream(first, FRAME).onNext(frame());
+    PipelineStream late = stream(second, FRAME);
 
     late.onNext(frame());
+    assertThat(answers(second)).isEmpty();
+    time.advance(Duration.ofSeconds(5));
+    calls.sweep();
 
     assertThat(answers(first)).isEmpty();
     assertThat(answers(second))
         .hasSize(FRAME)
         .allMatch(answer -> answer.getError().getCode().equals("BUSY"));
-
-    permits.give(1);
-    late.onNext(frame());
-
-    assertThat(answers(second)).hasSize(FRAME);
+    assertThat(held("alice")).isEqualTo(FRAME);
   }
 
   @Test
-  void aFrameIsTakenWholeAndOnlyCallsThatWereTakenCount() {
-    CallPermits permits = new CallPermits(10);
+  void queuedFramesRunWhenThereIsRoomUnlessTheirClientHasGone() {
+    limit(1, Duration.ofSeconds(5), Authentication.SIMPLE);
+    Permit taken = takeOne();
+    TestingReader<ResponseFrame> gone = new TestingReader<>();
+    stream(gone, FRAME).onNext(frame());
+    stream(new TestingReader<>(), FRAME)
+        .onNext(RequestFrame.newBuilder().setCaller(caller("bob")).addCalls(exists()).build());
+    assertThat(planned).isEmpty();
 
-    assertThat(permits.take(9)).isTrue();
-    assertThat(permits.take(100)).isTrue();
-    assertThat(permits.take(1)).isFalse();
-    permits.give(99);
-    assertThat(permits.take(1)).isFalse();
-    permits.give(1);
-    assertThat(permits.take(1)).isTrue();
+    gone.cancel();
+    taken.close();
+
+    assertThat(planned).hasSize(1);
+    assertThat(held("bob")).isEqualTo(1);
+    assertThat(admission.neediest()).isEmpty();
+  }
+
+  private Permit takeOne() {
+    return admission.request(
+        new User("carol", false),
+        1,
+        0,
+        new Admission.Listener() {
+          @Override
+          public void admitted(Permit permit) {}
+
+          @Override
+          public void refused(MetadataException busy) {
+            throw busy;
+          }
+        });
+  }
+
+  @Test
+  void eachCallOfAMixedFrameCountsAgainstItsOwnUser() {
+    limit(100, Duration.ZERO, Authentication.SIMPLE);
+    CallRequest.Builder listMounts =
+        CallRequest.newBuilder().setListMounts(ListMounts.getDefaultInstance());
+
+    stream(new TestingReader<>(), FRAME)
+        .onNext(
+            RequestFrame.newBuilder()
+                .setCaller(caller("alice"))
+                .addCalls(exists())
+                .addCalls(exists().setCaller(caller("bob")))
+                .addCalls(listMounts)
+                .addCalls(exists().setCaller(caller("admin")))
+                .addCalls(listMounts.clone().setCaller(caller("admin")))
+                .addCalls(listMounts.clone().setCaller(caller("bob").addGroups("operators")))
+                .build());
+
+    assertThat(List.of(held("alice"), held("bob"), held("admin"))).containsExactly(2, 1, 1);
+    assertThat(admission.held(User.ADMINISTRATION)).isEqualTo(2);
+  }
+
+  @Test
+  void onlyAnImpersonatorUsesTheShareOfTheUserThatItNames() {
+    limit(100, Duration.ZERO, Authentication.CERTIFICATE);
+    RequestFrame asBob =
+        RequestFrame.newBuilder().setCaller(caller("bob")).addCalls(exists()).build();
+
+    for (String user : List.of("gateway", "alice")) {
+      Principal.Proof proof = new Principal.Proof(user, List.of(), Principal.Kind.USER, null);
+      stream(new TestingReader<>(), FRAME, new Principal("test", proof)).onNext(asBob);
+    }
+    stream(new TestingReader<>(), FRAME).onNext(asBob);
+
+    assertThat(List.of(held("bob"), held("gateway"))).containsExactly(1, 0);
+    assertThat(admission.held(User.UNIDENTIFIED)).isEqualTo(2);
   }
 
   @Test
   void aClientThatReadsNothingIsAskedForNothing() {
-    CallPermits none = new CallPermits(0);
+    limit(0, Duration.ZERO, Authentication.SIMPLE);
     TestingReader<ResponseFrame> client = new TestingReader<>();
     client.room = 0;
-    PipelineStream stream = stream(client, Integer.MAX_VALUE, none);
+    PipelineStream stream = stream(client, Integer.MAX_VALUE);
     RequestFrame frame = frame();
     long sent = 0;
 
@@ -91,13 +190,12 @@ class PipelineLimitsTest {
       sent++;
     }
 
-    long bytes = sent * FRAME * CallPermits.busy(frame.getCalls(FRAME - 1)).getSerializedSize();
-    assertThat(bytes).isBetween(4L << 20, 5L << 20);
-
     client.room = Integer.MAX_VALUE;
     client.ready();
 
     assertThat((long) client.requested).isGreaterThan(sent);
     assertThat(answers(client)).hasSize((int) sent * FRAME);
+    assertThat(answers(client).stream().mapToLong(CallResponse::getSerializedSize).sum())
+        .isBetween(4L << 20, 5L << 20);
   }
 }

@@ -11,11 +11,15 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.Permit;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Resolution;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -39,15 +43,36 @@ public final class ListService {
   }
 
   /**
+   * Opens a listing as soon as the caller's share of the views allows.
+   *
+   * @param afterWait runs the opener if the listing had to wait
+   * @param opener passes the slot to {@link #open}
+   * @return fails with BUSY if no slot becomes free in time
+   */
+  public CompletableFuture<Listing> admit(
+      Caller caller, long deadlineNanos, Executor afterWait, Function<Permit, Listing> opener) {
+    CompletableFuture<Permit> slot = views.admit(caller.share(), deadlineNanos);
+    return (slot.isDone() ? slot.thenApply(opener) : slot.thenApplyAsync(opener, afterWait))
+        .whenComplete(
+            (listing, failure) -> {
+              if (failure != null) {
+                slot.thenAccept(Permit::close);
+              }
+            });
+  }
+
+  /**
    * Opens a listing.
    *
+   * @param slot from {@link #admit}; closed with the listing
    * @param view newest state; taken over
    * @param served says where the view is from; of one that is gone on with, only why it may be
    *     stale
    * @throws MetadataException VIEW_EXPIRED if the token's view is gone and the caller did not allow
    *     a newer one
    */
-  public Listing open(ListRequest request, Caller caller, AppliedView view, ServedAt served) {
+  public Listing open(
+      ListRequest request, Caller caller, Permit slot, AppliedView view, ServedAt served) {
     ListViews.Lease lease = null;
     try {
       NamespacePath path = NamespacePath.of(request.getPath());
@@ -59,7 +84,7 @@ public final class ListService {
       ListToken token = token(request, path);
       Optional<ListViews.Lease> earlier =
           token.getViewId() != 0 && token.getNode().equals(node)
-              ? views.resume(token.getViewId())
+              ? views.resume(token.getViewId(), slot)
               : Optional.empty();
       boolean resumed = !request.getResumeToken().isEmpty();
       if (resumed && earlier.isEmpty() && !request.getAllowNewerView()) {
@@ -74,7 +99,7 @@ public final class ListService {
       } else {
         AppliedView taken = view;
         view = null;
-        lease = views.open(taken);
+        lease = views.open(taken, slot);
       }
       Listing listing =
           open(request, caller, path, token, lease, resumed && earlier.isEmpty(), served);

@@ -1,50 +1,74 @@
 package io.cadastre.server.namespace.listing;
 
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.admission.User;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Views that listings hold: bounded in number, closed when nobody has used them for a while, and in
- * any case after their life. A view keeps old versions of rows in the store alive, so none may be
- * held for ever. Thread-safe.
+ * The views that listings hold. A view keeps old versions of rows alive, so their number and their
+ * lifetime are bounded. An open listing holds a slot of its user's share. The view of an
+ * interrupted listing holds none: it is kept for resuming only while there is room. A listing whose
+ * client has stopped reading loses its view when others wait for one. Thread-safe.
  */
 public final class ListViews implements AutoCloseable {
   private static final Runnable NOBODY = () -> {};
 
+  /** After this time without a page, a listing gives way to a user who holds fewer views. */
+  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Admission slots;
   private final int max;
   private final long idleNanos;
   private final long lifeNanos;
+  private final TimeSource time;
   private final Map<Long, Lease> leases = new HashMap<>();
   private long nextId = 1;
   private long expired;
   private final LongAdder sent = new LongAdder();
 
-  public ListViews(int max, Duration idle, Duration life) {
-    this.max = max;
+  public ListViews(
+      Admission.Settings limit, Duration idle, Duration life, TimeSource time, Metrics metrics) {
+    this.slots = new Admission(Limit.VIEWS, limit, time, metrics);
+    this.max = limit.slots();
     this.idleNanos = idle.toNanos();
     this.lifeNanos = life.toNanos();
+    this.time = time;
   }
 
   /** A view on loan. Used by one listing at a time. */
   public static final class Lease {
     private final long id;
     private final AppliedView view;
-    private final long openedNanos = System.nanoTime();
-    private long usedNanos = openedNanos;
-    private boolean inUse = true;
+    private final long openedNanos;
+    private volatile long usedNanos;
+    private volatile boolean revoked;
+
+    /** The slot of the latest listing; closed unless the view is in use. */
+    private Permit slot;
+
+    private boolean inUse;
     private Runnable overdue = NOBODY;
 
-    private Lease(long id, AppliedView view) {
+    private Lease(long id, AppliedView view, long openedNanos) {
       this.id = id;
       this.view = view;
+      this.openedNanos = openedNanos;
     }
 
     public long id() {
@@ -56,29 +80,58 @@ public final class ListViews implements AutoCloseable {
     }
   }
 
-  /**
-   * Takes over a view for a listing.
-   *
-   * @throws MetadataException BUSY if all views are in use; the view is closed then
-   */
-  public synchronized Lease open(AppliedView view) {
-    if (leases.size() >= max && !evictIdle()) {
-      view.close();
-      throw new MetadataException(ErrorCode.BUSY, "Too many listings are open; try again later")
-          .with("limit", max);
+  /** Waits for a slot in the user's share; fails with BUSY. May complete on any thread. */
+  CompletableFuture<Permit> admit(User user, long deadlineNanos) {
+    CompletableFuture<Permit> slot = new CompletableFuture<>();
+    slots.request(
+        user,
+        1,
+        deadlineNanos - time.nanoTime(),
+        new Admission.Listener() {
+          @Override
+          public void admitted(Permit permit) {
+            slot.complete(permit);
+          }
+
+          @Override
+          public void refused(MetadataException busy) {
+            slot.completeExceptionally(busy);
+          }
+        });
+    return slot;
+  }
+
+  /** Takes over a view and a slot for a listing. */
+  synchronized Lease open(AppliedView view, Permit slot) {
+    if (leases.size() >= max) {
+      evictUnused();
     }
-    Lease lease = new Lease(nextId++, view);
+    Lease lease = new Lease(nextId++, view, time.nanoTime());
     leases.put(lease.id, lease);
+    return use(lease, slot);
+  }
+
+  private Lease use(Lease lease, Permit slot) {
+    lease.slot = slot;
+    lease.inUse = true;
+    lease.usedNanos = time.nanoTime();
     return lease;
   }
 
-  private boolean evictIdle() {
-    Optional<Lease> oldest =
-        leases.values().stream()
-            .filter(lease -> !lease.inUse)
-            .min(Comparator.comparingLong(lease -> lease.usedNanos));
-    oldest.ifPresent(this::drop);
-    return oldest.isPresent();
+  /** There is always an unused view here, because there are no more slots than views. */
+  private void evictUnused() {
+    ofGreediestUser(leases.values().stream().filter(lease -> !lease.inUse).toList())
+        .ifPresent(this::drop);
+  }
+
+  /** The least recently used view of the user who has the most among these. */
+  private static Optional<Lease> ofGreediestUser(List<Lease> candidates) {
+    Map<User, Integer> counts = new HashMap<>();
+    candidates.forEach(lease -> counts.merge(lease.slot.user(), 1, Integer::sum));
+    return candidates.stream()
+        .min(
+            Comparator.<Lease>comparingInt(lease -> -counts.get(lease.slot.user()))
+                .thenComparingLong(lease -> lease.usedNanos));
   }
 
   private void drop(Lease lease) {
@@ -87,58 +140,95 @@ public final class ListViews implements AutoCloseable {
     expired++;
   }
 
-  /** The view of an earlier listing, for going on; empty if it is gone or in use. */
-  public synchronized Optional<Lease> resume(long id) {
+  /** Takes over a slot to resume with an earlier view; empty if that is gone or in use. */
+  synchronized Optional<Lease> resume(long id, Permit slot) {
     Lease lease = leases.get(id);
-    if (lease == null || lease.inUse || isOver(lease, System.nanoTime())) {
+    if (lease == null || lease.inUse || isOver(lease, time.nanoTime())) {
       return Optional.empty();
     }
-    lease.inUse = true;
-    return Optional.of(lease);
+    return Optional.of(use(lease, slot));
   }
 
-  /** Whether a listing may go on with its view. */
-  public synchronized boolean isLive(Lease lease) {
-    return isLive(lease, System.nanoTime());
+  /** Whether a listing may continue with its view. */
+  boolean isLive(Lease lease) {
+    return isLive(lease, time.nanoTime());
   }
 
   private boolean isLive(Lease lease, long now) {
-    return now - lease.openedNanos < lifeNanos;
+    return !lease.revoked && now - lease.openedNanos < lifeNanos;
   }
 
-  /** Whom {@link #sweep} tells while the view is in use though its life is over. */
+  void checkLive(Lease lease) {
+    if (lease.revoked) {
+      throw new MetadataException(
+          ErrorCode.VIEW_EXPIRED,
+          "The client stopped reading this listing while other listings were waiting for a view;"
+              + " resume or restart the listing, or raise "
+              + ConfigKeys.LIST_VIEWS_MAX.name());
+    }
+    if (!isLive(lease)) {
+      throw new MetadataException(
+          ErrorCode.VIEW_EXPIRED,
+          "The listing exceeded the time limit for holding a consistent view; resume or restart"
+              + " the listing, or raise "
+              + ConfigKeys.LIST_VIEW_LIFE.name());
+    }
+  }
+
+  /** The listener that {@link #sweep} calls while the view is in use but no longer live. */
   synchronized void onOverdue(Lease lease, Runnable listener) {
     lease.overdue = listener;
   }
 
-  /**
-   * Gives a view back: closed at once if the listing is complete, else kept a while for going on.
-   */
-  public synchronized void release(Lease lease, boolean complete) {
-    if (leases.get(lease.id) != lease) {
-      return;
+  /** Frees the slot. Closes the view if the listing is complete, and else keeps it for resuming. */
+  void release(Lease lease, boolean complete) {
+    Permit slot;
+    synchronized (this) {
+      if (leases.get(lease.id) != lease) {
+        return;
+      }
+      slot = lease.slot;
+      lease.inUse = false;
+      lease.overdue = NOBODY;
+      lease.usedNanos = time.nanoTime();
+      if (complete) {
+        leases.remove(lease.id);
+        lease.view.close();
+      }
     }
-    lease.inUse = false;
-    lease.overdue = NOBODY;
-    lease.usedNanos = System.nanoTime();
-    if (complete) {
-      leases.remove(lease.id);
-      lease.view.close();
-    }
+    slot.close();
   }
 
   /**
-   * Closes what nobody uses any more, and tells the listings that are over the life of their view:
-   * one whose client has stopped reading would not notice by itself. Called once a second.
+   * Closes unused views, refuses listings that have waited too long, and notifies the listings
+   * whose view has expired: one whose client has stopped reading would not notice by itself. Must
+   * be called many times a second, because each call frees at most one slot for those who wait.
    */
   public void sweep() {
-    // Without the lock: a listing may give its view back at once.
+    slots.neediest().ifPresent(this::revokeStalled);
+    // Without the lock: a listing may release its view immediately.
     overdue().forEach(Runnable::run);
     dropUnused();
+    slots.sweep();
+  }
+
+  private synchronized void revokeStalled(User waiting) {
+    long now = time.nanoTime();
+    // Taking a view from a user with just one more would only swap their roles.
+    int fair = slots.held(waiting) + 1;
+    List<Lease> stalled =
+        leases.values().stream()
+            .filter(lease -> lease.inUse && !lease.revoked)
+            .filter(
+                lease ->
+                    now - lease.usedNanos
+                        >= (slots.held(lease.slot.user()) > fair ? STALL_NANOS : idleNanos))
+            .toList();
+    ofGreediestUser(stalled).ifPresent(lease -> lease.revoked = true);
   }
 
   private synchronized List<Runnable> overdue() {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     return leases.values().stream()
         .filter(lease -> lease.inUse && !isLive(lease, now))
         .map(lease -> lease.overdue)
@@ -146,7 +236,7 @@ public final class ListViews implements AutoCloseable {
   }
 
   private synchronized void dropUnused() {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     leases.values().stream()
         .filter(lease -> !lease.inUse && isOver(lease, now))
         .toList()
@@ -161,8 +251,9 @@ public final class ListViews implements AutoCloseable {
     return leases.size();
   }
 
-  /** A page with so many entries was made. */
-  void sent(int entries) {
+  /** A page with this many entries was built from the view. */
+  void sent(Lease lease, int entries) {
+    lease.usedNanos = time.nanoTime();
     sent.add(entries);
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
@@ -34,6 +35,7 @@ public final class Listing implements AutoCloseable {
   private final PageWriter writer = new PageWriter();
   private boolean started;
   private boolean complete;
+  private boolean closed;
   private long sent;
 
   /**
@@ -100,7 +102,7 @@ public final class Listing implements AutoCloseable {
       lastKey = key;
     }
     sent += writer.entries();
-    views.sent(writer.entries());
+    views.sent(lease, writer.entries());
     // More than the limit if a later request has a lower one: that is an end too.
     complete = !more || sent >= limit;
     ByteString resume = ByteString.EMPTY;
@@ -176,7 +178,16 @@ public final class Listing implements AutoCloseable {
     return views.isLive(lease);
   }
 
-  /** Whom to tell, again and again, while the view is in use for longer than it may be. */
+  /**
+   * Fails unless the view may still be used.
+   *
+   * @throws MetadataException VIEW_EXPIRED, with the reason
+   */
+  public void checkLive() {
+    views.checkLive(lease);
+  }
+
+  /** The listener is called repeatedly while the listing is open but no longer live. */
   public void onOverdue(Runnable listener) {
     views.onOverdue(lease, listener);
   }
@@ -187,7 +198,11 @@ public final class Listing implements AutoCloseable {
 
   @Override
   public void close() {
-    walk.close();
-    views.release(lease, complete);
+    // A second release could hit the listing that has resumed with this view.
+    if (!closed) {
+      closed = true;
+      walk.close();
+      views.release(lease, complete);
+    }
   }
 }

@@ -1,0 +1,10 @@
+/**
+ * Fairness between users. {@link io.cadastre.server.admission.Admission} (open it first) admits,
+ * queues or refuses requests for a limited resource, {@link io.cadastre.server.admission.Shares}
+ * computes each user's share of it, and {@link io.cadastre.server.admission.FairExecutor} lets
+ * users take turns on a thread pool.
+ *
+ * <p>Imports `core` only; any package of the server may import it. Invariant: state exists only for
+ * users who hold or wait for something, so the limits also bound the memory.
+ */
+package io.cadastre.server.admission;

@@ -1,0 +1,120 @@
+package io.cadastre.server.call;
+
+import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.ErrorInfo;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.transaction.Caller;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whose share a call counts against, and admits it. That is the share of the user on whose
+ * behalf the call runs: the authenticated user, the user whom an impersonator or another master
+ * names, or without authentication the name in the request. Thread-safe; never blocks.
+ */
+public final class CallAdmission {
+  private final Admission admission;
+  private final CallerResolver callers;
+  private final long defaultTimeoutMillis;
+
+  public CallAdmission(Admission admission, CallerResolver callers, long defaultTimeoutMillis) {
+    this.admission = admission;
+    this.callers = callers;
+    this.defaultTimeoutMillis = defaultTimeoutMillis;
+  }
+
+  /** Never fails: a request cannot use up the share of a user whom it may not act as. */
+  User user(io.cadastre.core.api.proto.Caller requested, Principal principal) {
+    return user(requested, principal, false);
+  }
+
+  User user(CallRequest call, Principal principal) {
+    return user(call.getCaller(), principal, isAdministrative(call));
+  }
+
+  private User user(
+      io.cadastre.core.api.proto.Caller requested, Principal principal, boolean administrative) {
+    try {
+      Caller caller = callers.resolve(requested, principal);
+      return administrative && callers.isOperator(caller) ? User.ADMINISTRATION : caller.share();
+    } catch (MetadataException e) {
+      return User.UNIDENTIFIED;
+    }
+  }
+
+  private static boolean isAdministrative(CallRequest call) {
+    return switch (call.getOpCase()) {
+      case MOUNT, UPDATE_MOUNT, UNMOUNT, LIST_MOUNTS, SET_POLICY, UNSET_POLICY, LIST_POLICIES ->
+          true;
+      case CANCEL_TASK, LIST_TASKS, CREATE_TOKEN, REVOKE_TOKEN, LIST_TOKENS -> true;
+      default -> false;
+    };
+  }
+
+  /** Groups the calls of a frame by user. Each user's calls stay in their order. */
+  public Map<User, List<CallRequest>> byUser(
+      List<CallRequest> calls, io.cadastre.core.api.proto.Caller frameCaller, Principal principal) {
+    if (isUniform(calls)) {
+      return calls.isEmpty() ? Map.of() : Map.of(user(frameCaller, principal), calls);
+    }
+    Map<User, List<CallRequest>> groups = new LinkedHashMap<>();
+    for (CallRequest call : calls) {
+      User user =
+          user(
+              call.hasCaller() ? call.getCaller() : frameCaller, principal, isAdministrative(call));
+      groups.computeIfAbsent(user, unused -> new ArrayList<>()).add(call);
+    }
+    return groups;
+  }
+
+  private static boolean isUniform(List<CallRequest> calls) {
+    for (CallRequest call : calls) {
+      if (call.hasCaller() || isAdministrative(call)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Requests one slot for each of a user's calls; they wait as long as the most urgent may. */
+  public Permit request(User user, List<CallRequest> calls, Admission.Listener listener) {
+    long timeout = Long.MAX_VALUE;
+    for (CallRequest call : calls) {
+      timeout = Math.min(timeout, timeoutNanos(call.getTimeoutMillis()));
+    }
+    return admission.request(user, calls.size(), timeout, listener);
+  }
+
+  Permit request(User user, int timeoutMillis, Admission.Listener listener) {
+    return admission.request(user, 1, timeoutNanos(timeoutMillis), listener);
+  }
+
+  /**
+   * @param timeoutMillis unsigned; 0 for the default
+   */
+  long timeoutNanos(int timeoutMillis) {
+    return TimeUnit.MILLISECONDS.toNanos(
+        timeoutMillis == 0 ? defaultTimeoutMillis : Integer.toUnsignedLong(timeoutMillis));
+  }
+
+  /** Refuses the calls that have waited too long. Must be called periodically. */
+  public void sweep() {
+    admission.sweep();
+  }
+
+  /** The responses to calls that were not admitted. */
+  public static List<CallResponse> refusals(List<CallRequest> calls, MetadataException reason) {
+    ErrorInfo error = ErrorInfos.toProto(reason);
+    return calls.stream()
+        .map(call -> CallResponse.newBuilder().setCallId(call.getCallId()).setError(error).build())
+        .toList();
+  }
+}

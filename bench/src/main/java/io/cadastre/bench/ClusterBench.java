@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /** The bench of a whole cluster; see docs/reference/performance.md for how to read it. */
 @Command(
-    name = "bench",
+    name = "scripts/bench operations",
     mixinStandardHelpOptions = true,
     description =
         "Starts three masters, measures each operation, and in the same run what gRPC, Ratis,"

@@ -26,7 +26,25 @@ public final class ProcessUsage {
 
   /** CPU time of all threads, user and system, in microseconds, to 10 ms. */
   public static long cpuMicros(long pid) {
-    String stat = read(pid, "stat");
+    return cpuMicros(read(pid, "stat"));
+  }
+
+  /** The part of {@link #cpuMicros(long)} that a JVM's running JIT compiler threads have used. */
+  public static long compilerMicros(long pid) {
+    long micros = 0;
+    String[] threads = Path.of("/proc", Long.toString(pid), "task").toFile().list();
+    for (String thread : threads == null ? new String[0] : threads) {
+      try {
+        String stat = read(pid, "task/" + thread + "/stat");
+        micros += stat.contains(" CompilerThre)") ? cpuMicros(stat) : 0;
+      } catch (UncheckedIOException e) {
+        // The thread has ended.
+      }
+    }
+    return micros;
+  }
+
+  private static long cpuMicros(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
         * MICROS_PER_TICK;

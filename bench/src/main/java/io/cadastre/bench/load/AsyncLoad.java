@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
@@ -15,8 +16,7 @@ import org.HdrHistogram.Histogram;
  * client's I/O thread. A caller may send batches: then its next batch follows the last answer.
  */
 public final class AsyncLoad {
-  private final MetadataClient client;
-  private final OperationSource source;
+  private final Call call;
   private final int batch;
   private final Histogram latencies = LoadResult.histogram();
   private final CountDownLatch callersLeft;
@@ -25,9 +25,14 @@ public final class AsyncLoad {
   private long errors;
   private Throwable firstError;
 
-  private AsyncLoad(MetadataClient client, OperationSource source, int callers, int batch) {
-    this.client = client;
-    this.source = source;
+  /** Starts the next operation of a caller. */
+  public interface Call {
+    /** The operation's response; null if no operation is left. */
+    CompletableFuture<?> start();
+  }
+
+  private AsyncLoad(Call call, int callers, int batch) {
+    this.call = call;
     this.batch = batch;
     this.callersLeft = new CountDownLatch(callers);
   }
@@ -40,7 +45,18 @@ public final class AsyncLoad {
   public static LoadResult run(
       MetadataClient client, OperationSource source, int callers, int batch, Duration time)
       throws InterruptedException {
-    return new AsyncLoad(client, source, callers, batch).run(callers, time);
+    Call call =
+        () -> {
+          Operation<?> next = source.next();
+          return next == null ? null : client.submit(next);
+        };
+    return run(call, callers, batch, time);
+  }
+
+  /** The same, for any client. */
+  public static LoadResult run(Call call, int callers, int batch, Duration time)
+      throws InterruptedException {
+    return new AsyncLoad(call, callers, batch).run(callers, time);
   }
 
   private LoadResult run(int callers, Duration time) throws InterruptedException {
@@ -63,30 +79,28 @@ public final class AsyncLoad {
       callersLeft.countDown();
       return;
     }
-    List<Operation<?>> next = new ArrayList<>(batch);
+    List<CompletableFuture<?>> next = new ArrayList<>(batch);
     for (int i = 0; i < batch; i++) {
-      Operation<?> operation = source.next();
-      if (operation == null) {
+      CompletableFuture<?> response = call.start();
+      if (response == null) {
         break;
       }
-      next.add(operation);
+      next.add(response);
     }
     if (next.isEmpty()) {
       callersLeft.countDown();
       return;
     }
     AtomicInteger left = new AtomicInteger(next.size());
-    for (Operation<?> operation : next) {
-      client
-          .submit(operation)
-          .whenComplete(
-              (answer, failure) -> {
-                answered(failure);
-                if (left.decrementAndGet() == 0) {
-                  finished(start);
-                  send();
-                }
-              });
+    for (CompletableFuture<?> response : next) {
+      response.whenComplete(
+          (answer, failure) -> {
+            answered(failure);
+            if (left.decrementAndGet() == 0) {
+              finished(start);
+              send();
+            }
+          });
     }
   }
 

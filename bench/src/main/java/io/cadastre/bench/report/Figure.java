@@ -2,6 +2,7 @@ package io.cadastre.bench.report;
 
 import io.cadastre.bench.load.LoadResult;
 import io.cadastre.core.json.Json;
+import java.io.Serializable;
 
 /**
  * One line of a report.
@@ -29,11 +30,12 @@ public record Figure(
     double leaderMicros,
     double followerMicros,
     double clientMicros,
-    double load) {
+    double load)
+    implements Serializable {
   /** Columns of {@link #row}. */
   public static final String HEADER =
       String.format(
-          "%-34s %7s %5s %12s %10s %10s %10s %8s %8s %8s %5s",
+          "%-42s %7s %5s %12s %10s %10s %10s %8s %8s %8s %5s",
           "what",
           "callers",
           "batch",
@@ -86,7 +88,7 @@ public record Figure(
   /** For people. */
   public String row() {
     return String.format(
-            "%-34s %7d %5d %12.0f %10.0f %10.0f %10.0f %8s %8s %8s %5.1f",
+            "%-42s %7d %5d %12.0f %10.0f %10.0f %10.0f %8s %8s %8s %5.1f",
             name,
             callers,
             batch,

@@ -1,0 +1,85 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  Alluxio and ZooKeeper, for the peers option of scripts/bench. This is not a module of the main build, which therefore never downloads
+  them. It has no parent, and a profile for each peer, so that each keeps the library versions that it ships with.
+-->
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>io.cadastre</groupId>
+  <artifactId>cadastre-bench-peers</artifactId>
+  <version>0.1.0</version>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.proc>none</maven.compiler.proc>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <alluxio.version>2.9.4</alluxio.version>
+    <zookeeper.version>3.9.4</zookeeper.version>
+    <bench.jar>${project.basedir}/../target/cadastre-bench-${project.version}.jar</bench.jar>
+  </properties>
+  <dependencies>
+    <!-- The workloads and load generators, without Cadastre's libraries. -->
+    <dependency>
+      <groupId>io.cadastre</groupId>
+      <artifactId>cadastre-bench</artifactId>
+      <version>${project.version}</version>
+      <scope>system</scope>
+      <systemPath>${bench.jar}</systemPath>
+    </dependency>
+  </dependencies>
+  <build>
+    <directory>target/${profile}</directory>
+    <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+        <configuration><includes><include>**/Servers.java</include><include>${sources}</include></includes></configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
+        <executions>
+          <execution>
+            <phase>compile</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/class-path</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <profile>
+      <id>alluxio</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <properties>
+        <profile>alluxio</profile>
+        <sources>**/Alluxio*.java</sources>
+      </properties>
+      <dependencies>
+        <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-core-server-master</artifactId><version>${alluxio.version}</version></dependency>
+        <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-core-client-fs</artifactId><version>${alluxio.version}</version></dependency>
+        <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-underfs-local</artifactId><version>${alluxio.version}</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>zookeeper</id>
+      <properties>
+        <profile>zookeeper</profile>
+        <sources>**/ZooKeeper*.java</sources>
+      </properties>
+      <dependencies>
+        <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
+        <!-- The server needs these two, but ZooKeeper declares them as provided. -->
+        <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.40</version></dependency>
+        <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.7</version></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

@@ -16,7 +16,6 @@ import io.cadastre.journal.record.proto.InitCluster;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.server.cache.DirectoryCache;
@@ -68,14 +67,7 @@ final class LocalReplica implements AutoCloseable {
               throw new IllegalStateException(cause);
             });
     DirectoryCache cache = new DirectoryCache(100_000);
-    engine.addListener(
-        (changes, stateIndex) ->
-            changes
-                .directoryEdges()
-                .forEach(
-                    edge ->
-                        cache.invalidate(
-                            edge.parentId(), KeyLayout.text(edge.name()), stateIndex)));
+    engine.addListener(cache);
     resolver = new PathResolver(cache);
     InodeBody root =
         InodeBody.newBuilder()

@@ -368,6 +368,11 @@ public final class MetricNames {
           .gauge("cadastre.store.rows", "family")
           .unit("rows")
           .help("Estimated number of rows in the column family.");
+  public static final MetricName STORE_READS =
+      INODE_STORE
+          .counter("cadastre.store.reads")
+          .unit("reads")
+          .help("Lookups and scans of the inode store, except those that apply the journal.");
   public static final MetricName DIRECTORY_CACHE_HITS =
       INODE_STORE
           .counter("cadastre.directory.cache.hits")
@@ -384,6 +389,19 @@ public final class MetricNames {
           .gauge("cadastre.directory.cache.entries")
           .unit("directories")
           .help("Directories in the directory cache.");
+  public static final MetricName FRESHNESS_CACHE_HITS =
+      INODE_STORE
+          .counter("cadastre.freshness.cache.hits")
+          .unit("lookups")
+          .advice("If the hit rate is low, raise `cadastre.master.directory.cache.entries`.")
+          .help("Sync marks and table layouts of mounted directories that were found in memory.");
+  public static final MetricName FRESHNESS_CACHE_MISSES =
+      INODE_STORE
+          .counter("cadastre.freshness.cache.misses")
+          .unit("lookups")
+          .help(
+              "Sync marks and table layouts of mounted directories that were read from the inode"
+                  + " store.");
   public static final MetricName RECLAIMED_ENTRIES =
       INODE_STORE
           .meter("cadastre.reclaim.entries")

@@ -11,4 +11,10 @@ public record MountResolution(MountPoint mount, String relativePath) {
   public boolean isMountPoint() {
     return relativePath.isEmpty();
   }
+
+  /** The path's URI in the store. Only the URI of a store's top ends with a slash. */
+  public String storeUri() {
+    String root = mount.storeUri();
+    return isMountPoint() || root.endsWith("/") ? root + relativePath : root + "/" + relativePath;
+  }
 }

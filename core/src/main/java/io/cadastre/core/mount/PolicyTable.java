@@ -2,6 +2,7 @@ package io.cadastre.core.mount;
 
 import io.cadastre.core.path.NamespacePath;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,10 +18,29 @@ public final class PolicyTable {
   /** A value in force, and the path on which it was set. */
   public record Effective(String value, NamespacePath origin) {}
 
+  /** One component of the paths that have policies, with the values set on exactly that path. */
+  private static final class Node {
+    private final Map<String, Node> children = new HashMap<>();
+    private final Map<String, Effective> values = new HashMap<>();
+  }
+
   private final SortedMap<NamespacePath, Map<String, String>> policies;
+  // Written by the constructor only.
+  private final Node root = new Node();
 
   private PolicyTable(SortedMap<NamespacePath, Map<String, String>> policies) {
     this.policies = policies;
+    policies.forEach(this::index);
+  }
+
+  private void index(NamespacePath path, Map<String, String> properties) {
+    Node node = root;
+    for (int i = 0; i < path.depth(); i++) {
+      node = node.children.computeIfAbsent(path.component(i), name -> new Node());
+    }
+    for (Map.Entry<String, String> property : properties.entrySet()) {
+      node.values.put(property.getKey(), new Effective(property.getValue(), path));
+    }
   }
 
   public static PolicyTable of(Map<NamespacePath, Map<String, String>> policies) {
@@ -42,17 +62,16 @@ public final class PolicyTable {
    * has it.
    */
   public Optional<Effective> effective(NamespacePath path, String key) {
-    if (policies.isEmpty()) {
-      return Optional.empty();
-    }
-    for (int depth = path.depth(); depth >= 0; depth--) {
-      NamespacePath ancestor = path.ancestor(depth);
-      String value = on(ancestor).get(key);
-      if (value != null) {
-        return Optional.of(new Effective(value, ancestor));
+    Effective nearest = root.values.get(key);
+    Node node = root;
+    for (int i = 0; i < path.depth() && !node.children.isEmpty(); i++) {
+      node = node.children.get(path.component(i));
+      if (node == null) {
+        break;
       }
+      nearest = node.values.getOrDefault(key, nearest);
     }
-    return Optional.empty();
+    return Optional.ofNullable(nearest);
   }
 
   /** Policies at or below a path. */

@@ -48,6 +48,16 @@ class MountTableTest {
   }
 
   @Test
+  void aStoreUriHasOneSlashBeforeTheRelativePath() {
+    MountPoint bucket = mount(1, "/a", "s3://bucket/");
+    MountPoint prefix = mount(2, "/b", "s3://bucket/p");
+    assertThat(new MountResolution(bucket, "").storeUri()).isEqualTo("s3://bucket/");
+    assertThat(new MountResolution(bucket, "x/y").storeUri()).isEqualTo("s3://bucket/x/y");
+    assertThat(new MountResolution(prefix, "").storeUri()).isEqualTo("s3://bucket/p");
+    assertThat(new MountResolution(prefix, "x/y").storeUri()).isEqualTo("s3://bucket/p/x/y");
+  }
+
+  @Test
   void theRootMayBeAMount() {
     MountTable table = table(mount(1, "/"), mount(2, "/a"));
     assertThat(resolved(table, "/")).isEqualTo("1:");

@@ -2,7 +2,9 @@ package io.cadastre.journal.apply;
 
 import io.cadastre.journal.record.proto.StateVerdict;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a batch changed, as far as caches and services must know. Handed to listeners on the apply
@@ -13,6 +15,7 @@ public final class AppliedChanges {
   public record Edge(long parentId, byte[] name) {}
 
   private final List<Edge> directoryEdges = new ArrayList<>();
+  private final Set<Long> directories = new HashSet<>();
   private boolean mountsChanged;
   private boolean policiesChanged;
   private boolean tasksChanged;
@@ -23,6 +26,10 @@ public final class AppliedChanges {
 
   void directoryEdge(long parentId, byte[] name) {
     directoryEdges.add(new Edge(parentId, name));
+  }
+
+  void directory(long id) {
+    directories.add(id);
   }
 
   void mountsChanged() {
@@ -56,6 +63,14 @@ public final class AppliedChanges {
   /** Edges of directories that went, moved away, or whose attributes changed. */
   public List<Edge> directoryEdges() {
     return directoryEdges;
+  }
+
+  /**
+   * Ids of directories that were renamed or removed, that gained or lost an entry, or whose sync
+   * marks or invalidations changed. A change of only `SyncRow.belowIndex` is not reported.
+   */
+  public Set<Long> directories() {
+    return directories;
   }
 
   public boolean areMountsChanged() {

@@ -72,7 +72,7 @@ final class RecordApplier {
     this.state = state;
     this.answers = answers;
     this.mounts = mounts;
-    this.marks = new SyncMarks(batch, state);
+    this.marks = new SyncMarks(batch, state, id -> changes.directory(id));
     this.storeChanges = new ChangeLog(batch, state);
     this.peers = new PeerRows(batch, state);
     this.placeMarks = new PlaceMarks(batch, state, marks);
@@ -372,6 +372,7 @@ final class RecordApplier {
           KeyLayout.id(rename.getId()),
           new DirectoryRow(old.removalIndex(), stateIndex, rename.getToParentId(), toName)
               .encode());
+      changes.directory(rename.getId());
       marks.moved(rename.getId(), rename.getToParentId());
       changes.directoryEdge(rename.getFromParentId(), fromName);
     }
@@ -454,6 +455,7 @@ final class RecordApplier {
     require(batch.get(Family.DIRECTORIES, key) != null, "a directory has no parent row");
     batch.delete(Family.DIRECTORIES, key);
     marks.forget(id);
+    changes.directory(id);
   }
 
   private void putTask(PutTask task) {
@@ -542,6 +544,7 @@ final class RecordApplier {
     InodeRow.applyDirectoryDelta(row, delta.childCount, delta.millis, delta.stateIndex);
     require(InodeRow.childCount(row) >= 0, "a directory has a negative entry count");
     batch.put(Family.CHILDREN, key, row);
+    changes.directory(id);
     if (delta.removalIndex > 0) {
       batch.put(
           Family.DIRECTORIES, KeyLayout.id(id), directory.withRemoval(delta.removalIndex).encode());

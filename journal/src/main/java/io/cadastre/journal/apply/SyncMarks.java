@@ -8,6 +8,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.SyncRow;
+import java.util.function.LongConsumer;
 
 /**
  * Applies marks of comparisons and invalidations. Both are planned without locks, so one whose
@@ -26,8 +27,13 @@ final class SyncMarks {
 
   private final StoreBatch batch;
   private final ClusterState state;
+  private final LongConsumer changed;
 
-  SyncMarks(StoreBatch batch, ClusterState state) {
+  /**
+   * @param changed receives the ids for {@link AppliedChanges#directories}
+   */
+  SyncMarks(StoreBatch batch, ClusterState state, LongConsumer changed) {
+    this.changed = changed;
     this.batch = batch;
     this.state = state;
   }
@@ -143,7 +149,8 @@ final class SyncMarks {
       if (directory == null || row.belowIndex() >= index) {
         return;
       }
-      put(id, row.withBelow(index));
+      // Not reported as a change: no cache holds this field.
+      batch.put(Family.SYNC, KeyLayout.id(id), row.withBelow(index).encode());
       id = DirectoryRow.decode(directory).parentId();
     }
   }
@@ -178,5 +185,6 @@ final class SyncMarks {
 
   private void put(long id, SyncRow row) {
     batch.put(Family.SYNC, KeyLayout.id(id), row.encode());
+    changed.accept(id);
   }
 }

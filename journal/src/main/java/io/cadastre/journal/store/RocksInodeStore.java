@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -92,6 +93,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
    */
   private final boolean large;
 
+  final LongAdder viewReads = new LongAdder();
   private final Object views = new Object();
   private volatile Consumer<StoreException> failureHandler = failure -> {};
   private int openViews;
@@ -526,6 +528,11 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
       rows += property(family, "rocksdb.estimate-num-keys");
     }
     return rows;
+  }
+
+  /** The number of lookups and scans that views have started. */
+  public long viewReads() {
+    return viewReads.sum();
   }
 
   public Path directory() {

@@ -36,16 +36,19 @@ public final class StoreView implements RowReader, AutoCloseable {
 
   @Override
   public byte[] get(Family family, byte[] key) {
+    store.viewReads.increment();
     return store.get(options, family, key);
   }
 
   @Override
   public RowCursor scan(Family family, byte[] from, byte[] to) {
+    store.viewReads.increment();
     return store.scan(snapshot, family, from, to);
   }
 
   @Override
   public byte[] firstKey(Family family, byte[] from, byte[] to) {
+    store.viewReads.increment();
     return store.firstKey(snapshot, family, from, to);
   }
 

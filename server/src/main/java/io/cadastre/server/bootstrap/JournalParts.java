@@ -9,7 +9,6 @@ import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.RaftSettings;
 import io.cadastre.journal.raft.storage.NodeIdentity;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.transaction.Failpoints;
@@ -46,16 +45,7 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
                 parts.termFence().get());
     DirectoryCache cache =
         parts.directoryCache().apply(configuration.get(ConfigKeys.DIRECTORY_CACHE_ENTRIES));
-    journal
-        .engine()
-        .addListener(
-            (changes, stateIndex) ->
-                changes
-                    .directoryEdges()
-                    .forEach(
-                        edge ->
-                            cache.invalidate(
-                                edge.parentId(), KeyLayout.text(edge.name()), stateIndex)));
+    journal.engine().addListener(cache);
     if (failpoints.isSet(Failpoints.Point.APPLIED_BY_LEADER)) {
       journal.engine().addListener((changes, stateIndex) -> hitIfLeading(role, failpoints));
     }

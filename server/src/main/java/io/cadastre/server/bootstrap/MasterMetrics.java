@@ -94,6 +94,9 @@ final class MasterMetrics {
     metrics.gauge(MetricNames.DIRECTORY_CACHE_ENTRIES, cache::size);
     metrics.count(MetricNames.DIRECTORY_CACHE_HITS, cache.hits()::sum);
     metrics.count(MetricNames.DIRECTORY_CACHE_MISSES, cache.misses()::sum);
+    metrics.count(MetricNames.FRESHNESS_CACHE_HITS, cache.facts().hits()::sum);
+    metrics.count(MetricNames.FRESHNESS_CACHE_MISSES, cache.facts().misses()::sum);
+    metrics.count(MetricNames.STORE_READS, journal.store()::viewReads);
     metrics.gauge(MetricNames.DISK_FREE_BYTES, disk::free);
     metrics.gauge(MetricNames.DISK_LOW, () -> disk.isLow() ? 1 : 0);
     store(metrics, journal.store());

@@ -2,6 +2,9 @@ package io.cadastre.server.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.journal.apply.AppliedChanges;
+import io.cadastre.journal.apply.AppliedListener;
+import io.cadastre.journal.store.KeyLayout;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -18,10 +21,10 @@ import java.util.concurrent.atomic.LongAdder;
  * {@link InvalidationTable}. Lookups take no lock: an entry found just before its removal by C is
  * found by a view older than C, for which it is right.
  *
- * <p>Thread-safe. {@link #invalidate} and {@link #clear} are for the applier and never wait for
- * store or network.
+ * <p>Thread-safe. Register it with the applier, for which it never waits on a store or the network.
+ * It lives as long as its inode store: a master that installs a snapshot starts with a new cache.
  */
-public final class DirectoryCache {
+public final class DirectoryCache implements AppliedListener {
   /** 16 bytes each; two keys in one stripe only cost each other an insertion now and then. */
   private static final int STRIPES = 4096;
 
@@ -29,6 +32,7 @@ public final class DirectoryCache {
 
   private final Cache<Key, DirectoryEntry> entries;
   private final InvalidationTable invalidations;
+  private final DirectoryFacts facts;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder refusals = new LongAdder();
@@ -37,10 +41,11 @@ public final class DirectoryCache {
    * @param maxEntries most directories to hold; 0 switches the cache off
    */
   public DirectoryCache(int maxEntries) {
-    this(maxEntries, new InvalidationTable(STRIPES));
+    this(maxEntries, new InvalidationTable(STRIPES), new DirectoryFacts(maxEntries));
   }
 
-  DirectoryCache(int maxEntries, InvalidationTable invalidations) {
+  DirectoryCache(int maxEntries, InvalidationTable invalidations, DirectoryFacts facts) {
+    this.facts = facts;
     this.invalidations = invalidations;
     // Evicts on the thread that inserts, so that the bound does not depend on another pool's load.
     this.entries = Caffeine.newBuilder().maximumSize(maxEntries).executor(Runnable::run).build();
@@ -85,11 +90,19 @@ public final class DirectoryCache {
     invalidations.invalidate(key.hashCode(), stateIndex, () -> entries.invalidate(key));
   }
 
-  /** Forgets everything, as at the installation of a snapshot of `stateIndex`. */
-  public void clear(long stateIndex) {
-    // In this order: whatever is inserted from here on was read at that index or later.
-    invalidations.invalidateAll(stateIndex);
-    entries.invalidateAll();
+  @Override
+  public void applied(AppliedChanges changes, long stateIndex) {
+    for (AppliedChanges.Edge edge : changes.directoryEdges()) {
+      invalidate(edge.parentId(), KeyLayout.text(edge.name()), stateIndex);
+    }
+    for (long id : changes.directories()) {
+      facts.invalidate(id, stateIndex);
+    }
+  }
+
+  /** What is cached about directories by their ids. */
+  public DirectoryFacts facts() {
+    return facts;
   }
 
   /** Number of entries, estimated. */

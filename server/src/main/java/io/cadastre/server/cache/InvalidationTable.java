@@ -49,18 +49,6 @@ class InvalidationTable {
     }
   }
 
-  /**
-   * Refuses all later insertions of whatever key that were read before `stateIndex`. Insertions
-   * that were let through have been done when this returns.
-   */
-  void invalidateAll(long stateIndex) {
-    for (Stripe stripe : stripes) {
-      synchronized (stripe) {
-        stripe.raise(stateIndex);
-      }
-    }
-  }
-
   /** What was read at the index of an invalidation has seen the change that was the reason. */
   boolean mayInsert(long readIndex, long invalidatedIndex) {
     return readIndex >= invalidatedIndex;

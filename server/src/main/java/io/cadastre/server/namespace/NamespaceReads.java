@@ -8,7 +8,6 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.Configuration;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
@@ -19,14 +18,15 @@ import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.ReadPass;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.replica.ReplicaReads;
+import io.cadastre.server.sync.Standings;
 import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.PathState;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.table.TableSearch;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
-import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ public final class NamespaceReads {
   private final LeadershipSource leaderships;
   private final ReplicaReads replica;
   private final PathResolver resolver;
-  private final SyncService sync;
+  private final Standings standings;
   private final ListService lists;
   private final EffectivePolicies policies;
   private final Executor scans;
@@ -56,7 +56,7 @@ public final class NamespaceReads {
     this.leaderships = leaderships;
     this.replica = replica;
     this.resolver = resolver;
-    this.sync = sync;
+    this.standings = sync.standings();
     this.lists = lists;
     this.policies = new EffectivePolicies(configuration);
     this.scans = scans;
@@ -83,7 +83,8 @@ public final class NamespaceReads {
     SyncOptions options = call.request().getExists().getSync();
     return read(
         need(call, path, SyncDepth.SELF, options),
-        (view, pass) -> CallResponse.newBuilder().setExists(exists(view, path, call.caller())));
+        (view, pass) ->
+            CallResponse.newBuilder().setExists(exists(view, pass, path, call.caller())));
   }
 
   /** Walks, and so on a thread for scans, whichever thread tells that it may. */
@@ -169,7 +170,8 @@ public final class NamespaceReads {
   private CompletableFuture<ReadPass> withTablesBelow(ReadNeed need, ReadPass pass, Caller caller) {
     List<NamespacePath> tables;
     try (AppliedView view = replica.view(need.recency())) {
-      tables = TableSearch.below(view, resolver.resolve(view, need.path(), caller));
+      tables =
+          TableSearch.below(view, resolver.facts(), resolver.resolve(view, need.path(), caller));
     }
     CompletableFuture<ReadPass> all = CompletableFuture.completedFuture(pass);
     for (NamespacePath table : tables) {
@@ -224,46 +226,48 @@ public final class NamespaceReads {
   private FileStatus.Builder status(
       AppliedView view, ReadPass pass, NamespacePath path, Call call) {
     Leadership leadership = pass.leadership();
-    Resolution resolution = resolver.resolve(view, path, call.caller());
-    Optional<MountResolution> mount = view.mounts().resolve(path);
-    if (mount.isEmpty()) {
-      return StatusReader.status(path, resolution.existing());
+    PathState state = checked(view, pass, call.caller()).orElse(null);
+    if (state == null) {
+      Resolution resolution = resolver.resolve(view, path, call.caller());
+      Optional<MountResolution> mount = view.mounts().resolve(path);
+      if (mount.isEmpty()) {
+        return StatusReader.status(path, resolution.existing());
+      }
+      state = standings.state(leadership, view, mount.get(), resolution);
     }
-    long now = pass.nowMillis(view);
-    SyncService.Standing standing =
-        sync.standing(leadership, view, resolution, SyncDepth.SELF, now);
-    if (!resolution.exists()) {
-      throw MetadataException.notFound(path).with("sync", due(standing));
+    String due = standings.due(leadership, view, state, pass.nowMillis(view));
+    if (!state.target().exists()) {
+      throw MetadataException.notFound(path).with("sync", due);
     }
-    FileStatus.Builder status = StatusReader.status(path, resolution.existing());
+    FileStatus.Builder status = StatusReader.status(path, state.target().row());
     status
-        .setMountPoint(view.mounts().isMountPoint(path))
-        .setStoreUri(
-            UfsLocation.parse(mount.get().mount().storeUri())
-                .resolve(mount.get().relativePath())
-                .uri())
-        .setSyncedMillis(Math.max(status.getSyncedMillis(), standing.comparedMillis()))
-        .setDue(due(standing));
-    if (resolution.isDirectory()) {
-      status.setChildrenSyncedMillis(
-          sync.standing(leadership, view, resolution, SyncDepth.CHILDREN, now).comparedMillis());
+        .setMountPoint(state.mount().isMountPoint())
+        .setStoreUri(state.mount().storeUri())
+        .setSyncedMillis(Math.max(status.getSyncedMillis(), state.covering().comparedMillis()))
+        .setDue(due);
+    if (state.target().isDirectory()) {
+      status.setChildrenSyncedMillis(standings.listedMillis(leadership, view, state));
     }
     return status;
   }
 
-  private static String due(SyncService.Standing standing) {
-    return (standing.due() ? "due: " : "not due: ") + standing.why();
+  private boolean exists(AppliedView view, ReadPass pass, NamespacePath path, Caller caller) {
+    return checked(view, pass, caller)
+        .map(PathState::target)
+        .or(() -> resolver.resolveUnlessBelowFile(view, path, caller))
+        .filter(Resolution::exists)
+        .isPresent();
   }
 
-  private boolean exists(AppliedView view, NamespacePath path, Caller caller) {
-    try {
-      return resolver.resolve(view, path, caller).exists();
-    } catch (MetadataException e) {
-      if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
-        throw e;
-      }
-      return false;
-    }
+  /**
+   * What the freshness check found, if it still holds. That check ignores permissions.
+   *
+   * @throws MetadataException PERMISSION_DENIED if the caller may not reach the path
+   */
+  private static Optional<PathState> checked(AppliedView view, ReadPass pass, Caller caller) {
+    Optional<PathState> state = pass.stateIn(view);
+    state.ifPresent(found -> PathResolver.checkPassage(caller, found.target()));
+    return state;
   }
 
   private CountResult count(AppliedView view, NamespacePath path, Call call) {

@@ -100,9 +100,9 @@ public final class ReadIndexService {
                         request.getSync(),
                         deadline)
                     .thenCompose(
-                        stale ->
+                        checked ->
                             gate.pass(leadership, deadline)
-                                .thenApply(unused -> compared(leadership, stale))))
+                                .thenApply(unused -> compared(leadership, checked.staleReason()))))
         .exceptionally(
             failure ->
                 CompareResponse.newBuilder()

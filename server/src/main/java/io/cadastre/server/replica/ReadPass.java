@@ -1,7 +1,9 @@
 package io.cadastre.server.replica;
 
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.freshness.PathState;
 import io.cadastre.server.transaction.Leadership;
+import java.util.Optional;
 
 /**
  * A read may be answered, from a view that is taken from here on.
@@ -10,11 +12,17 @@ import io.cadastre.server.transaction.Leadership;
  * @param staleReason why the answer may lag behind the store; empty if it does not
  * @param ageMillis by which it may lag behind the newest state; {@link #UNKNOWN_AGE}: not known
  * @param clusterMillis cluster time on a follower; not earlier than on the leader
+ * @param state what the freshness check found; null if it found nothing that can be reused
  */
 public record ReadPass(
-    Leadership leadership, String staleReason, int ageMillis, long clusterMillis) {
+    Leadership leadership, String staleReason, int ageMillis, long clusterMillis, PathState state) {
   /** As on the wire: the greatest unsigned number. */
   public static final int UNKNOWN_AGE = -1;
+
+  /** What the freshness check found, if this view shows the same state. */
+  public Optional<PathState> stateIn(AppliedView view) {
+    return Optional.ofNullable(state).filter(found -> found.stateIndex() == view.stateIndex());
+  }
 
   /** Cluster time, UTC milliseconds. */
   public long nowMillis(AppliedView view) {

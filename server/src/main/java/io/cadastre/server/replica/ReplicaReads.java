@@ -8,7 +8,9 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
+import io.cadastre.server.sync.Checked;
 import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.PathState;
 import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -38,10 +40,6 @@ public final class ReplicaReads {
   private final ReadIndexClient leader;
   private final Executor planner;
   private final long mostWaitNanos;
-  private volatile Fresh fresh;
-
-  /** The pass that most reads of a leader get, made once. */
-  private record Fresh(Leadership leadership, CompletableFuture<ReadPass> pass) {}
 
   /**
    * @param leading the leadership of this master, or null
@@ -131,27 +129,26 @@ public final class ReplicaReads {
 
   private CompletableFuture<ReadPass> onLeader(Leadership leadership, ReadNeed need) {
     if (need.path() == null) {
-      return behindTheLease(leadership, need, "");
+      return behindTheLease(leadership, need, Checked.withoutState(""));
     }
-    CompletableFuture<String> compared =
+    CompletableFuture<Checked> compared =
         sync.beforeRead(leadership, need.path(), need.depth(), need.sync(), need.deadlineNanos());
     return compared.isDone() && !compared.isCompletedExceptionally()
         ? behindTheLease(leadership, need, compared.join())
-        : compared.thenComposeAsync(stale -> behindTheLease(leadership, need, stale), planner);
+        : compared.thenComposeAsync(checked -> behindTheLease(leadership, need, checked), planner);
   }
 
   private CompletableFuture<ReadPass> behindTheLease(
-      Leadership leadership, ReadNeed need, String stale) {
+      Leadership leadership, ReadNeed need, Checked checked) {
+    String stale = checked.staleReason();
     boolean serves = leadership.mayServe();
-    if (serves && stale.isEmpty()) {
-      return fresh(leadership);
-    }
     if (serves || isRecent(need)) {
       int age = serves ? 0 : barriers.ageMillis();
-      return CompletableFuture.completedFuture(new ReadPass(leadership, stale, age, 0));
+      return CompletableFuture.completedFuture(
+          new ReadPass(leadership, stale, age, 0, checked.state()));
     }
     return gate.pass(leadership, need.deadlineNanos())
-        .thenApply(unused -> new ReadPass(leadership, stale, 0, 0));
+        .thenApply(unused -> new ReadPass(leadership, stale, 0, 0, null));
   }
 
   /** Whether what is shown here is new enough, whoever leads by now. */
@@ -159,17 +156,6 @@ public final class ReplicaReads {
     Recency recency = need.recency();
     return recency.isMetBy(engine.published().stateIndex())
         || barriers.isCovered(recency.sinceNanos(need.arrivalNanos()));
-  }
-
-  private CompletableFuture<ReadPass> fresh(Leadership leadership) {
-    Fresh known = fresh;
-    if (known == null || known.leadership() != leadership) {
-      known =
-          new Fresh(
-              leadership, CompletableFuture.completedFuture(new ReadPass(leadership, "", 0, 0)));
-      fresh = known;
-    }
-    return known.pass();
   }
 
   private CompletableFuture<ReadPass> onFollower(ReadNeed need) {
@@ -190,7 +176,7 @@ public final class ReplicaReads {
 
   private CompletableFuture<ReadPass> compared(ReadNeed need) {
     if (need.path() == null) {
-      return CompletableFuture.completedFuture(pass(need, ""));
+      return CompletableFuture.completedFuture(pass(need, "", null));
     }
     StoreNeed store;
     try (AppliedView view = engine.view()) {
@@ -198,15 +184,15 @@ public final class ReplicaReads {
       store = sync.need(view, need.path(), need.depth(), need.sync(), now);
     }
     if (!store.needed()) {
-      return CompletableFuture.completedFuture(pass(need, store.staleReason()));
+      return CompletableFuture.completedFuture(pass(need, store.staleReason(), store.state()));
     }
     if (need.recency().isLocal() && store.loaded()) {
-      return CompletableFuture.completedFuture(pass(need, NOT_COMPARED));
+      return CompletableFuture.completedFuture(pass(need, NOT_COMPARED, store.state()));
     }
     return leader
         .compare(question(need))
         .thenCompose(answer -> shown(answer, need))
-        .handleAsync((stale, failure) -> pass(need, stale, failure), planner);
+        .handleAsync((stale, failure) -> passAfterSync(need, stale, failure), planner);
   }
 
   private static CompareRequest question(ReadNeed need) {
@@ -230,21 +216,21 @@ public final class ReplicaReads {
         .thenApply(unused -> answer.getStaleReason());
   }
 
-  private ReadPass pass(ReadNeed need, String stale, Throwable failure) {
+  private ReadPass passAfterSync(ReadNeed need, String stale, Throwable failure) {
     if (failure == null) {
-      return pass(need, stale);
+      return pass(need, stale, null);
     }
     MetadataException cause = MetadataExceptions.unwrap(failure);
     boolean contented = need.recency().isLocal() || need.sync().getAllowStale();
     ErrorCode.Fault fault = cause.code().fault();
     if (contented && (fault == ErrorCode.Fault.CLUSTER || fault == ErrorCode.Fault.STORE)) {
-      return pass(need, cause.getMessage());
+      return pass(need, cause.getMessage(), null);
     }
     throw cause;
   }
 
-  private ReadPass pass(ReadNeed need, String stale) {
+  private ReadPass pass(ReadNeed need, String stale, PathState state) {
     int age = need.recency().isLinearizable() ? 0 : barriers.ageMillis();
-    return new ReadPass(null, stale, age, barriers.clusterMillis(0));
+    return new ReadPass(null, stale, age, barriers.clusterMillis(0), state);
   }
 }

@@ -40,8 +40,7 @@ public final class KnownAnswers {
     }
     Resolution target = resolved.get();
     Freshness.Covering covering =
-        Freshness.covering(
-            view, memory.marks(leadership), target, mount.get().path(), SyncDepth.SELF);
+        memory.freshness(leadership).covering(view, target, mount.get().path(), SyncDepth.SELF);
     if (target.exists()) {
       return !covering.invalidated();
     }

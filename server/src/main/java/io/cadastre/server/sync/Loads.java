@@ -251,12 +251,9 @@ public final class Loads {
     Optional<MountResolution> mount = view.mounts().resolve(path);
     return target.isPresent()
         && mount.isPresent()
-        && Freshness.covering(
-                view,
-                memory.marks(leadership),
-                target.get(),
-                mount.get().mount().path(),
-                SyncDepth.ALL)
+        && memory
+            .freshness(leadership)
+            .covering(view, target.get(), mount.get().mount().path(), SyncDepth.ALL)
             .exists();
   }
 
@@ -273,12 +270,9 @@ public final class Loads {
         return Freshness.NEVER;
       }
       Freshness.Covering covering =
-          Freshness.covering(
-              view,
-              memory.marks(leadership),
-              target.get(),
-              mount.mount().path(),
-              SyncDepth.CHILDREN);
+          memory
+              .freshness(leadership)
+              .covering(view, target.get(), mount.mount().path(), SyncDepth.CHILDREN);
       boolean recent =
           covering.millis() >= since.millis()
               || (!refresh && covering.millis() == Freshness.LOADED_MILLIS);

@@ -1,18 +1,22 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.transaction.Leadership;
 
 /** What syncs remember in one term of leading; a new one starts with nothing. Thread-safe. */
 final class SyncMemory {
   private final int mostAbsentPaths;
+  private final DirectoryFacts facts;
   private final SyncMetrics metrics;
   private volatile Term term;
 
   private record Term(Leadership leadership, MarkBuffer marks, AbsentPathCache absent) {}
 
-  SyncMemory(int mostAbsentPaths, SyncMetrics metrics) {
+  SyncMemory(int mostAbsentPaths, DirectoryFacts facts, SyncMetrics metrics) {
+    this.facts = facts;
     this.mostAbsentPaths = mostAbsentPaths;
     this.metrics = metrics;
   }
@@ -20,6 +24,11 @@ final class SyncMemory {
   /** Marks of this term that wait for the journal. */
   MarkBuffer marks(Leadership leadership) {
     return of(leadership).marks();
+  }
+
+  /** Decides freshness with this term's marks, or with journaled ones only if it is null. */
+  Freshness freshness(Leadership leadership) {
+    return new Freshness(facts, leadership == null ? null : marks(leadership));
   }
 
   /** What stores were found not to have in this term. */
@@ -36,7 +45,7 @@ final class SyncMemory {
               new Term(
                   leadership,
                   new MarkBuffer(leadership, metrics.marks),
-                  new AbsentPathCache(mostAbsentPaths, metrics.absent));
+                  new AbsentPathCache(mostAbsentPaths, facts, metrics.absent));
         }
         current = term;
       }

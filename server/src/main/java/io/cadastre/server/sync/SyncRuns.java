@@ -153,13 +153,6 @@ final class SyncRuns {
 
   /** Empty if a file is in the way. */
   Optional<Resolution> resolved(AppliedView view, NamespacePath path) {
-    try {
-      return Optional.of(resolver.resolve(view, path, system));
-    } catch (MetadataException e) {
-      if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+    return resolver.resolveUnlessBelowFile(view, path, system);
   }
 }

@@ -17,7 +17,6 @@ import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.sync.freshness.StoreNeeds;
@@ -33,7 +32,6 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncSettings;
-import io.cadastre.server.sync.table.TableRule;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -54,14 +52,15 @@ public final class SyncService {
   private static final int SHARE_OF_CALLS_OF_ONE_MOUNT = 4;
 
   /** Nothing to say about freshness. */
-  private static final CompletableFuture<String> FRESH = CompletableFuture.completedFuture("");
+  private static final CompletableFuture<Checked> FRESH =
+      CompletableFuture.completedFuture(Checked.withoutState(""));
 
   private final SyncRuns runs;
   private final Loads loads;
   private final KnownAnswers knownAnswers;
+  private final Standings standings;
   private final SyncRules rules;
   private final StoreNeeds needs;
-  private final TableRule tables;
   private final SyncMemory memory;
   private final SyncSettings settings;
   private final Pools pools;
@@ -95,7 +94,6 @@ public final class SyncService {
     this.rules = new SyncRules(configuration, staleMounts);
     this.system = Caller.system(configuration.get(ConfigKeys.SECURITY_SUPERUSER));
     this.needs = new StoreNeeds(resolver, rules, system, staleMounts);
-    this.tables = new TableRule(resolver, system);
     this.settings = settings;
     this.pools = pools;
     this.admission = admission;
@@ -105,10 +103,12 @@ public final class SyncService {
             Math.max(1, configuration.get(ConfigKeys.CALLS_MAX) / SHARE_OF_CALLS_OF_ONE_MOUNT));
     SyncMetrics figures = new SyncMetrics(metrics);
     this.memory =
-        new SyncMemory(configuration.get(ConfigKeys.SYNC_ABSENT_CACHE_MAX_ENTRIES), figures);
+        new SyncMemory(
+            configuration.get(ConfigKeys.SYNC_ABSENT_CACHE_MAX_ENTRIES), resolver.facts(), figures);
     this.runs = new SyncRuns(resolver, stores, memory, settings, pools, figures, system);
     this.loads = new Loads(runs, resolver, memory, settings, admission, system);
     this.knownAnswers = new KnownAnswers(runs, memory, settings);
+    this.standings = new Standings(rules, memory);
     metrics.gauge(MetricNames.SYNC_MARKS_WAITING, memory::marksWaiting);
     metrics.gauge(MetricNames.ABSENT_CACHE_ENTRIES, memory::absentPaths);
   }
@@ -127,6 +127,10 @@ public final class SyncService {
     return knownAnswers;
   }
 
+  public Standings standings() {
+    return standings;
+  }
+
   /** A call came in: recursive runs give way to callers. */
   public void called() {
     pools.pace().called();
@@ -138,67 +142,12 @@ public final class SyncService {
   }
 
   /**
-   * How a path stands, for `stat`.
-   *
-   * @param comparedMillis when it was last compared with its store, in cluster time; 0: never
-   */
-  public record Standing(boolean due, String why, long comparedMillis) {}
-
-  /**
-   * Whether a sync is due on the next access, with the interval in force. Of a path that is not
-   * there it says why it was not asked for, if it was not.
-   *
-   * @param leadership null on a master that does not lead, which knows of journaled marks only
-   * @param now cluster time
-   */
-  public Standing standing(
-      Leadership leadership, AppliedView view, Resolution target, SyncDepth depth, long now) {
-    Optional<MountResolution> mount = view.mounts().resolve(target.path());
-    if (mount.isEmpty()) {
-      return new Standing(false, "not on a mount", 0);
-    }
-    long interval = rules.interval(view, target.path(), SyncOptions.getDefaultInstance());
-    Freshness.Covering covering =
-        Freshness.covering(
-            view,
-            leadership == null ? null : memory.marks(leadership),
-            target,
-            mount.get().mount().path(),
-            depth);
-    boolean due = SyncRules.isDue(interval, covering, now);
-    Optional<AbsentPathCache.Check> absent =
-        leadership == null || target.exists()
-            ? Optional.empty()
-            : memory
-                .absent(leadership)
-                .find(view, target, mount.get().mount(), covering.since(), interval, now);
-    if (absent.isPresent()) {
-      return new Standing(
-          false,
-          "the store reported it absent " + (now - absent.get().millis()) + " ms ago",
-          covering.comparedMillis());
-    }
-    String why =
-        interval == 0
-            ? "interval 0: on every access"
-            : covering.invalidated()
-                ? covering.why()
-                : interval < 0
-                    ? "interval -1: never again after the first load"
-                    : covering.exists()
-                        ? "interval " + interval + " ms; last compared with " + covering.why()
-                        : "interval " + interval + " ms; " + covering.why();
-    return new Standing(due, why, covering.comparedMillis());
-  }
-
-  /**
    * Does what has to be done before a read of this path; if it reads all below, also for each mount
    * there, by the rules for that mount's path.
    *
-   * @return why the answer may be stale; empty if it is as fresh as asked. Fails if the store could
-   *     not be asked and the caller did not allow a stale answer.
+   * @return fails if the store could not be asked and the caller did not allow a stale answer
    */
-  public CompletableFuture<String> beforeRead(
+  public CompletableFuture<Checked> beforeRead(
       Leadership leadership,
       NamespacePath path,
       SyncDepth depth,
@@ -215,8 +164,11 @@ public final class SyncService {
     return InTurn.ask(
             all,
             settings.concurrency(),
-            top -> before(leadership, top, depth, options, true, untilNanos))
-        .thenApply(MountAnswers::together);
+            top ->
+                before(leadership, top, depth, options, true, untilNanos)
+                    .thenApply(Checked::staleReason))
+        .thenApply(MountAnswers::together)
+        .thenApply(Checked::withoutState);
   }
 
   private static List<NamespacePath> mountsBelow(Leadership leadership, NamespacePath path) {
@@ -237,21 +189,21 @@ public final class SyncService {
    */
   public StoreNeed need(
       AppliedView view, NamespacePath path, SyncDepth depth, SyncOptions options, long nowMillis) {
-    List<NamespacePath> all = new ArrayList<>(List.of(path));
+    StoreNeed together = needOfOneMount(view, path, depth, options, nowMillis);
     if (depth == SyncDepth.ALL) {
-      all.addAll(mountsBelow(view, path));
-    }
-    StoreNeed together = StoreNeed.NOTHING;
-    for (NamespacePath top : all) {
-      Optional<MountResolution> mount = view.mounts().resolve(top);
-      if (mount.isPresent()) {
-        SyncOptions inForce = inForce(view, mount.get(), top, depth, options);
-        StoreNeeds.Read read =
-            new StoreNeeds.Read(top, depth, inForce, rules.interval(view, top, inForce));
-        together = together.and(needs.of(view, mount.get(), read, null, null, nowMillis));
+      for (NamespacePath top : mountsBelow(view, path)) {
+        together = together.and(needOfOneMount(view, top, depth, options, nowMillis));
       }
     }
     return together;
+  }
+
+  private StoreNeed needOfOneMount(
+      AppliedView view, NamespacePath path, SyncDepth depth, SyncOptions options, long nowMillis) {
+    return needs
+        .read(view, path, depth, options)
+        .map(read -> needs.of(view, read, memory.freshness(null), null, nowMillis))
+        .orElse(StoreNeed.NOTHING);
   }
 
   /**
@@ -261,8 +213,8 @@ public final class SyncService {
    */
   public CompletableFuture<String> beforeChange(
       Leadership leadership, NamespacePath path, SyncOptions options, long deadlineNanos) {
-    SyncOptions strict = options.toBuilder().setAllowStale(false).build();
-    return before(leadership, path, SyncDepth.SELF, strict, false, deadlineNanos);
+    return before(leadership, path, SyncDepth.SELF, strict(options), false, deadlineNanos)
+        .thenApply(Checked::staleReason);
   }
 
   /**
@@ -276,63 +228,60 @@ public final class SyncService {
       SyncOptions options,
       long deadlineNanos) {
     try (AppliedView view = leadership.view()) {
-      Optional<MountResolution> mount = view.mounts().resolve(path);
-      if (mount.isEmpty()
-          || !mount.get().mount().writable()
-          || runs.resolved(view, path).filter(Resolution::isDirectory).isEmpty()
-          || rules.interval(view, path, inForce(view, mount.get(), path, depth, options)) < 0) {
-        return FRESH;
+      Optional<StoreNeeds.Read> due =
+          needs
+              .read(view, path, depth, options)
+              .filter(read -> read.mount().mount().writable() && read.interval() >= 0)
+              .filter(read -> read.target() != null && read.target().isDirectory());
+      if (due.isEmpty()) {
+        return CompletableFuture.completedFuture("");
       }
     }
-    SyncOptions strict = options.toBuilder().setAllowStale(false).build();
-    return before(leadership, path, depth, strict, false, deadlineNanos);
+    return before(leadership, path, depth, strict(options), false, deadlineNanos)
+        .thenApply(Checked::staleReason);
   }
 
-  private SyncOptions inForce(
-      AppliedView view,
-      MountResolution mount,
-      NamespacePath path,
-      SyncDepth depth,
-      SyncOptions given) {
-    return tables.options(view, mount.mount().path(), path, depth == SyncDepth.ALL, given);
+  private static SyncOptions strict(SyncOptions options) {
+    return options.getAllowStale() ? options.toBuilder().setAllowStale(false).build() : options;
   }
 
   /**
    * @param untilNanos when the caller stops waiting for the store
    */
-  private CompletableFuture<String> before(
+  private CompletableFuture<Checked> before(
       Leadership leadership,
       NamespacePath path,
       SyncDepth depth,
       SyncOptions given,
       boolean believesAbsent,
       long untilNanos) {
-    SyncOptions options;
+    StoreNeeds.Read read;
     StoreNeed need;
-    long interval;
-    MountResolution mount;
     try (AppliedView view = leadership.view()) {
-      Optional<MountResolution> resolved = view.mounts().resolve(path);
-      if (resolved.isEmpty()) {
+      read = needs.read(view, path, depth, given).orElse(null);
+      if (read == null) {
         return FRESH;
       }
-      mount = resolved.get();
-      options = inForce(view, mount, path, depth, given);
-      interval = rules.interval(view, path, options);
       need =
           needs.of(
               view,
-              mount,
-              new StoreNeeds.Read(path, depth, options, interval),
-              memory.marks(leadership),
+              read,
+              memory.freshness(leadership),
               believesAbsent ? memory.absent(leadership) : null,
               leadership.clock().millis());
-      if (!need.needed()) {
-        return need.staleReason().isEmpty()
-            ? FRESH
-            : CompletableFuture.completedFuture(need.staleReason());
-      }
     }
+    return need.needed()
+        ? sync(leadership, read, need, untilNanos).thenApply(Checked::withoutState)
+        : CompletableFuture.completedFuture(new Checked(need.staleReason(), need.state()));
+  }
+
+  /** Starts or joins the run that a read needs; completes with the stale reason. */
+  private CompletableFuture<String> sync(
+      Leadership leadership, StoreNeeds.Read read, StoreNeed need, long untilNanos) {
+    MountResolution mount = read.mount();
+    NamespacePath path = read.path();
+    SyncDepth depth = read.depth();
+    SyncOptions options = read.options();
     try {
       admission.run();
     } catch (MetadataException e) {
@@ -351,7 +300,7 @@ public final class SyncService {
                             depth,
                             need.refresh(),
                             need.scope(),
-                            interval,
+                            read.interval(),
                             below(depth, options)),
                         untilNanos,
                         until -> start(leadership, mount, path, depth, need, options, until)))
@@ -453,13 +402,13 @@ public final class SyncService {
         return Freshness.NEVER;
       }
       long now = leadership.clock().millis();
-      MarkBuffer marks = memory.marks(leadership);
-      Freshness.Covering own = Freshness.own(view, marks, target.get());
+      Freshness freshness = memory.freshness(leadership);
+      Freshness.Covering own = freshness.own(view, target.get());
       if (own.exists() && !SyncRules.isDue(interval, own, now)) {
         return own;
       }
       Freshness.Covering covering =
-          Freshness.covering(view, marks, target.get(), mount.mount().path(), SyncDepth.CHILDREN);
+          freshness.covering(view, target.get(), mount.mount().path(), SyncDepth.CHILDREN);
       boolean listed =
           SyncRules.isOld(interval, covering, now)
               || covering.invalid() == Freshness.Invalid.ALL
@@ -477,8 +426,9 @@ public final class SyncService {
         return Freshness.NEVER;
       }
       Freshness.Covering covering =
-          Freshness.covering(
-              view, memory.marks(leadership), target.get(), mount.mount().path(), SyncDepth.ALL);
+          memory
+              .freshness(leadership)
+              .covering(view, target.get(), mount.mount().path(), SyncDepth.ALL);
       long interval = rules.interval(view, directory, options);
       return SyncRules.isDue(interval, covering, leadership.clock().millis())
           ? Freshness.NEVER
@@ -500,12 +450,9 @@ public final class SyncService {
     MountPoint on = mount.get().mount();
     boolean file = target.exists() && !target.isDirectory();
     Freshness.Covering covering =
-        Freshness.covering(
-            view,
-            memory.marks(leadership),
-            target,
-            on.path(),
-            file ? SyncDepth.SELF : SyncDepth.ALL);
+        memory
+            .freshness(leadership)
+            .covering(view, target, on.path(), file ? SyncDepth.SELF : SyncDepth.ALL);
     if (target.exists()) {
       return covering.comparedMillis();
     }

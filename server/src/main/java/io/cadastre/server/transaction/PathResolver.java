@@ -11,8 +11,10 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.cache.DirectoryFacts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Walks a path down through one view, checking that the caller may pass each directory. Directories
@@ -23,6 +25,11 @@ public final class PathResolver {
 
   public PathResolver(DirectoryCache cache) {
     this.cache = cache;
+  }
+
+  /** The cached facts about the directories that a resolution names. */
+  public DirectoryFacts facts() {
+    return cache.facts();
   }
 
   /**
@@ -46,15 +53,7 @@ public final class PathResolver {
     int last = path.depth() - 1;
     for (int i = 0; ; i++) {
       directories.add(directory);
-      if (!caller.superuser()) {
-        Permissions.check(
-            caller,
-            path.ancestor(i),
-            directory.owner(),
-            directory.group(),
-            directory.mode(),
-            Permissions.EXECUTE);
-      }
+      checkPassage(caller, path, i, directory);
       if (i == last) {
         return new Resolution(
             path,
@@ -66,6 +65,41 @@ public final class PathResolver {
         return new Resolution(path, directories, null);
       }
       directory = next;
+    }
+  }
+
+  /** As {@link #resolve}, but empty instead of NOT_A_DIRECTORY. */
+  public Optional<Resolution> resolveUnlessBelowFile(
+      AppliedView view, NamespacePath path, Caller caller) {
+    try {
+      return Optional.of(resolve(view, path, caller));
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Makes the permission checks of {@link #resolve} on a path that was resolved for another caller.
+   *
+   * @throws MetadataException PERMISSION_DENIED if the caller may not pass a directory
+   */
+  public static void checkPassage(Caller caller, Resolution resolution) {
+    for (int i = 0; i < resolution.directories().size(); i++) {
+      checkPassage(caller, resolution.path(), i, resolution.directories().get(i));
+    }
+  }
+
+  private static void checkPassage(
+      Caller caller, NamespacePath path, int depth, DirectoryEntry directory) {
+    String owner = directory.owner();
+    String group = directory.group();
+    // Only the error needs the ancestor's path, which is a copy.
+    if (!Permissions.allows(caller, owner, group, directory.mode(), Permissions.EXECUTE)) {
+      Permissions.check(
+          caller, path.ancestor(depth), owner, group, directory.mode(), Permissions.EXECUTE);
     }
   }
 

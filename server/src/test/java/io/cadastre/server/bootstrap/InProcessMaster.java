@@ -205,6 +205,11 @@ public final class InProcessMaster {
     return MasterInside.marksWaiting(lifecycle.current());
   }
 
+  /** The number of lookups and scans of its inode store so far. */
+  public long storeReads() {
+    return lifecycle.current().journal().store().viewReads();
+  }
+
   /** Stops it as TERM does. */
   public synchronized void stop() {
     killed = true;

@@ -20,6 +20,9 @@ public enum PlantedBug {
   /** The cache of directories keeps what was read before a change and inserted after it. */
   STALE_CACHE_ENTRY(
       () -> MasterParts.DEFAULT.withDirectoryCache(most -> LateInsertions.cache(most, 5))),
+  /** The cache of sync marks and invalidations keeps a directory's state after it has changed. */
+  STALE_FRESHNESS(
+      () -> MasterParts.DEFAULT.withDirectoryCache(most -> LateInsertions.facts(most, 1))),
   /** A refusal is not journaled, so a delayed attempt of the same call is planned again. */
   LATE_ATTEMPT("cadastre.test.failpoints", "store-answer=skip"),
   /** A leader serves reads without a lease. */

@@ -47,7 +47,7 @@ class DirectoryCacheStressTest {
             return true;
           }
         };
-    run(new DirectoryCache(NAMES / 2, unchecked));
+    run(new DirectoryCache(NAMES / 2, unchecked, new DirectoryFacts(0)));
     assertThat(wrong.sum()).as("seed %s", seed).isPositive();
   }
 
@@ -87,11 +87,7 @@ class DirectoryCacheStressTest {
       while (reads.get() < index) {
         Thread.yield();
       }
-      if (index % 20_000 == 0) {
-        cache.clear(index);
-      } else {
-        cache.invalidate(1, "d" + nameOfChange[index], index);
-      }
+      cache.invalidate(1, "d" + nameOfChange[index], index);
       published.set(index);
     }
   }

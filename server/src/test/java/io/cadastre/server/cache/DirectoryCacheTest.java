@@ -62,21 +62,6 @@ class DirectoryCacheTest {
     cache.invalidate(1, "a", 20);
     cache.invalidate(1, "a", 15);
     assertThat(cache.put(1, "a", entry(7, 17))).isFalse();
-    cache.clear(18);
-    assertThat(cache.put(1, "a", entry(7, 19))).isFalse();
-  }
-
-  @Test
-  void clearForgetsAllAndRefusesWhatWasReadBefore() {
-    for (int i = 0; i < 50; i++) {
-      cache.put(1, "d" + i, entry(i, 10));
-    }
-    cache.clear(11);
-    for (int i = 0; i < 50; i++) {
-      assertThat(cache.get(1, "d" + i, 11)).isNull();
-      assertThat(cache.put(1, "d" + i, entry(i, 10))).isFalse();
-      assertThat(cache.put(1, "d" + i, entry(i, 11))).isTrue();
-    }
   }
 
   @Test

@@ -34,17 +34,13 @@ class InvalidationTableTest {
     Thread applier = new Thread(() -> table.invalidate(1, 11, () -> done.add("removed")));
     applier.start();
     await().until(() -> applier.getState() == Thread.State.BLOCKED);
-    Thread wholesale = new Thread(() -> table.invalidateAll(12));
-    wholesale.start();
-    await().until(() -> wholesale.getState() == Thread.State.BLOCKED);
     assertThat(done).isEmpty();
     goOn.countDown();
     reader.join();
     applier.join();
-    wholesale.join();
     assertThat(done).containsExactly("inserted", "removed");
-    assertThat(table.insert(1, 11, () -> done.add("stale"))).isFalse();
-    assertThat(table.insert(1, 12, () -> done.add("fresh"))).isTrue();
+    assertThat(table.insert(1, 10, () -> done.add("stale"))).isFalse();
+    assertThat(table.insert(1, 11, () -> done.add("fresh"))).isTrue();
   }
 
   /** An insertion that comes between the noting of the index and the removal has to wait. */

@@ -14,7 +14,15 @@ public final class LateInsertions {
 
   /** A cache with this bug. */
   public static DirectoryCache cache(int maxEntries, int everyNth) {
-    return new DirectoryCache(maxEntries, new Unchecked(everyNth));
+    return new DirectoryCache(maxEntries, new Unchecked(everyNth), new DirectoryFacts(maxEntries));
+  }
+
+  /** A cache with the same bug in its {@link DirectoryFacts}, and only there. */
+  public static DirectoryCache facts(int maxEntries, int everyNth) {
+    return new DirectoryCache(
+        maxEntries,
+        new InvalidationTable(64),
+        new DirectoryFacts(maxEntries, new Unchecked(everyNth)));
   }
 
   private static final class Unchecked extends InvalidationTable {

@@ -48,6 +48,8 @@ class SimulationTest {
           Set.of(Invariant.LOCKS_STAY),
           PlantedBug.STALE_CACHE_ENTRY,
           Set.of(Invariant.ANSWERS, Invariant.LISTINGS, Invariant.IDS, Invariant.MASTERS),
+          PlantedBug.STALE_FRESHNESS,
+          Set.of(Invariant.ANSWERS, Invariant.LISTINGS),
           PlantedBug.LATE_ATTEMPT,
           Set.of(Invariant.FINAL_ANSWERS),
           PlantedBug.NO_LEASE,

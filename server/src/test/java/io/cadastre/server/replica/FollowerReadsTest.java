@@ -18,6 +18,7 @@ import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.testing.Lookups;
 import io.cadastre.server.testing.MasterCluster;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -175,6 +176,21 @@ class FollowerReadsTest {
       assertThat(list(follower(i % 2), "/mount", always)).contains(name);
       Files.delete(store.resolve(name));
       assertThat(list(follower(i % 2), "/mount", always)).doesNotContain(name);
+    }
+  }
+
+  @Test
+  @Order(5)
+  void aFollowerReadsAFreshMountedPathWithOneLookup() throws Exception {
+    Files.writeString(Files.createDirectories(store.resolve("db/table/day")).resolve("part"), "1");
+    String path = "/mount/db/table/day/part";
+    client.getStatus(path);
+    int follower = follower(0);
+    CallRequest.Builder stat =
+        CallRequest.newBuilder().setGetStatus(GetStatus.newBuilder().setPath(path));
+    for (CallRequest.Builder read : List.of(stat, exists(path))) {
+      Runnable call = () -> assertThat(ask(follower, read).getError().getMessage()).isEmpty();
+      assertThat(Lookups.of(cluster.master(follower)::storeReads, call)).isEqualTo(1);
     }
   }
 

@@ -12,7 +12,6 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
@@ -20,6 +19,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.mount.StaleMounts;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.StoreNeeds;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
@@ -249,17 +249,18 @@ class InvalidationsTest {
   /** Whether a master that does not lead, and knows journaled marks only, has this compared. */
   private boolean isDueElsewhere(String path, SyncDepth depth) {
     NamespacePath target = NamespacePath.of(path);
+    PathResolver resolver = new PathResolver(new DirectoryCache(0));
     StoreNeeds needs =
         new StoreNeeds(
-            new PathResolver(new DirectoryCache(0)),
+            resolver,
             new SyncRules(Configuration.defaults(), new StaleMounts()),
             Caller.system("admin"),
             new StaleMounts());
     try (AppliedView view = sync.master.view()) {
       StoreNeeds.Read read =
-          new StoreNeeds.Read(target, depth, SyncOptions.getDefaultInstance(), -1);
-      MountResolution mount = view.mounts().resolve(target).orElseThrow();
-      return needs.of(view, mount, read, null, null, view.clusterMillis()).needed();
+          needs.read(view, target, depth, SyncOptions.getDefaultInstance()).orElseThrow();
+      Freshness journaled = new Freshness(resolver.facts(), null);
+      return needs.of(view, read, journaled, null, view.clusterMillis()).needed();
     }
   }
 

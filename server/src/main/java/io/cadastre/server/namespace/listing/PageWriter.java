@@ -20,7 +20,8 @@ import java.util.Arrays;
 final class PageWriter {
   private static final int NAME_OFFSET = 8;
 
-  private byte[] page = new byte[64 << 10];
+  // Most listings are short, and allocating a large page would be much of their cost.
+  private byte[] page = new byte[4 << 10];
   private int size;
   private int entries;
 

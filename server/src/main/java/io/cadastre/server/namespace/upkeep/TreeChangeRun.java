@@ -157,7 +157,7 @@ final class TreeChangeRun {
                   parts
                       .sync()
                       .beforeRead(leadership, path, SyncDepth.ALL, KNOWN_AT_LEAST, until)
-                      .thenApply(reason -> before.isEmpty() ? reason : before));
+                      .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
     }
     return all;
   }

@@ -5,10 +5,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.DirectoryRow;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.transaction.Resolution;
 import java.util.Optional;
 
@@ -50,15 +48,17 @@ public final class AbsentPathCache {
   }
 
   private final Cache<Key, Check> checks;
+  private final DirectoryFacts facts;
   private final Counters counters;
+
+  /** The metrics of the cache. They outlive it, because each term has a new cache. */
+  public record Counters(Counter hits, Counter misses, Counter evictions) {}
 
   /**
    * @param maxEntries most entries to hold; 0 switches the cache off
    */
-  /** The metrics of the cache. They outlive it, because each term has a new cache. */
-  public record Counters(Counter hits, Counter misses, Counter evictions) {}
-
-  public AbsentPathCache(int maxEntries, Counters counters) {
+  public AbsentPathCache(int maxEntries, DirectoryFacts facts, Counters counters) {
+    this.facts = facts;
     this.counters = counters;
     // Evicts on the thread that inserts, so that the bound does not depend on another pool's load.
     this.checks =
@@ -119,21 +119,15 @@ public final class AbsentPathCache {
    * Whether the mount is the same, the directory has lost no entry since, and neither it nor one
    * above it was renamed.
    */
-  private static boolean stands(
-      AppliedView view, Resolution missing, MountPoint mount, Check check) {
+  private boolean stands(AppliedView view, Resolution missing, MountPoint mount, Check check) {
     if (!check.mount().equals(mount)) {
       return false;
     }
     int last = missing.existingDepth();
     for (int depth = last; depth >= mount.path().depth(); depth--) {
-      DirectoryEntry directory = missing.directories().get(depth);
-      byte[] row = view.get(Family.DIRECTORIES, KeyLayout.id(directory.id()));
-      if (row == null) {
-        return false;
-      }
-      DirectoryRow decoded = DirectoryRow.decode(row);
-      if (decoded.reparentIndex() > check.index()
-          || (depth == last && decoded.removalIndex() > check.index())) {
+      DirectoryState directory = facts.state(view, missing.directories().get(depth).id());
+      if (directory.reparentIndex() > check.index()
+          || (depth == last && directory.removalIndex() > check.index())) {
         return false;
       }
     }

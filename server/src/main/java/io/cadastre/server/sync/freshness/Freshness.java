@@ -4,10 +4,11 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.List;
  * or of a directory and all below it. It breaks what is older of the marks that cover just that,
  * and asks for a comparison whatever the interval is. The directories above say that something
  * below them is invalid, so that who asks for everything below a path goes only there.
+ *
+ * <p>Every access to a mount comes here, so the directories' rows come from {@link DirectoryFacts},
+ * and no text is built before a caller asks for it.
  */
 public final class Freshness {
   /** Time of a mark that notes only that something was loaded: no interval takes it for fresh. */
@@ -35,8 +39,7 @@ public final class Freshness {
   public static final long OLDEST_MILLIS = LOADED_MILLIS + 1;
 
   /** Never compared. */
-  public static final Covering NEVER =
-      new Covering(0, 0, Invalid.NOTHING, 0, "it was never compared with its store");
+  public static final Covering NEVER = new Covering(0, 0, SyncDepth.SELF, 0);
 
   /** How much of what a request is about was said to differ since it was last compared. */
   public enum Invalid {
@@ -51,10 +54,28 @@ public final class Freshness {
    *
    * @param invalid what must be compared whatever the interval
    * @param since state index since which that may differ
+   * @param depth of the mark
+   * @param level the number of components of the path that has the mark
    */
-  public record Covering(long millis, long index, Invalid invalid, long since, String why) {
-    Covering(long millis, long index, String why) {
-      this(millis, index, Invalid.NOTHING, 0, why);
+  public record Covering(
+      long millis, long index, Invalid invalid, long since, SyncDepth depth, int level) {
+    Covering(long millis, long index, SyncDepth depth, int level) {
+      this(millis, index, Invalid.NOTHING, 0, depth, level);
+    }
+
+    /** Describes the mark or the invalidation, for the path of the request. */
+    public String why(NamespacePath path) {
+      if (invalidated()) {
+        return "it was invalidated, because its store may have changed";
+      }
+      if (!exists()) {
+        return "it was never compared with its store";
+      }
+      return switch (depth) {
+        case SELF -> "the path itself";
+        case CHILDREN -> "children of " + path.ancestor(level);
+        case ALL -> "everything below " + path.ancestor(level);
+      };
     }
 
     public boolean exists() {
@@ -82,7 +103,7 @@ public final class Freshness {
     }
 
     private Covering but(Invalid what, long from) {
-      return new Covering(millis, index, what, from, "a partly applied store change was abandoned");
+      return new Covering(millis, index, what, from, depth, level);
     }
   }
 
@@ -102,6 +123,12 @@ public final class Freshness {
     /** The same of anything that the request shows besides, in the directory or below it. */
     long inside;
 
+    void add(Covering mark) {
+      if (mark.exists()) {
+        marks.add(mark);
+      }
+    }
+
     void ofEntry(Covering mark) {
       if (mark.compared()) {
         entryCompared = Math.max(entryCompared, mark.index());
@@ -109,82 +136,105 @@ public final class Freshness {
     }
   }
 
-  private Freshness() {}
+  private final DirectoryFacts facts;
+  private final MarkBuffer marks;
+
+  /**
+   * @param marks null on a replica that does not lead
+   */
+  public Freshness(DirectoryFacts facts, MarkBuffer marks) {
+    this.facts = facts;
+    this.marks = marks;
+  }
 
   /**
    * The newest mark that covers this request.
    *
+   * @param target resolved in this view
    * @param mountPoint where the path's mount hangs; marks above it do not count
-   * @param marks may be null on a replica that does not lead
    */
-  public static Covering covering(
-      AppliedView view,
-      MarkBuffer marks,
-      Resolution target,
-      NamespacePath mountPoint,
-      SyncDepth depth) {
+  public Covering covering(
+      AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
+    Found found = find(view, target, mountPoint, depth);
+    if (depth != SyncDepth.SELF && target.isDirectory()) {
+      long id = target.id();
+      found.inside =
+          depth == SyncDepth.ALL
+              ? belowIndex(view, id)
+              : new StaleEntries(view, marks, id, facts.state(view, id)).newest();
+    }
+    boolean one = depth == SyncDepth.SELF || !target.exists();
+    return best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
+  }
+
+  /**
+   * When a directory's entries were last compared, in cluster time, whether or not single entries
+   * have been invalidated since; 0 if they never were.
+   */
+  public long listedMillis(AppliedView view, Resolution directory, NamespacePath mountPoint) {
+    Found found = find(view, directory, mountPoint, SyncDepth.CHILDREN);
+    return freshest(found.marks, found.all).comparedMillis();
+  }
+
+  /** The marks and invalidations of the path and its ancestors; nothing of what is inside it. */
+  private Found find(
+      AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
     Found found = new Found();
     long reparented = 0;
     boolean listed = true;
     NamespacePath path = target.path();
     if (target.exists()) {
-      Covering self = self(target, marks);
+      Covering self = self(target);
       found.ofEntry(self);
       if (depth == SyncDepth.SELF) {
-        found.marks.add(self);
+        found.add(self);
       }
       if (target.isDirectory()) {
-        listed = ofDirectory(found, view, marks, target, depth) || depth == SyncDepth.SELF;
-        reparented = reparented(view, target.id());
+        DirectoryState state = facts.state(view, target.id());
+        listed = ofDirectory(found, state, target, depth) || depth == SyncDepth.SELF;
+        reparented = state.reparentIndex();
       }
     }
     // From the directory above upwards, while still inside the mount.
     int last = target.directories().size() - 1;
     for (int i = last; i >= mountPoint.depth(); i--) {
       long id = target.directories().get(i).id();
-      NamespacePath ancestor = path.ancestor(i);
-      SyncRow row = row(view, id);
-      found.all = Math.max(found.all, row.invalidatedIndex());
+      DirectoryState state = facts.state(view, id);
+      found.all = Math.max(found.all, state.invalidatedIndex());
       if (i == last) {
-        Covering children = children(row, marks, id, "children of " + ancestor);
+        Covering children = children(state, id, i);
         found.ofEntry(children);
         found.entry =
             Math.max(
-                row.entriesIndex(),
-                new StaleEntries(view, marks, id, row).since(path.component(i)));
+                state.entriesIndex(),
+                new StaleEntries(view, marks, id, state).since(path.component(i)));
         if (i == path.depth() - 1 && depth == SyncDepth.SELF) {
-          found.marks.add(children);
+          found.add(children);
         }
       }
-      Covering all = all(row, marks, id, "everything below " + ancestor);
+      Covering all = all(state, id, i);
       if (all.index() >= reparented) {
         found.ofEntry(all);
         if (listed) {
-          found.marks.add(all);
+          found.add(all);
         }
       }
-      reparented = Math.max(reparented, reparented(view, id));
+      reparented = Math.max(reparented, state.reparentIndex());
     }
-    boolean one = depth == SyncDepth.SELF || !target.exists();
-    return best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
+    return found;
   }
 
   /** Adds what a directory says of itself; whether anybody has listed it. */
-  private static boolean ofDirectory(
-      Found found, AppliedView view, MarkBuffer marks, Resolution target, SyncDepth depth) {
-    long id = target.id();
-    SyncRow row = row(view, id);
-    Covering children = children(row, marks, id, "children of " + target.path());
+  private boolean ofDirectory(
+      Found found, DirectoryState state, Resolution target, SyncDepth depth) {
+    Covering children = children(state, target.id(), target.path().depth());
     if (depth != SyncDepth.ALL) {
-      found.marks.add(children);
+      found.add(children);
     }
-    found.marks.add(all(row, marks, id, "everything below " + target.path()));
-    found.all = row.invalidatedIndex();
+    found.add(all(state, target.id(), target.path().depth()));
+    found.all = state.invalidatedIndex();
     if (depth == SyncDepth.CHILDREN) {
-      found.all = Math.max(found.all, row.entriesIndex());
-      found.inside = new StaleEntries(view, marks, id, row).newest();
-    } else if (depth == SyncDepth.ALL) {
-      found.inside = row.belowIndex();
+      found.all = Math.max(found.all, state.entriesIndex());
     }
     return children.exists();
   }
@@ -193,10 +243,10 @@ public final class Freshness {
    * The mark of a directory's own children, if nothing above can have broken it; else NEVER. Takes
    * no walk up, so a run can ask it of each directory.
    */
-  public static Covering own(AppliedView view, MarkBuffer marks, Resolution directory) {
+  public Covering own(AppliedView view, Resolution directory) {
     long id = directory.id();
-    Covering own = children(row(view, id), marks, id, "children of " + directory.path());
-    long newest = Math.max(view.invalidatedIndex(), row(view, InodeRow.ROOT_ID).belowIndex());
+    Covering own = children(facts.state(view, id), id, directory.path().depth());
+    long newest = Math.max(view.invalidatedIndex(), belowIndex(view, InodeRow.ROOT_ID));
     return newest == 0 || (own.compared() && own.index() >= newest) ? own : NEVER;
   }
 
@@ -230,50 +280,46 @@ public final class Freshness {
   private static Covering freshest(List<Covering> found, long broken) {
     Covering best = NEVER;
     for (Covering covering : found) {
-      if (covering.exists() && covering.index() >= broken) {
+      if (covering.index() >= broken) {
         best = best.fresher(covering);
       }
     }
     return best;
   }
 
-  private static Covering self(Resolution target, MarkBuffer marks) {
+  private Covering self(Resolution target) {
     Covering own =
         new Covering(
             InodeRow.syncedMillis(target.row()),
             InodeRow.syncedIndex(target.row()),
-            "the path itself");
-    return newer(own, marks, target.id(), PutSyncMark.Depth.SELF);
+            SyncDepth.SELF,
+            target.path().depth());
+    return newer(own, target.id(), PutSyncMark.Depth.SELF);
   }
 
-  private static Covering children(SyncRow row, MarkBuffer marks, long id, String why) {
+  private Covering children(DirectoryState state, long id, int level) {
     return newer(
-        new Covering(row.childrenMillis(), row.childrenIndex(), why),
-        marks,
+        new Covering(state.childrenMillis(), state.childrenIndex(), SyncDepth.CHILDREN, level),
         id,
         PutSyncMark.Depth.CHILDREN);
   }
 
-  private static Covering all(SyncRow row, MarkBuffer marks, long id, String why) {
+  private Covering all(DirectoryState state, long id, int level) {
     return newer(
-        new Covering(row.allMillis(), row.allIndex(), why), marks, id, PutSyncMark.Depth.ALL);
+        new Covering(state.allMillis(), state.allIndex(), SyncDepth.ALL, level),
+        id,
+        PutSyncMark.Depth.ALL);
   }
 
-  private static Covering newer(
-      Covering journaled, MarkBuffer marks, long id, PutSyncMark.Depth depth) {
+  private Covering newer(Covering journaled, long id, PutSyncMark.Depth depth) {
     MarkBuffer.Mark waiting = marks == null ? null : marks.find(id, depth);
     // As it will be once it is journaled.
     return waiting == null || waiting.index() < journaled.index()
         ? journaled
-        : new Covering(waiting.millis(), waiting.index(), journaled.why());
+        : new Covering(waiting.millis(), waiting.index(), journaled.depth(), journaled.level());
   }
 
-  private static SyncRow row(AppliedView view, long id) {
-    return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(id)));
-  }
-
-  private static long reparented(AppliedView view, long id) {
-    byte[] row = view.get(Family.DIRECTORIES, KeyLayout.id(id));
-    return row == null ? Long.MAX_VALUE : DirectoryRow.decode(row).reparentIndex();
+  private static long belowIndex(AppliedView view, long id) {
+    return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(id))).belowIndex();
   }
 }

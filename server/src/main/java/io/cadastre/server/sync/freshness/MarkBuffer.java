@@ -8,7 +8,6 @@ import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.transaction.Leadership;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,8 +27,9 @@ public final class MarkBuffer {
 
   private final Leadership leadership;
   private final Counter journaled;
-  // Guarded by this.
-  private final Map<Key, Mark> waiting = new HashMap<>();
+  // Changed under this object's lock. Every read of a mount looks marks up, and takes no lock: a
+  // mark enters `underWay` before it leaves `waiting`, and lookups check in the opposite order.
+  private final Map<Key, Mark> waiting = new ConcurrentHashMap<>();
   // Left without a lock: by whoever applies them.
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
 
@@ -79,7 +79,7 @@ public final class MarkBuffer {
   }
 
   /** Whether an entry was compared by itself since this index, as no reader of the store sees. */
-  synchronized boolean isCompared(long directoryId, String name, long since) {
+  boolean isCompared(long directoryId, String name, long since) {
     Mark mark = find(new Key(directoryId, PutSyncMark.Depth.ENTRY, name));
     return mark != null && mark.index() >= since;
   }
@@ -95,7 +95,7 @@ public final class MarkBuffer {
   }
 
   /** The mark of exactly this depth that no reader of the store sees yet, or null. */
-  public synchronized Mark find(long inodeId, PutSyncMark.Depth depth) {
+  public Mark find(long inodeId, PutSyncMark.Depth depth) {
     return find(new Key(inodeId, depth));
   }
 

@@ -8,6 +8,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.transaction.Resolution;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,9 +20,10 @@ import java.util.function.ObjLongConsumer;
  * since. Costs a look into the store only if the directory's row says that there are any.
  *
  * @param marks may be null on a replica that does not lead
- * @param row of the directory
+ * @param state of the directory
  */
-public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId, SyncRow row) {
+public record StaleEntries(
+    AppliedView view, MarkBuffer marks, long directoryId, DirectoryState state) {
   /** So many are looked up one by one, however small the directory. */
   private static final int FEW = 10;
 
@@ -29,13 +31,12 @@ public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId,
   private static final int ENTRIES_PER_LOOKUP = 100;
 
   public static StaleEntries of(AppliedView view, MarkBuffer marks, long directoryId) {
-    SyncRow row = SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(directoryId)));
-    return new StaleEntries(view, marks, directoryId, row);
+    return new StaleEntries(view, marks, directoryId, DirectoryState.read(view, directoryId));
   }
 
   /** Whether listing a directory costs less than looking them up. */
   public static boolean areMany(AppliedView view, Resolution directory) {
-    int names = of(view, null, directory.id()).row().names();
+    int names = of(view, null, directory.id()).state().staleNames();
     return names > Math.max(FEW, InodeRow.childCount(directory.row()) / ENTRIES_PER_LOOKUP);
   }
 
@@ -50,11 +51,11 @@ public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId,
    */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
     StaleEntries entries = of(view, null, directoryId);
-    if (entries.since(name) > 0 || entries.row.entriesIndex() > entries.row.childrenIndex()) {
+    if (entries.since(name) > 0 || entries.state.entriesIndex() > entries.state.childrenIndex()) {
       return true;
     }
     long id = directoryId;
-    long below = entries.row.invalidatedIndex();
+    long below = entries.state.invalidatedIndex();
     while (id != InodeRow.ROOT_ID) {
       byte[] row = view.get(Family.DIRECTORIES, KeyLayout.id(id));
       if (row == null) {
@@ -67,14 +68,14 @@ public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId,
         return true;
       }
       id = directory.parentId();
-      below = above.row.invalidatedIndex();
+      below = above.state.invalidatedIndex();
     }
     return false;
   }
 
   /** Since which state index this entry may differ; 0 if it does not. */
   public long since(String name) {
-    if (row.names() == 0) {
+    if (!state.mayBeStale(name)) {
       return 0;
     }
     byte[] key = KeyLayout.child(directoryId, name.getBytes(StandardCharsets.UTF_8));
@@ -96,7 +97,7 @@ public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId,
   }
 
   private void forEach(ObjLongConsumer<String> entries) {
-    if (row.names() == 0) {
+    if (state.staleNames() == 0) {
       return;
     }
     try (RowCursor rows =
@@ -116,7 +117,7 @@ public record StaleEntries(AppliedView view, MarkBuffer marks, long directoryId,
 
   /** Whether a comparison covers it whose mark waits for the journal, or was listed before that. */
   private boolean isCompared(String name, long since) {
-    if (row.childrenMillis() > SyncRow.LOADED_MILLIS && row.childrenIndex() >= since) {
+    if (state.childrenMillis() > SyncRow.LOADED_MILLIS && state.childrenIndex() >= since) {
       return true;
     }
     if (marks == null) {

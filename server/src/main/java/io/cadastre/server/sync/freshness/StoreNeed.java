@@ -7,10 +7,17 @@ package io.cadastre.server.sync.freshness;
  * @param scope how much of it a run has to look at
  * @param loaded whether what the read wants was ever loaded
  * @param staleReason if nothing is needed: why the answer may be stale all the same, or empty
+ * @param state of the read's own path; null if that is not on a mount, or lies below a file
  */
 public record StoreNeed(
-    boolean needed, boolean refresh, Scope scope, boolean loaded, String staleReason) {
-  public static final StoreNeed NOTHING = new StoreNeed(false, false, Scope.INVALID, true, "");
+    boolean needed,
+    boolean refresh,
+    Scope scope,
+    boolean loaded,
+    String staleReason,
+    PathState state) {
+  public static final StoreNeed NOTHING =
+      new StoreNeed(false, false, Scope.INVALID, true, "", null);
 
   /** What a run over a path looks at. */
   public enum Scope {
@@ -30,13 +37,14 @@ public record StoreNeed(
     }
   }
 
-  /** What two mounts need that one read covers. */
+  /** What a read needs that also covers another mount, below its path. */
   public StoreNeed and(StoreNeed other) {
     return new StoreNeed(
         needed || other.needed,
         refresh || other.refresh,
         scope.compareTo(other.scope) > 0 ? scope : other.scope,
         loaded && other.loaded,
-        staleReason.isEmpty() ? other.staleReason : staleReason);
+        staleReason.isEmpty() ? other.staleReason : staleReason,
+        state);
   }
 }

@@ -1,5 +1,7 @@
 package io.cadastre.server.sync.freshness;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
@@ -12,18 +14,26 @@ import java.util.Optional;
 
 /**
  * Which interval and load type are in force for a path, and what follows for a request. Asks no
- * store and keeps nothing; thread-safe.
+ * store; thread-safe.
  */
 public final class SyncRules {
-  private final Configuration configuration;
+  private static final int MAX_PARSED_INTERVALS = 1_000;
 
+  // By the text of a policy's value, so that a read does not parse it again.
+  private final Cache<String, Long> parsedIntervals =
+      Caffeine.newBuilder().maximumSize(MAX_PARSED_INTERVALS).executor(Runnable::run).build();
+  private final long defaultInterval;
+  private final LoadType defaultLoadType;
   private final StaleMounts staleMounts;
   private final long silentInterval;
 
   public SyncRules(Configuration configuration, StaleMounts staleMounts) {
     this.staleMounts = staleMounts;
     this.silentInterval = configuration.get(ConfigKeys.CLUSTERS_SILENT_SYNC_INTERVAL).toMillis();
-    this.configuration = configuration;
+    this.defaultInterval =
+        configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL).toMillis();
+    this.defaultLoadType =
+        LoadType.valueOf(configuration.get(ConfigKeys.USER_FILE_METADATA_LOAD_TYPE).name());
   }
 
   /**
@@ -83,26 +93,28 @@ public final class SyncRules {
   }
 
   private boolean lacksNews(AppliedView view, NamespacePath path) {
-    return view.mounts()
-        .resolve(path)
-        .filter(found -> !staleMounts.of(found.mount().mountId()).isEmpty())
-        .isPresent();
+    return !staleMounts.all().isEmpty()
+        && view.mounts()
+            .resolve(path)
+            .filter(found -> !staleMounts.of(found.mount().mountId()).isEmpty())
+            .isPresent();
   }
 
   private long configuredInterval(AppliedView view, NamespacePath path, SyncOptions options) {
     Optional<PolicyTable.Effective> policy =
         view.policies().effective(path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name());
-    return policy
-        .map(
-            effective ->
-                ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL
-                    .parse(effective.value(), "policy " + effective.origin())
-                    .toMillis())
-        .orElseGet(
-            () ->
-                options.hasDefaultIntervalMillis()
-                    ? options.getDefaultIntervalMillis()
-                    : configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL).toMillis());
+    if (policy.isPresent()) {
+      return parsedIntervals.get(policy.get().value(), text -> parseInterval(policy.get()));
+    }
+    return options.hasDefaultIntervalMillis()
+        ? options.getDefaultIntervalMillis()
+        : defaultInterval;
+  }
+
+  private static long parseInterval(PolicyTable.Effective policy) {
+    return ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL
+        .parse(policy.value(), "policy " + policy.origin())
+        .toMillis();
   }
 
   /** The call's value, else the nearest policy's, else the client's, else the master's. */
@@ -117,12 +129,8 @@ public final class SyncRules {
                 ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.parse(
                     policy.value(), "policy " + policy.origin()))
         .map(type -> LoadType.valueOf(type.name()))
-        .orElseGet(
-            () ->
-                isSaid(options.getDefaultLoadType())
-                    ? options.getDefaultLoadType()
-                    : LoadType.valueOf(
-                        configuration.get(ConfigKeys.USER_FILE_METADATA_LOAD_TYPE).name()));
+        .orElse(
+            isSaid(options.getDefaultLoadType()) ? options.getDefaultLoadType() : defaultLoadType);
   }
 
   private static boolean isSaid(LoadType type) {

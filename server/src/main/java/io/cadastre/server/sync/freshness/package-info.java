@@ -7,6 +7,7 @@
  * io.cadastre.server.sync.freshness.MarkBuffer} holds the sync marks that are not yet in the
  * journal.
  *
- * <p>Imports no other stage of the sync. Invariant: nothing here sends a request to a store.
+ * <p>Of the other stages of the sync, it imports only `table`. Invariant: nothing here sends a
+ * request to a store.
  */
 package io.cadastre.server.sync.freshness;

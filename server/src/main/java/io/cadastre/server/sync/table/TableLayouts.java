@@ -6,6 +6,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.cache.DirectoryFacts;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -32,6 +33,9 @@ final class TableLayouts {
   /** Statistics files may sort before the first file that is recognized. */
   private static final int MAX_ICEBERG_FILES_CHECKED = 32;
 
+  private static final long NO_LOG = -1;
+  private static final long NAMED_LOG = -2;
+
   private TableLayouts() {}
 
   /** Whether the names in a path show that it is a log or a part of one. It need not exist. */
@@ -56,14 +60,21 @@ final class TableLayouts {
   }
 
   /** Whether the namespace knows a log in this directory. */
-  static boolean isTable(AppliedView view, long directoryId) {
+  static boolean isTable(AppliedView view, DirectoryFacts facts, long directoryId) {
+    long log = facts.logDirectory(view, directoryId, TableLayouts::findLog);
+    return log == NAMED_LOG
+        || (log != NO_LOG && facts.holdsIcebergFiles(view, log, TableLayouts::holdsIcebergFile));
+  }
+
+  /** NAMED_LOG, NO_LOG, or the id of the subdirectory that may be Iceberg's. */
+  private static long findLog(AppliedView view, long directoryId) {
     for (String name : LOG_DIRECTORIES) {
       if (isDirectory(child(view, directoryId, name))) {
-        return true;
+        return NAMED_LOG;
       }
     }
     byte[] metadata = child(view, directoryId, ICEBERG_DIRECTORY);
-    return isDirectory(metadata) && holdsIcebergFile(view, InodeRow.id(metadata));
+    return isDirectory(metadata) ? InodeRow.id(metadata) : NO_LOG;
   }
 
   private static boolean holdsIcebergFile(AppliedView view, long directoryId) {

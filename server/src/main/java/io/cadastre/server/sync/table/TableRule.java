@@ -1,12 +1,9 @@
 package io.cadastre.server.sync.table;
 
 import io.cadastre.core.api.proto.SyncOptions;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.PathResolver;
+import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.transaction.Resolution;
 
 /**
@@ -15,54 +12,45 @@ import io.cadastre.server.transaction.Resolution;
  * the log first, which makes the table known before its data directories are accessed. Thread-safe.
  */
 public final class TableRule {
-  private final PathResolver resolver;
-  private final Caller system;
+  private final DirectoryFacts facts;
 
-  public TableRule(PathResolver resolver, Caller system) {
-    this.resolver = resolver;
-    this.system = system;
+  public TableRule(DirectoryFacts facts) {
+    this.facts = facts;
   }
 
   /**
    * The options in force for one access.
    *
    * @param mountPoint of the path's mount; directories above it belong to another store
+   * @param target the path, resolved in this view; null if it lies below a file
    * @param recursive whether the access concerns everything below the path
    */
   public SyncOptions options(
       AppliedView view,
       NamespacePath mountPoint,
       NamespacePath path,
+      Resolution target,
       boolean recursive,
       SyncOptions asked) {
     boolean due =
         asked.getFreshTables()
             && (TableLayouts.isInLog(path)
                 || (!recursive && TableLayouts.mayBeIcebergLog(path))
-                || isMutablePartOfTable(view, mountPoint, path));
+                || (target != null && isMutablePartOfTable(view, mountPoint, target)));
     return due ? asked.toBuilder().setIntervalMillis(0).build() : asked;
   }
 
   private boolean isMutablePartOfTable(
-      AppliedView view, NamespacePath mountPoint, NamespacePath path) {
-    Resolution target;
-    try {
-      target = resolver.resolve(view, path, system);
-    } catch (MetadataException e) {
-      if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
-        throw e;
-      }
-      return false;
-    }
+      AppliedView view, NamespacePath mountPoint, Resolution target) {
     if (target.isDirectory()) {
-      if (TableLayouts.isTable(view, target.id())) {
+      if (TableLayouts.isTable(view, facts, target.id())) {
         return true;
       }
-    } else if (target.exists() && TableLayouts.isDataFile(path.name())) {
+    } else if (target.exists() && TableLayouts.isDataFile(target.path().name())) {
       return false;
     }
     for (int i = target.directories().size() - 1; i >= mountPoint.depth(); i--) {
-      if (TableLayouts.isTable(view, target.directories().get(i).id())) {
+      if (TableLayouts.isTable(view, facts, target.directories().get(i).id())) {
         return true;
       }
     }

@@ -5,6 +5,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,10 +24,10 @@ public final class TableSearch {
   private TableSearch() {}
 
   /** The outermost tables strictly below a path; none if the path is a table itself. */
-  public static List<NamespacePath> below(AppliedView view, Resolution top) {
+  public static List<NamespacePath> below(AppliedView view, DirectoryFacts facts, Resolution top) {
     List<NamespacePath> tables = new ArrayList<>();
     ArrayDeque<Directory> pending = new ArrayDeque<>();
-    if (top.isDirectory() && !TableLayouts.isTable(view, top.id())) {
+    if (top.isDirectory() && !TableLayouts.isTable(view, facts, top.id())) {
       pending.add(new Directory(top.path(), top.id()));
     }
     int seen = 0;
@@ -38,7 +39,7 @@ public final class TableSearch {
           byte[] row = entries.value();
           if (InodeRow.isDirectory(row)) {
             NamespacePath path = directory.path().child(KeyLayout.nameOf(entries.key()));
-            if (TableLayouts.isTable(view, InodeRow.id(row))) {
+            if (TableLayouts.isTable(view, facts, InodeRow.id(row))) {
               tables.add(path);
             } else {
               pending.add(new Directory(path, InodeRow.id(row)));

@@ -250,8 +250,8 @@ public final class SyncRun {
     try (AppliedView view = context.leadership().view()) {
       Resolution known = context.resolver().resolve(view, target.path(), context.caller());
       return known.isDirectory()
-          && !Freshness.covering(
-                  view, context.marks(), known, target.mount().path(), SyncDepth.SELF)
+          && !new Freshness(context.resolver().facts(), context.marks())
+              .covering(view, known, target.mount().path(), SyncDepth.SELF)
               .invalidated();
     }
   }

@@ -35,6 +35,7 @@ public final class Agent implements ClassFileTransformer {
           "io/cadastre/journal/raft/JournalWriter", Set.of("submit", "send"),
           "io/cadastre/journal/raft/LeaseClock", Set.of("isValid"),
           "io/cadastre/server/cache/DirectoryCache", Set.of("put", "invalidate"),
+          "io/cadastre/server/cache/DirectoryFacts", Set.of("insert", "invalidate"),
           "io/cadastre/server/lock/LockTable", Set.of("acquire"));
 
   private final Redirections jdkCalls = Redirections.of(JdkCalls.class);

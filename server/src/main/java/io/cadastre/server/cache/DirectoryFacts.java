@@ -1,0 +1,143 @@
+package io.cadastre.server.cache;
+
+import io.cadastre.journal.apply.AppliedView;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Caches facts about directories by inode id. A fact is read from the inode store when it is first
+ * needed, and all facts of a directory are dropped together when the applier reports a change of
+ * that directory. A change never drops the facts of an ancestor.
+ *
+ * <p>A view gets exactly what its own snapshot holds, by the proof of {@link DirectoryCache}. That
+ * proof also covers a fact that is added to an entry later: a view is given an entry only if the
+ * directory did not change between the entry's index and its own, so all views that use one entry
+ * read the same facts.
+ *
+ * <p>Each id has one slot in a fixed table, and replaces the directory that was there. A read uses
+ * one slot for each ancestor, so a hit must cost less than the bookkeeping of an eviction policy. A
+ * scan over many directories costs a busy directory one reload for each collision. Thread-safe.
+ */
+public final class DirectoryFacts {
+  private static final int STRIPES = 4096;
+
+  /** The table is allocated immediately, at 4 bytes a slot. */
+  private static final int MAX_SLOTS = 1 << 24;
+
+  /**
+   * Reads a fact from a view. The result must depend only on the directory's {@link DirectoryState}
+   * and on the names, kinds and ids of its entries, and must not be null.
+   */
+  public interface Reader<V> {
+    V read(AppliedView view, long directoryId);
+  }
+
+  private static final class Entry {
+    final long id;
+    final long readIndex;
+    // Null until first needed. Threads that race store equal values.
+    volatile DirectoryState state;
+    volatile Long logDirectory;
+    volatile Boolean holdsIcebergFiles;
+
+    Entry(long id, long readIndex) {
+      this.id = id;
+      this.readIndex = readIndex;
+    }
+  }
+
+  private final AtomicReferenceArray<Entry> slots;
+  private final InvalidationTable invalidations;
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+
+  /**
+   * @param maxEntries the maximum number of directories; 0 disables the cache
+   */
+  DirectoryFacts(int maxEntries) {
+    this(maxEntries, new InvalidationTable(STRIPES));
+  }
+
+  DirectoryFacts(int maxEntries, InvalidationTable invalidations) {
+    this.slots = new AtomicReferenceArray<>(Math.min(maxEntries, MAX_SLOTS));
+    this.invalidations = invalidations;
+  }
+
+  /** The state of a directory that exists in this view. */
+  public DirectoryState state(AppliedView view, long id) {
+    Entry entry = entry(id, view.stateIndex());
+    if (isMiss(entry.state)) {
+      entry.state = DirectoryState.read(view, id);
+    }
+    return entry.state;
+  }
+
+  /** Which entry of a directory holds a table's log. Every caller must pass the same reader. */
+  public long logDirectory(AppliedView view, long id, Reader<Long> reader) {
+    Entry entry = entry(id, view.stateIndex());
+    if (isMiss(entry.logDirectory)) {
+      entry.logDirectory = reader.read(view, id);
+    }
+    return entry.logDirectory;
+  }
+
+  /** Whether a directory holds Iceberg's metadata. Every caller must pass the same reader. */
+  public boolean holdsIcebergFiles(AppliedView view, long id, Reader<Boolean> reader) {
+    Entry entry = entry(id, view.stateIndex());
+    if (isMiss(entry.holdsIcebergFiles)) {
+      entry.holdsIcebergFiles = reader.read(view, id);
+    }
+    return entry.holdsIcebergFiles;
+  }
+
+  private boolean isMiss(Object fact) {
+    (fact == null ? misses : hits).increment();
+    return fact == null;
+  }
+
+  /** The entry that this view may use: the cached one, or else a new, empty one. */
+  private Entry entry(long id, long viewIndex) {
+    if (slots.length() == 0) {
+      return new Entry(id, viewIndex);
+    }
+    Entry cached = slots.get(slot(id));
+    return cached != null && cached.id == id && cached.readIndex <= viewIndex
+        ? cached
+        : insert(new Entry(id, viewIndex));
+  }
+
+  private Entry insert(Entry entry) {
+    invalidations.insert(
+        Long.hashCode(entry.id), entry.readIndex, () -> slots.set(slot(entry.id), entry));
+    return entry;
+  }
+
+  /** Drops the facts of a directory that changes at this index; call it before publishing that. */
+  void invalidate(long id, long stateIndex) {
+    if (slots.length() > 0) {
+      invalidations.invalidate(Long.hashCode(id), stateIndex, () -> remove(id));
+    }
+  }
+
+  private void remove(long id) {
+    Entry cached = slots.get(slot(id));
+    if (cached != null && cached.id == id) {
+      slots.compareAndSet(slot(id), cached, null);
+    }
+  }
+
+  /** Fibonacci hashing: directory ids often have a regular stride. */
+  private int slot(long id) {
+    return (int) ((((id * 0x9E3779B97F4A7C15L) >>> 32) * slots.length()) >>> 32);
+  }
+
+  /** Facts that were found in memory. */
+  public LongAdder hits() {
+    return hits;
+  }
+
+  /** Facts that were read from the inode store. */
+  public LongAdder misses() {
+    return misses;
+  }
+}

@@ -1,0 +1,176 @@
+package io.cadastre.server.sync;
+
+import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.record.Records;
+import io.cadastre.server.replica.ReadNeed;
+import io.cadastre.server.replica.Recency;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.testing.Lookups;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A read of a fresh path on a mount looks up the path's own row once, and nothing of its ancestors.
+ * Counting the lookups makes a regression fail without any timing.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReadLookupsTest {
+  private static final String NEVER_AGAIN = "/m/never";
+  private static final String HOURLY = "/m/hourly";
+  private static final String DIRECTORY = "/db/table/day=1";
+  private static final String FILE = DIRECTORY + "/part-0.parquet";
+
+  private SyncFixture sync;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    sync = new SyncFixture(directory);
+    for (String top : List.of("never", "hourly", "events", "closed", "delta", "iceberg")) {
+      sync.store.write(top + FILE, 1);
+    }
+    sync.store.write("events/db/table/day=2/part-0.parquet", 1);
+    sync.store.write("iceberg/db/table/metadata/README", 1);
+    sync.start(MountOptions.DEFAULT.withWritable(true));
+    sync.client.setPolicy(HOURLY, Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+    sync.load("/m", ALL_AGAIN);
+    await().until(() -> sync.stat(HOURLY + DIRECTORY).getChildrenSyncedMillis() > 0);
+  }
+
+  @AfterAll
+  void stop() {
+    sync.close();
+  }
+
+  private long lookups(Runnable call) {
+    return Lookups.of(sync.master.raft().store()::viewReads, call);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
+  void statAndExistsTakeOneLookup(String top) {
+    assertThat(lookups(() -> sync.stat(top + FILE))).as("file").isEqualTo(1);
+    assertThat(lookups(() -> sync.stat(top + DIRECTORY))).as("directory").isEqualTo(1);
+    assertThat(lookups(() -> sync.exists(top + FILE))).as("exists").isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
+  void anAbsentPathTakesOneLookup(String top) {
+    String absent = top + DIRECTORY + "/_SUCCESS";
+    assertThat(lookups(() -> sync.exists(absent))).isEqualTo(1);
+    assertThat(lookups(() -> sync.exists(absent + "/below/it"))).isEqualTo(1);
+    assertThat(lookups(() -> assertRefused(() -> sync.stat(absent), ErrorCode.NOT_FOUND)))
+        .isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
+  void aListingTakesOneLookupMoreThanOutsideMounts(String top) {
+    sync.client.createDirectory("/" + NamespacePath.of(top).name());
+    long outside = lookups(() -> sync.names("/" + NamespacePath.of(top).name()));
+    assertThat(lookups(() -> sync.names(top + DIRECTORY))).isEqualTo(outside + 1);
+  }
+
+  /** The change is refused when it is planned, so that no write adds to the count. */
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
+  void aMutationChecksItsPathAndItsParentWithOneLookupEach(String top) {
+    String existing = "/existing-" + NamespacePath.of(top).name();
+    sync.client.createDirectory(existing);
+    long outside = lookups(() -> createExisting(existing));
+    assertThat(lookups(() -> createExisting(top + DIRECTORY))).isEqualTo(outside + 2);
+  }
+
+  private void createExisting(String path) {
+    assertRefused(() -> sync.client.createDirectory(path), ErrorCode.ALREADY_EXISTS);
+  }
+
+  @Test
+  void theTableRuleTakesNoLookup() {
+    for (String path :
+        List.of(NEVER_AGAIN + FILE, NEVER_AGAIN + DIRECTORY, "/m/iceberg/db/table")) {
+      assertThat(lookups(() -> assertThat(syncsForEngine(path)).isFalse())).as(path).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aDirectoryIsATableExactlyWhileItHasALog() {
+    String path = "/m/delta" + DIRECTORY;
+    assertThat(syncsForEngine(path)).isFalse();
+    sync.client.createDirectory("/m/delta/db/table/_delta_log");
+    assertThat(syncsForEngine(path)).isTrue();
+    sync.client.rename("/m/delta/db/table/_delta_log", "/m/delta/db/table/old", false);
+    assertThat(syncsForEngine(path)).isFalse();
+  }
+
+  /** Whether a read that asks for fresh tables, as Hadoop's and Python's do, goes to the store. */
+  private boolean syncsForEngine(String path) {
+    long now = System.nanoTime();
+    ReadNeed need =
+        new ReadNeed(
+            Recency.of(CallRequest.getDefaultInstance()),
+            NamespacePath.of(path),
+            SyncDepth.SELF,
+            SyncOptions.newBuilder().setFreshTables(true).build(),
+            now,
+            now + TimeUnit.MINUTES.toNanos(1));
+    return sync.master.reads().ready(need, () -> null).join().state() == null;
+  }
+
+  @Test
+  void invalidationsCostNoLookupInOtherDirectoriesOrForOtherNames() {
+    long busy = sync.stat("/m/events/db/table/day=2").getId();
+    Runnable event =
+        () ->
+            sync.master.journal(
+                List.of(
+                    Records.invalidEntry(
+                        busy, "new.parquet".getBytes(UTF_8), sync.master.stateIndex() + 1)));
+    assertThat(
+            Lookups.after(
+                event, sync.master.raft().store()::viewReads, () -> sync.stat("/m/events" + FILE)))
+        .isEqualTo(1);
+    assertThat(lookups(() -> sync.stat("/m/events/db/table/day=2/part-0.parquet"))).isEqualTo(1);
+  }
+
+  /** The freshness check resolves a path without permission checks, and the read reuses that. */
+  @Test
+  void aReusedResolutionDoesNotBypassPermissions() {
+    sync.client.setAttributes("/m/closed/db", AttributeChanges.NONE.mode(0700));
+    MetadataClient stranger = sync.client.withCaller(new CallerIdentity("stranger", List.of()));
+    for (String path : List.of("/m/closed" + FILE, "/m/closed/db/absent")) {
+      sync.exists(path);
+      assertRefused(() -> stranger.getStatus(path), ErrorCode.PERMISSION_DENIED);
+      assertRefused(() -> stranger.exists(path), ErrorCode.PERMISSION_DENIED);
+    }
+    assertThat(stranger.exists("/m/closed/db").value()).isTrue();
+  }
+
+  private static void assertRefused(Runnable call, ErrorCode code) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(MetadataException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+}

@@ -107,20 +107,16 @@ final class Handover {
         throw new MetadataException(ErrorCode.NOT_LEADER, "This master is not the leader");
       }
       if (!reply.isSuccess()) {
-        throw new MetadataException(
-            ErrorCode.UNAVAILABLE,
-            "The leadership transfer failed: " + reply.getException().getMessage());
+        LOG.warn("The leadership transfer to {} failed: {}", node, reply.getException().toString());
+        throw failed(explain(reply.getException().getMessage(), node, timeoutMillis), null);
       }
       done = true;
     } catch (IOException e) {
-      throw new MetadataException(
-          ErrorCode.UNAVAILABLE, "The leadership transfer failed: " + e.getMessage(), e);
+      LOG.warn("The leadership transfer to {} failed", node, e);
+      throw failed("this master is stopping or restarting. Try again", e);
     } catch (NullPointerException e) {
       // Ratis 3.3.0 throws this if the target has no log appender at this moment.
-      throw new MetadataException(
-          ErrorCode.UNAVAILABLE,
-          "The leadership transfer failed: the leader is reconnecting to " + node + ". Try again",
-          e);
+      throw failed("the leader is reconnecting to " + node + ". Try again", e);
     } finally {
       if (!done) {
         clearPendingTransfer();
@@ -130,6 +126,30 @@ final class Handover {
       lease.suspend(done ? 0 : GRACE_MILLIS);
       transferring = false;
     }
+  }
+
+  private static MetadataException failed(String reason, Throwable cause) {
+    return new MetadataException(
+        ErrorCode.UNAVAILABLE, "The leadership transfer failed: " + reason, cause);
+  }
+
+  /** Ratis reports why a transfer failed only in the text of its exception. */
+  private static String explain(String ratisMessage, String node, long timeoutMillis) {
+    if (ratisMessage.contains("TIMED_OUT")) {
+      return node
+          + " did not become the leader within "
+          + timeoutMillis
+          + " ms. Check with `cadastre quorum info` that it is running and has caught up";
+    }
+    if (ratisMessage.contains("DIFFERENT_LEADER")) {
+      return "a master other than " + node + " won the election. Try again";
+    }
+    if (ratisMessage.contains("reconfiguration in progress")) {
+      return "a membership change is in progress. Try again when it has finished";
+    }
+    return "the leader cannot hand over to "
+        + node
+        + " now. Try again; the leader's log has the details";
   }
 
   /**

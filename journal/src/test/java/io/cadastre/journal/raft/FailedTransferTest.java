@@ -43,6 +43,27 @@ class FailedTransferTest {
     }
   }
 
+  @Test
+  void aTransferToAStoppedMasterSaysWhatToCheck(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+      cluster.converge();
+      String stopped = cluster.followers().get(0).name();
+      cluster.stop(stopped);
+
+      // The first attempts may fail sooner, while the leader reconnects.
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(
+                          () -> cluster.leader().journal.transferLeadership(stopped, 200))
+                      .hasMessage(
+                          "The leadership transfer failed: "
+                              + stopped
+                              + " did not become the leader within 200 ms. Check with `cadastre quorum info` that it is running and has caught up"));
+    }
+  }
+
   @SuppressWarnings("unchecked")
   private static List<LogAppender> appenders(TestNode leader) throws Exception {
     RaftServer server = (RaftServer) field(field(leader.journal, "handover"), "server");

@@ -80,6 +80,22 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
+    "journal restore, true",
+    "--json journal verify, true",
+    "quorum recover, true",
+    "quorum info, false",
+    "fs ls journal, false"
+  })
+  void commandsThatHashANamespaceGetTheOptimizingCompiler(String line, boolean optimizing)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of("env", "CADASTRE_CLI_OPTS=", "/bin/sh", SCRIPT.toString()));
+    command.addAll(List.of(line.split(" ")));
+    assertThat(run(0, command).contains("-XX:TieredStopAtLevel=1")).isNotEqualTo(optimizing);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "fs ls /, -as-command, true",
     "--json health, -as-command, true",
     "fs ls /, -Dcadastre.logs.level=DEBUG, false",

@@ -21,6 +21,9 @@ public record StateHash(String hash, long rows) {
   private static final byte[] FIRST = new byte[0];
   private static final int PROGRESS_ROWS = 1 << 12;
 
+  /** Rows are digested in bulk, because a call of the digest costs more than a short field. */
+  private static final int BUFFER_BYTES = 16 << 10;
+
   /** Reads every row; takes about a second per million of them. */
   public static StateHash of(RowReader reader) {
     return of(reader, rows -> {});
@@ -34,7 +37,7 @@ public record StateHash(String hash, long rows) {
    */
   public static StateHash of(RowReader reader, LongConsumer progress) {
     MessageDigest digest = Sha256.digest();
-    ByteBuffer length = ByteBuffer.allocate(4);
+    ByteBuffer pending = ByteBuffer.allocate(BUFFER_BYTES);
     long rows = 0;
     for (Family family : Family.values()) {
       if (family == Family.STATE) {
@@ -43,20 +46,27 @@ public record StateHash(String hash, long rows) {
       byte[] name = family.storedName().getBytes(StandardCharsets.UTF_8);
       try (RowCursor cursor = reader.scan(family, FIRST, null)) {
         for (; cursor.valid(); cursor.next()) {
-          add(digest, length, name);
-          add(digest, length, cursor.key());
-          add(digest, length, cursor.value());
+          add(digest, pending, name);
+          add(digest, pending, cursor.key());
+          add(digest, pending, cursor.value());
           if (++rows % PROGRESS_ROWS == 0) {
             progress.accept(rows);
           }
         }
       }
     }
+    digest.update(pending.flip());
     return new StateHash(Sha256.hex(digest.digest()), rows);
   }
 
-  private static void add(MessageDigest digest, ByteBuffer length, byte[] bytes) {
-    digest.update(length.clear().putInt(bytes.length).flip());
+  private static void add(MessageDigest digest, ByteBuffer pending, byte[] bytes) {
+    if (pending.remaining() >= Integer.BYTES + bytes.length) {
+      pending.putInt(bytes.length).put(bytes);
+      return;
+    }
+    digest.update(pending.flip());
+    digest.update(pending.clear().putInt(bytes.length).flip());
     digest.update(bytes);
+    pending.clear();
   }
 }

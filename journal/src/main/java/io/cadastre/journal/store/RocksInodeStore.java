@@ -629,6 +629,9 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     private final Slice upper;
     private final RocksIterator iterator;
 
+    /** Saves a native call for each row. */
+    private boolean valid;
+
     RocksCursor(
         RocksInodeStore store,
         ColumnFamilyHandle handle,
@@ -654,7 +657,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
 
     @Override
     public boolean valid() {
-      return iterator.isValid();
+      return valid;
     }
 
     @Override
@@ -680,7 +683,8 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
 
     private void check() {
-      if (!iterator.isValid()) {
+      valid = iterator.isValid();
+      if (!valid) {
         try {
           iterator.status();
         } catch (RocksDBException e) {

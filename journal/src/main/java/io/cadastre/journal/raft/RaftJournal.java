@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -345,6 +346,12 @@ public final class RaftJournal implements JournalMember {
   @Override
   public void stepDown(String reason) {
     handover.stepDown(reason);
+  }
+
+  /** Initializes protobuf's reflection in Ratis, which first needs it when the leader changes. */
+  public static void preload() {
+    String entry = LogEntryProto.newBuilder().setTerm(1).build().toString();
+    LOG.debug("Formatted a sample log entry: {}", entry);
   }
 
   @Override

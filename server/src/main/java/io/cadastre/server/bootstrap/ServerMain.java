@@ -85,6 +85,7 @@ public final class ServerMain {
       System.out.println(
           StartNotice.await(lifecycle.current().places(), () -> lifecycle.current().info()));
       warnOfUnknownHosts(configuration);
+      LeaderPreload.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (MetadataException e) {

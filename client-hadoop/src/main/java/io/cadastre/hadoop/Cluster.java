@@ -22,6 +22,7 @@ final class Cluster {
   private final Masters masters;
   private final String syncInterval;
   private final String timeout;
+  private final Map<String, String> listHeaders = new LinkedHashMap<>();
 
   Cluster(Configuration configuration, UserGroupInformation user) throws IOException {
     Map<String, String> caller = new LinkedHashMap<>();
@@ -33,6 +34,11 @@ final class Cluster {
     masters = new Masters(configuration, caller);
     syncInterval = Settings.syncInterval(configuration);
     timeout = Settings.timeoutMillis(configuration) + "ms";
+    // A header, because masters of earlier releases refuse parameters that they do not know.
+    listHeaders.put("Cadastre-Fields", Entry.LISTED_FIELDS);
+    if (Settings.compressesListings(configuration)) {
+      listHeaders.put("Accept-Encoding", "gzip");
+    }
   }
 
   Entry status(String path) throws IOException {
@@ -76,23 +82,29 @@ final class Cluster {
     return masters.get("/v1/count", reading(path));
   }
 
-  /**
-   * What is in a directory, or a file itself; whoever takes it reads it to its end or closes it.
-   */
+  /** The entries of a directory, or a file itself. Read it to its end, or close it. */
   Listing list(String path, boolean recursive) throws IOException {
-    return masters.lines("/v1/list", listing(path, recursive), answer -> new Listing(path, answer));
+    return new Listing(
+        path,
+        (last, entries) ->
+            masters.lines(
+                "/v1/list",
+                listing(path, recursive, last),
+                listHeaders,
+                response -> new ListResponse(path, response, last, entries)));
   }
 
-  /** The same, whole: a listing that was cut off is asked for again. */
+  /** The same from one state: the caller has seen nothing yet, so a broken listing starts again. */
   List<Entry> listAll(String path) throws IOException {
     return masters.lines(
         "/v1/list",
-        listing(path, false),
-        answer -> {
+        listing(path, false, null),
+        listHeaders,
+        response -> {
           List<Entry> entries = new ArrayList<>();
-          try (Listing listing = new Listing(path, answer)) {
-            while (listing.hasNext()) {
-              entries.add(listing.next());
+          try (ListResponse listed = new ListResponse(path, response, null, 0)) {
+            for (Entry entry = listed.next(); entry != null; entry = listed.next()) {
+              entries.add(entry);
             }
           }
           return entries;
@@ -115,7 +127,7 @@ final class Cluster {
 
   /** A mode as the cluster takes it. */
   static String octal(FsPermission mode) {
-    return String.format("%04o", mode.toShort());
+    return Integer.toOctalString(010000 | mode.toShort()).substring(1);
   }
 
   private Map<String, String> reading(String path) {
@@ -129,10 +141,14 @@ final class Cluster {
     return parameters;
   }
 
-  private Map<String, String> listing(String path, boolean recursive) {
+  private Map<String, String> listing(String path, boolean recursive, Entry after) {
     Map<String, String> parameters = reading(path);
     if (recursive) {
       parameters.put("recursive", "true");
+    }
+    if (after != null) {
+      // Masters of earlier releases know only this name of startAfter.
+      parameters.put("after", after.path());
     }
     return parameters;
   }

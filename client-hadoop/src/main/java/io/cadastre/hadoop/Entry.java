@@ -13,6 +13,10 @@ final class Entry {
   /** By which engines split files that they read in parts. Stores have blocks of their own. */
   static final long BLOCK_SIZE = 128L << 20;
 
+  /** The fields that {@link #status} and {@link #isIncomplete} need. Listings request no others. */
+  static final String LISTED_FIELDS =
+      "path,type,size,mode,owner,group,modifiedMillis,linkTarget,incomplete";
+
   /** Whoever has the bytes, it is nobody that an engine should send its work to. */
   private static final String[] NOWHERE = {"localhost"};
 

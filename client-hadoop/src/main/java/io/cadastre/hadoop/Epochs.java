@@ -2,13 +2,13 @@ package io.cadastre.hadoop;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Keeps a client away from masters that a recovery has replaced. It asks all masters for their
@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Epochs {
   private static final String HEADER = "Cadastre-Epoch";
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
   /** Masters of earlier releases send no header, and report their epoch in this response. */
   static final String PROBE = "/v1/status?path=/&read-level=local";
@@ -26,7 +27,7 @@ final class Epochs {
 
   /** Sends {@link #PROBE} to a master. */
   interface Prober {
-    HttpURLConnection probe(String master) throws IOException;
+    Response probe(String master) throws IOException;
   }
 
   /** One history of a cluster; the ids are empty if the master does not report them. */
@@ -134,19 +135,18 @@ final class Epochs {
 
   /** Returns why the master cannot be asked; null if it has answered. */
   private String probe(String master) {
-    try {
-      HttpURLConnection answer = prober.probe(master);
-      boolean ok = answer.getResponseCode() == HttpURLConnection.HTTP_OK;
-      String body = Masters.text(ok ? answer.getInputStream() : answer.getErrorStream());
-      if (answer.getHeaderField(HEADER) != null) {
+    try (Response answer = prober.probe(master)) {
+      boolean ok = answer.status() == Response.OK;
+      String body = answer.text();
+      if (answer.header(HEADER) != null) {
         saw(master, answer);
       } else if (ok) {
         Object number = Json.read(body).get("epoch");
         saw(
             master,
             new Epoch(number instanceof Number ? ((Number) number).longValue() : 1, "", ""));
-      } else if (answer.getResponseCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
-        return Refusal.of(answer.getResponseCode(), body).getMessage();
+      } else if (answer.status() >= Response.FIRST_SERVER_ERROR) {
+        return Refusal.of(answer.status(), body).getMessage();
       }
       return null;
     } catch (IOException e) {
@@ -188,9 +188,9 @@ final class Epochs {
   }
 
   /** Notes the epoch in the header of a response. */
-  void saw(String master, HttpURLConnection answer) {
-    String[] words = String.valueOf(answer.getHeaderField(HEADER)).split(" ", -1);
-    if (words.length == 3 && words[0].matches("[0-9]{1,18}")) {
+  void saw(String master, Response answer) {
+    String[] words = String.valueOf(answer.header(HEADER)).split(" ", -1);
+    if (words.length == 3 && NUMBER.matcher(words[0]).matches()) {
       saw(master, new Epoch(Long.parseLong(words[0]), words[1], words[2]));
     }
   }

@@ -1,94 +1,80 @@
 package io.cadastre.hadoop;
 
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.util.Map;
-import java.util.NoSuchElementException;
-import org.apache.hadoop.fs.RemoteIterator;
 
 /**
- * The entries of a listing as they arrive, a line each. The last line says that nothing is missing;
- * a listing that ends without it fails. For one thread.
+ * The entries of a listing as they arrive. If a response breaks off or its view expires, the
+ * listing resumes after the last entry, on any master and possibly on a newer state. For one
+ * thread.
  */
-final class Listing implements RemoteIterator<Entry>, Closeable {
+final class Listing implements Closeable {
+  /** Requests the listing, with retries. */
+  interface Source {
+    /**
+     * The entries after {@code last}, which was entry number {@code entries}; all if it is null.
+     */
+    ListResponse open(Entry last, long entries) throws IOException;
+  }
+
   private final String path;
-  private final BufferedReader lines;
+  private final Source source;
+  private ListResponse response;
+  private Entry last;
   private long entries;
-  private Entry next;
+  private IOException failure;
   private boolean ended;
+  private boolean closed;
 
-  Listing(String path, HttpURLConnection answer) throws IOException {
+  Listing(String path, Source source) throws IOException {
     this.path = path;
-    lines = Masters.reader(answer);
+    this.source = source;
+    response = source.open(null, 0);
   }
 
-  @Override
-  public boolean hasNext() throws IOException {
-    if (next == null && !ended) {
-      Map<String, Object> line = line();
-      if (line.containsKey("end")) {
-        end(line);
-      } else if (line.containsKey("error")) {
-        throw cut(Refusal.of(line));
-      } else {
-        next = new Entry(line);
-        entries++;
-      }
+  /** The next entry; null after the last one. */
+  Entry next() throws IOException {
+    if (failure != null) {
+      throw failure;
+    } else if (ended) {
+      return null;
+    } else if (closed) {
+      throw new IOException("The listing of " + path + " is closed");
     }
-    return next != null;
-  }
-
-  private Map<String, Object> line() throws IOException {
-    String line;
+    Entry entry;
     try {
-      line = lines.readLine();
+      entry = response.next();
     } catch (IOException e) {
-      throw cut(e);
+      entry = resume(e);
     }
-    if (line == null) {
-      throw cut(null);
+    ended = entry == null;
+    if (!ended) {
+      last = entry;
+      entries++;
     }
-    try {
-      return Json.read(line);
-    } catch (IOException e) {
-      throw cut(e);
-    }
-  }
-
-  private void end(Map<String, Object> line) throws IOException {
-    if (!Long.valueOf(entries).equals(line.get("entries"))) {
-      throw cut(null);
-    }
-    ended = true;
-    // Read to its end, so that the connection is used again.
-    lines.readLine();
-    close();
-  }
-
-  private IOException cut(IOException cause) {
-    return new IOException(
-        "The listing of "
-            + path
-            + " was cut off after "
-            + entries
-            + " entries and may be incomplete. List it again",
-        cause);
-  }
-
-  @Override
-  public Entry next() throws IOException {
-    if (!hasNext()) {
-      throw new NoSuchElementException();
-    }
-    Entry entry = next;
-    next = null;
     return entry;
+  }
+
+  private Entry resume(IOException cut) throws IOException {
+    if (!response.isResumable()) {
+      throw cut;
+    } else if (last.path().equals(path)) {
+      return null; // A file lists only itself.
+    }
+    try {
+      response = source.open(last, entries);
+    } catch (IOException e) {
+      // Never NOT_FOUND itself, which callers would take for a directory without further entries.
+      failure = ListResponse.cut(path, entries, e);
+      failure.addSuppressed(cut);
+      throw failure;
+    }
+    return response.next();
   }
 
   @Override
   public void close() throws IOException {
-    lines.close();
+    closed = true;
+    response.close();
   }
 }

@@ -1,35 +1,31 @@
 package io.cadastre.hadoop;
 
-import java.io.BufferedReader;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.io.UnsupportedEncodingException;
-import java.net.HttpURLConnection;
-import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.security.AccessControlException;
 
 /**
- * The cluster's HTTP API. Any master answers; one that fails, or advises a retry, is followed by
- * the next, until the time of {@link Settings#TIMEOUT} has passed. A change keeps its operation id
- * on the way, so that it takes effect once. For many threads.
+ * The cluster's HTTP API. A request tries the masters in the order of {@link Routing}, while they
+ * fail or advise a retry, until {@link Settings#TIMEOUT} has passed. A change keeps its operation
+ * id on the way, so that it takes effect once. Thread-safe.
  */
 final class Masters {
-  private static final int CONNECT_MILLIS = 5_000;
+  private static final String LEADER_HEADER = "Cadastre-Leader";
 
-  /** By so much longer than a master works on a call is its answer waited for. */
+  /** The same for all file systems of a JVM, so that they use the same connections. */
+  private static final long ROUTING_SEED = new SecureRandom().nextLong();
+
+  /** How much longer the client waits for a response than a master works on a call. */
   private static final int SLACK_MILLIS = 5_000;
 
   private static final long PAUSE_MILLIS = 200;
@@ -46,53 +42,60 @@ final class Masters {
   private final String token;
   private final Map<String, String> caller;
   private final Map<String, String> syncHeaders;
-  private final SSLSocketFactory connections;
+  private final List<Endpoint> endpoints = new ArrayList<>();
+  private final List<HealthCheck> healthChecks = new ArrayList<>();
   private final int timeoutMillis;
+  private final int silenceMillis;
+  private final Routing routing;
   private final Epochs epochs;
   private final OperationIds operationIds = new OperationIds();
-
-  /** Whom to ask first. Anyone answers reads, so that these are spread over all. */
-  private volatile int nearest;
-
-  /** Whom to tell changes first: others would only pass them on. */
-  private volatile int leader;
 
   /**
    * @param caller headers that say who asks, for a cluster that wants no proof
    */
   Masters(Configuration configuration, Map<String, String> caller) throws IOException {
-    this(configuration, caller, Epochs.GRACE_MILLIS);
+    this(configuration, caller, Epochs.GRACE_MILLIS, HealthCheck.SILENCE_MILLIS);
   }
 
-  /** As above, with another wait for slow masters before the first request. */
-  Masters(Configuration configuration, Map<String, String> caller, long graceMillis)
+  /** As above, with other waits for slow masters: before the first request, and during each. */
+  Masters(
+      Configuration configuration, Map<String, String> caller, long graceMillis, int silenceMillis)
       throws IOException {
     masters = Settings.masters(configuration);
     token = configuration.getTrimmed(Settings.TOKEN, "");
     this.caller = caller;
     syncHeaders = Settings.syncHeaders(configuration);
     timeoutMillis = Settings.timeoutMillis(configuration);
-    nearest = new SecureRandom().nextInt(masters.size());
+    // A single master has no substitute, so its health does not matter.
+    this.silenceMillis = masters.size() == 1 ? Integer.MAX_VALUE : silenceMillis;
     String ca = configuration.getTrimmed(Settings.TLS_CA, "");
-    connections = ca.isEmpty() ? null : Trust.in(ca);
-    epochs =
-        new Epochs(
-            masters, master -> connect(master + Epochs.PROBE, headers(), false), graceMillis);
+    SSLSocketFactory trust = ca.isEmpty() ? null : Trust.in(ca);
+    for (String master : masters) {
+      Endpoint endpoint = Endpoint.of(master, trust);
+      endpoints.add(endpoint);
+      healthChecks.add(new HealthCheck(endpoint));
+    }
+    routing = new Routing(masters, ROUTING_SEED, System::nanoTime);
+    epochs = new Epochs(masters, this::probe, graceMillis);
   }
 
-  /** What is read from a good answer. */
+  /** Reads a successful response. If it throws, the request is sent again. */
   interface Reader<T> {
-    T read(HttpURLConnection answer) throws IOException;
+    T read(Response response) throws IOException;
   }
 
   /** One object, by GET. */
   Map<String, Object> get(String route, Map<String, String> parameters) throws IOException {
-    return ask(route + query(parameters), headers(), null, Masters::object);
+    return ask(new Request(route + query(parameters), headers(), null), Masters::object);
   }
 
-  /** An answer of many lines, by GET. */
-  <T> T lines(String route, Map<String, String> parameters, Reader<T> reader) throws IOException {
-    return ask(route + query(parameters), headers(), null, reader);
+  /** A response of many lines, by GET. */
+  <T> T lines(
+      String route, Map<String, String> parameters, Map<String, String> more, Reader<T> reader)
+      throws IOException {
+    Map<String, String> headers = headers();
+    headers.putAll(more);
+    return ask(new Request(route + query(parameters), headers, null), reader);
   }
 
   /** A change. */
@@ -101,49 +104,35 @@ final class Masters {
     headers.put("Content-Type", "application/json");
     long sequence = operationIds.open(headers);
     try {
-      return ask(
-          route, headers, Json.write(body).getBytes(StandardCharsets.UTF_8), Masters::object);
+      byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
+      return ask(new Request(route, headers, json), Masters::object);
     } finally {
       operationIds.close(sequence);
     }
   }
 
-  private <T> T ask(String request, Map<String, String> headers, byte[] body, Reader<T> reader)
-      throws IOException {
+  private <T> T ask(Request request, Reader<T> reader) throws IOException {
     long start = System.nanoTime();
     epochs.survey();
-    headers.putAll(syncHeaders);
-    int master = body == null ? nearest : leader;
-    boolean maybeDone = false;
+    request.headers().putAll(syncHeaders);
+    List<Integer> order = routing.order(request.isChange());
     int limitedAnswers = 0;
     for (int attempt = 1; ; attempt++) {
+      int master = order.get((attempt - 1) % order.size());
       IOException failure;
       try {
-        epochs.prepare(masters.get(master), headers);
-        HttpURLConnection answer = connect(masters.get(master) + request, headers, body != null);
-        // The JDK or a proxy may send the request a second time and show only the second result.
-        // From here on, only a final answer says what became of a change.
-        maybeDone = maybeDone || body != null;
-        send(answer, body);
-        epochs.saw(masters.get(master), answer);
-        if (answer.getResponseCode() != HttpURLConnection.HTTP_OK) {
-          throw Refusal.of(answer.getResponseCode(), text(answer.getErrorStream()));
-        }
-        T read = reader.read(answer);
-        if (body == null) {
-          nearest = master;
-        } else {
-          leader = leader(answer.getHeaderField("Cadastre-Leader"), master);
-        }
-        return read;
-      } catch (Refusal e) {
-        maybeDone = maybeDone && !e.isFinal();
-        failure = e;
+        T result = attempt(master, request, reader);
+        routing.served(master);
+        return result;
       } catch (IOException e) {
-        epochs.lost(masters.get(master));
         failure = e;
       }
       Refusal.Retry retry = advice(failure);
+      noteFailure(master, request, failure);
+      // Endpoint or a proxy may send a request twice and show only the second result. So once a
+      // change is written, only a final response says what became of it.
+      boolean isFinal = failure instanceof Refusal && ((Refusal) failure).isFinal();
+      boolean maybeDone = request.isChange() && request.wasWritten() && !isFinal;
       if (retry == Refusal.Retry.LIMITED) {
         limitedAnswers++;
       }
@@ -152,10 +141,65 @@ final class Masters {
           || (attempt >= masters.size() && System.nanoTime() - start > timeoutMillis * NANOS)) {
         throw maybeDone ? unknown(failure) : failure;
       }
-      master = (master + 1) % masters.size();
       if (retry == Refusal.Retry.LIMITED || attempt % masters.size() == 0) {
         pause(maybeDone);
       }
+    }
+  }
+
+  private <T> T attempt(int master, Request request, Reader<T> reader) throws IOException {
+    epochs.prepare(masters.get(master), request.headers());
+    Response response =
+        endpoints
+            .get(master)
+            .send(request, timeoutMillis + SLACK_MILLIS, silenceMillis, () -> works(master));
+    try {
+      epochs.saw(masters.get(master), response);
+      boolean leaderKnown = routing.sawLeader(response.header(LEADER_HEADER));
+      if (response.status() != Response.OK) {
+        throw Refusal.of(response.status(), response.text());
+      }
+      T result = reader.read(response);
+      if (request.isChange() && !leaderKnown) {
+        routing.assumeLeader(master);
+      }
+      return result;
+    } catch (IOException | RuntimeException e) {
+      response.close();
+      throw e;
+    }
+  }
+
+  private void noteFailure(int master, Request request, IOException failure) {
+    if (!(failure instanceof Refusal)) {
+      epochs.lost(masters.get(master));
+    }
+    if (advice(failure) != Refusal.Retry.UNTIL_TIMEOUT) {
+      routing.served(master);
+    } else if (!(failure instanceof Refusal) || !request.isChange()) {
+      // A refused change says nothing about this master: any other would forward it to the leader.
+      routing.failed(master);
+    }
+  }
+
+  private boolean works(int master) {
+    try {
+      return healthChecks.get(master).passes(headers());
+    } catch (IOException e) {
+      return true; // The token cannot be read now, which is not the master's fault.
+    }
+  }
+
+  private Response probe(String url) throws IOException {
+    int master = masters.indexOf(url);
+    Request request = new Request(Epochs.PROBE, headers(), null);
+    try {
+      Response response = endpoints.get(master).send(request, timeoutMillis + SLACK_MILLIS);
+      routing.sawLeader(response.header(LEADER_HEADER));
+      return response;
+    } catch (IOException e) {
+      routing.failed(master);
+      throw e;
     }
   }
 
@@ -174,16 +218,6 @@ final class Masters {
     return unknown;
   }
 
-  /** A hint: who is not among the masters of the configuration is shown no token. */
-  private int leader(String address, int otherwise) {
-    for (int i = 0; i < masters.size(); i++) {
-      if (masters.get(i).endsWith("//" + address)) {
-        return i;
-      }
-    }
-    return otherwise;
-  }
-
   private Map<String, String> headers() throws IOException {
     Map<String, String> headers = new HashMap<>();
     String proof = Settings.token(token);
@@ -195,75 +229,8 @@ final class Masters {
     return headers;
   }
 
-  /** Sends nothing yet. */
-  private HttpURLConnection connect(String url, Map<String, String> headers, boolean change)
-      throws IOException {
-    HttpURLConnection connection = (HttpURLConnection) new URL(url).openConnection();
-    if (connections != null && connection instanceof HttpsURLConnection) {
-      ((HttpsURLConnection) connection).setSSLSocketFactory(connections);
-    }
-    connection.setConnectTimeout(CONNECT_MILLIS);
-    connection.setReadTimeout(timeoutMillis + SLACK_MILLIS);
-    connection.setInstanceFollowRedirects(false);
-    connection.setDoOutput(change);
-    headers.forEach(connection::setRequestProperty);
-    try {
-      connection.connect();
-    } catch (IOException e) {
-      throw noAnswer(connection, e);
-    }
-    return connection;
-  }
-
-  /** Returns once the answer has begun. */
-  private static void send(HttpURLConnection connection, byte[] body) throws IOException {
-    try {
-      if (body != null) {
-        try (OutputStream out = connection.getOutputStream()) {
-          out.write(body);
-        }
-      }
-      if (connection.getResponseCode() < 0) {
-        throw new IOException("the server at that address does not speak HTTP");
-      }
-    } catch (IOException e) {
-      throw noAnswer(connection, e);
-    }
-  }
-
-  private static IOException noAnswer(HttpURLConnection connection, IOException cause) {
-    return new IOException(
-        "No master answers at "
-            + connection.getURL().getAuthority()
-            + " ("
-            + Settings.MASTERS
-            + " names their HTTP ports): "
-            + cause,
-        cause);
-  }
-
-  private static Map<String, Object> object(HttpURLConnection answer) throws IOException {
-    return Json.read(text(answer.getInputStream()));
-  }
-
-  /** Read to its end, so that the connection is used again. */
-  static String text(InputStream stream) throws IOException {
-    if (stream == null) {
-      return "";
-    }
-    try (InputStream in = stream) {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      byte[] buffer = new byte[8192];
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        bytes.write(buffer, 0, read);
-      }
-      return bytes.toString("UTF-8");
-    }
-  }
-
-  static BufferedReader reader(HttpURLConnection answer) throws IOException {
-    return new BufferedReader(
-        new InputStreamReader(answer.getInputStream(), StandardCharsets.UTF_8), 1 << 16);
+  private static Map<String, Object> object(Response response) throws IOException {
+    return Json.read(response.text());
   }
 
   private static String query(Map<String, String> parameters) throws UnsupportedEncodingException {

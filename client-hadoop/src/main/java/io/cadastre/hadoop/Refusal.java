@@ -105,7 +105,11 @@ final class Refusal extends IOException {
 
   /** What went wrong when a part of the answer had been sent. */
   static Refusal of(Map<String, Object> line) {
-    return of(HttpURLConnection.HTTP_UNAVAILABLE, (Map<?, ?>) line.get("error"));
+    Refusal refusal = of(HttpURLConnection.HTTP_UNAVAILABLE, (Map<?, ?>) line.get("error"));
+    // The advice "never" is for the expired view, and each request of this client gets a new one.
+    return refusal.is("VIEW_EXPIRED")
+        ? new Refusal(refusal.code, refusal.getMessage(), Retry.UNTIL_TIMEOUT, false)
+        : refusal;
   }
 
   /** A request that was not sent, and is to go to another master. */

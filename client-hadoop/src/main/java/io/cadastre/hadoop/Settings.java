@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 
 /** What an engine's configuration says of the cluster. */
@@ -21,6 +22,7 @@ final class Settings {
   static final String SYNC_TABLES = "fs.cadastre.sync.tables";
   static final String TIMEOUT = "fs.cadastre.timeout";
   static final String COMMIT_WAIT = "fs.cadastre.commit.wait";
+  static final String LIST_GZIP = "fs.cadastre.list.gzip";
   static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
@@ -29,6 +31,8 @@ final class Settings {
   private static final String LOOPBACK = "(?i)localhost|127(\\.\\d+){3}|\\[::1\\]";
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
+  private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
+  private static final Pattern PRINTABLE = Pattern.compile("[!-~]+");
 
   /** Set by distcp's own defaults, which it loads before it opens a file system. */
   private static final String DISTCP_DEFAULT = "distcp.static.strategy.impl";
@@ -105,6 +109,11 @@ final class Settings {
     return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
   }
 
+  /** Whether listings are requested with gzip. */
+  static boolean compressesListings(Configuration configuration) {
+    return configuration.getBoolean(LIST_GZIP, true);
+  }
+
   /** Whether {@link IcebergCheck} is on. */
   static boolean checksIceberg(Configuration configuration) {
     return configuration.getBoolean(ICEBERG_CHECK, true);
@@ -130,9 +139,8 @@ final class Settings {
     if (reference.startsWith(FILE)) {
       String file = reference.substring(FILE.length());
       // Tokens are ASCII: without byte order marks and zeros that is the same in UTF-8 and UTF-16.
-      token =
-          new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1)
-              .replaceAll("^[\\x80-\\xff]+|\\x00", "");
+      String text = new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1);
+      token = ENCODING_BYTES.matcher(text).replaceAll("");
     } else if (reference.startsWith(ENVIRONMENT)) {
       token = System.getenv(reference.substring(ENVIRONMENT.length()));
     } else {
@@ -141,8 +149,7 @@ final class Settings {
     if (token == null || token.trim().isEmpty()) {
       throw new IOException(TOKEN + ": there is no token in " + reference);
     }
-    if (!token.trim().matches("[!-~]+")) {
-      // The JDK would refuse it too, and quote it.
+    if (!PRINTABLE.matcher(token.trim()).matches()) {
       throw new IOException(TOKEN + ": expected a token and nothing else in " + reference);
     }
     return token.trim();

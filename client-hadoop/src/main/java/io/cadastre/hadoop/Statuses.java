@@ -23,8 +23,11 @@ final class Statuses implements RemoteIterator<LocatedFileStatus>, Closeable {
 
   @Override
   public boolean hasNext() throws IOException {
-    while (next == null && listing.hasNext()) {
+    while (next == null) {
       Entry entry = listing.next();
+      if (entry == null) {
+        break;
+      }
       LocatedFileStatus status = entry.status(root);
       next = !entry.isIncomplete() && wanted.test(status) ? status : null;
     }

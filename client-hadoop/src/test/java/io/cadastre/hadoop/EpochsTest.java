@@ -56,7 +56,7 @@ class EpochsTest {
     Configuration configuration = new Configuration();
     configuration.setStrings(Settings.MASTERS, masters);
     configuration.set(Settings.TIMEOUT, "1ms");
-    return new Masters(configuration, Map.of(), 60_000);
+    return new Masters(configuration, Map.of(), 60_000, HealthCheck.SILENCE_MILLIS);
   }
 
   private void oldMasterGetsNoChange(String oldGroup) throws IOException {

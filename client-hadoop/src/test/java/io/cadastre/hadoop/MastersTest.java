@@ -56,7 +56,8 @@ class MastersTest {
     server.createContext(
         "/",
         exchange -> {
-          if (exchange.getRequestURI().toString().equals(Epochs.PROBE)) {
+          if (List.of(Epochs.PROBE, HealthCheck.REQUEST)
+              .contains(exchange.getRequestURI().toString())) {
             exchange.getResponseHeaders().set("Cadastre-Epoch", "1 c c");
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
@@ -165,7 +166,7 @@ class MastersTest {
       assertThatThrownBy(() -> fileSystem(cut, next).mkdirs(TABLE))
           .hasMessageStartingWith("It is not known whether the change took effect");
     }
-    // The refusal may be the answer to a copy of the request that the JDK or a proxy has sent.
+    // The refusal may be the answer to a copy of the request that the client or a proxy has sent.
     assertThatThrownBy(() -> fileSystem(busy).mkdirs(TABLE))
         .hasMessageStartingWith("It is not known whether the change took effect")
         .hasMessageEndingWith("Last error: no");

@@ -1,0 +1,137 @@
+package io.cadastre.hadoop;
+
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * The entries in one response of {@code /v1/list}, a line each. The last line says that nothing is
+ * missing; a response that ends without it fails. For one thread.
+ */
+final class ListResponse implements Closeable {
+  /**
+   * Callers often drop an iterator without closing it. Reading ahead frees the connection and the
+   * master's view of every shorter listing before the caller sees its first entry.
+   */
+  static final int READ_AHEAD_ENTRIES = 1_000;
+
+  private static final int GZIP_BUFFER_BYTES = 8 << 10;
+
+  private final String path;
+  private final long earlierEntries;
+  private final Response response;
+  private final BufferedReader lines;
+  private final Deque<Entry> ahead = new ArrayDeque<>();
+  private long entries;
+  private boolean ended;
+  private IOException failure;
+  private boolean resumable = true;
+
+  /**
+   * Reads the first entries. It fails unless there is one or the listing ends, so that each resumed
+   * request makes progress.
+   *
+   * @param after the last entry of earlier responses; null if this is the first
+   * @param earlierEntries the number of entries in earlier responses
+   */
+  ListResponse(String path, Response response, Entry after, long earlierEntries)
+      throws IOException {
+    this.path = path;
+    this.earlierEntries = earlierEntries;
+    this.response = response;
+    boolean gzip = "gzip".equalsIgnoreCase(response.header("Content-Encoding"));
+    InputStream body = gzip ? new GZIPInputStream(response, GZIP_BUFFER_BYTES) : response;
+    lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+    readAhead();
+    if (ahead.isEmpty() && failure != null) {
+      throw failure;
+    } else if (after != null && !ahead.isEmpty() && ahead.peek().path().equals(after.path())) {
+      close();
+      throw new IOException("The server has repeated " + after.path() + " in a resumed listing");
+    }
+  }
+
+  /** The next entry; null after the last one. */
+  Entry next() throws IOException {
+    if (ahead.isEmpty()) {
+      readAhead();
+    }
+    if (ahead.isEmpty() && failure != null) {
+      throw failure;
+    }
+    return ahead.poll();
+  }
+
+  /** After a failure: whether another request can continue after the last entry. */
+  boolean isResumable() {
+    return resumable;
+  }
+
+  private void readAhead() throws IOException {
+    while (ahead.size() < READ_AHEAD_ENTRIES && !ended && failure == null) {
+      try {
+        readLine();
+      } catch (IOException e) {
+        failure = cut(path, earlierEntries + entries, e);
+        close();
+      }
+    }
+  }
+
+  private void readLine() throws IOException {
+    String text = lines.readLine();
+    if (text == null) {
+      throw new IOException("The response ended before its last line");
+    }
+    Map<String, Object> line = Json.read(text);
+    if (line.containsKey("error")) {
+      Refusal refusal = Refusal.of(line);
+      // The next request reads the token again, which may have been renewed during the listing.
+      resumable = refusal.retry() != Refusal.Retry.NEVER || refusal.is("UNAUTHENTICATED");
+      throw refusal;
+    } else if (!line.containsKey("end")) {
+      ahead.add(new Entry(line));
+      entries++;
+    } else if (Long.valueOf(entries).equals(line.get("entries"))) {
+      end();
+    } else {
+      resumable = false;
+      throw new IOException("The master has sent " + line.get("entries") + " entries");
+    }
+  }
+
+  /** Reads what is left of the response, which frees its connection. */
+  private void end() throws IOException {
+    ended = true;
+    try {
+      if (lines.readLine() == null) {
+        String unused = response.text();
+      }
+    } catch (IOException e) {
+      // Only the connection is lost: the listing is complete.
+    }
+    close();
+  }
+
+  static IOException cut(String path, long entries, IOException cause) {
+    return new IOException(
+        "The listing of "
+            + path
+            + " was cut off after "
+            + entries
+            + " entries and may be incomplete. List it again",
+        cause);
+  }
+
+  @Override
+  public void close() throws IOException {
+    lines.close();
+  }
+}

@@ -1,0 +1,164 @@
+package io.cadastre.hadoop;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import javax.net.ServerSocketFactory;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
+
+/** Responds to HTTP requests with the exact bytes that a test chooses, and counts connections. */
+final class SocketServer implements AutoCloseable {
+  /** At the end of a response: the server closes the connection there. */
+  static final String HANG_UP = "<hang up>";
+
+  static final String STATUS = "{\"path\":\"/t\",\"type\":\"file\",\"mode\":\"0644\"}";
+
+  record Received(String method, String target, Map<String, String> headers) {}
+
+  interface Handler {
+    /** The response, a character for each byte. */
+    String respond(Received request) throws Exception;
+  }
+
+  final List<Received> requests = new CopyOnWriteArrayList<>();
+  final List<Socket> connections = new CopyOnWriteArrayList<>();
+  private final ServerSocket port;
+
+  SocketServer(Handler handler) throws IOException {
+    this(ServerSocketFactory.getDefault(), handler);
+  }
+
+  SocketServer(ServerSocketFactory sockets, Handler handler) throws IOException {
+    port = sockets.createServerSocket(0, 100, InetAddress.getLoopbackAddress());
+    start(
+        () -> {
+          while (true) {
+            Socket connection = port.accept();
+            connections.add(connection);
+            start(() -> serve(connection, handler));
+          }
+        });
+  }
+
+  /** Runs the task until a socket is closed. */
+  private static void start(Callable<Void> task) {
+    Thread thread = new Thread(new FutureTask<>(task));
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private Void serve(Socket connection, Handler handler) throws Exception {
+    try (connection) {
+      BufferedReader in =
+          new BufferedReader(new InputStreamReader(connection.getInputStream(), ISO_8859_1));
+      String response = "";
+      while (!response.endsWith(HANG_UP)) {
+        Received request = read(in);
+        requests.add(request);
+        response = handler.respond(request);
+        connection.getOutputStream().write(response.replace(HANG_UP, "").getBytes(ISO_8859_1));
+      }
+    }
+    return null;
+  }
+
+  private static Received read(BufferedReader in) throws IOException {
+    String first = in.readLine();
+    if (first == null) {
+      throw new IOException("The client has closed the connection");
+    }
+    Map<String, String> headers = new HashMap<>();
+    for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
+      headers.put(line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 2));
+    }
+    long unused = in.skip(Long.parseLong(headers.getOrDefault("Content-Length", "0")));
+    String[] words = first.split(" ", -1);
+    return new Received(words[0], words[1], headers);
+  }
+
+  static String response(int status, String body, String... headers) {
+    return head(status, headers) + "Content-Length: " + body.length() + "\r\n\r\n" + body;
+  }
+
+  static String error(int status, String code, String retry) {
+    String error = "{\"error\":{\"code\":\"%s\",\"message\":\"no\",\"retry\":\"%s\",%s}}";
+    String outcome = retry.equals("never") ? "failed" : "attempt_failed";
+    return response(status, error.formatted(code, retry, "\"outcome\":\"" + outcome + "\""));
+  }
+
+  /** A chunked response without its last chunk. */
+  static String unfinished(String body, String... headers) {
+    String chunk = Integer.toHexString(body.length()) + ";extension\r\n" + body + "\r\n";
+    return head(200, headers) + "Transfer-Encoding: chunked\r\n\r\n" + chunk;
+  }
+
+  static String chunked(String body, String... headers) {
+    return unfinished(body, headers) + "0\r\nTrailer: 1\r\n\r\n";
+  }
+
+  private static String head(int status, String... headers) {
+    StringBuilder head = new StringBuilder("HTTP/1.1 " + status + " \r\n");
+    for (String header : headers) {
+      head.append(header).append("\r\n");
+    }
+    return head.toString();
+  }
+
+  /** The lines of the files /t/FROM to /t/TO, without the latter. */
+  static String entries(int from, int to) {
+    StringBuilder lines = new StringBuilder();
+    for (int number = from; number < to; number++) {
+      lines.append(STATUS.replace("/t", "/t/" + number)).append('\n');
+    }
+    return lines.toString();
+  }
+
+  static String listing(int from, int to) {
+    return entries(from, to) + "{\"end\":true,\"entries\":" + (to - from) + "}\n";
+  }
+
+  static Configuration configuration(String... masters) {
+    Configuration configuration = new Configuration();
+    configuration.setStrings(Settings.MASTERS, masters);
+    // Each master gets one attempt, so a retry cannot hide a failure.
+    configuration.set(Settings.TIMEOUT, "1ms");
+    return configuration;
+  }
+
+  static FileSystem fileSystem(Configuration configuration) throws IOException {
+    return FileSystem.newInstance(URI.create("cadastre:///"), configuration);
+  }
+
+  FileSystem fileSystem() throws IOException {
+    return fileSystem(configuration(address()));
+  }
+
+  int port() {
+    return port.getLocalPort();
+  }
+
+  String address() {
+    return "127.0.0.1:" + port();
+  }
+
+  @Override
+  public void close() throws IOException {
+    port.close();
+    for (Socket connection : connections) {
+      connection.close();
+    }
+  }
+}

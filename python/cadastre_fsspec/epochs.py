@@ -7,9 +7,9 @@ import time
 from contextlib import suppress
 from queue import Empty, SimpleQueue
 from typing import Any, Callable, NamedTuple
-from urllib.error import HTTPError
 
 from .errors import NoAnswer, Refusal
+from .process import this_process
 
 
 class Epoch(NamedTuple):
@@ -30,12 +30,11 @@ class Epochs:
     PROBE = "/v1/status?path=/&read-level=local"  # Masters of earlier releases send no header, and report their epoch here.
     GRACE_SECONDS = 0.5
 
-    def __init__(self, masters: list[str], open_url: Callable[[str], Any]) -> None:
+    def __init__(self, masters: list[str], send_probe: Callable[[str], Any]) -> None:
         self._unsurveyed = masters if len(masters) > 1 else []
-        self._open = open_url
+        self._send_probe = send_probe
         self._reported: dict[str, Epoch] = {}  # A master leaves this when a request to it fails: it may have restarted.
         self._highest = Epoch()
-        self._lock = threading.Lock()
 
     def survey(self) -> None:
         """Asks all masters concurrently before the first request. After one has answered, waits briefly for the others."""
@@ -49,7 +48,7 @@ class Epochs:
             for _ in masters:
                 if not troubles.get(timeout=end and max(0, end - time.monotonic())):
                     end = end or time.monotonic() + self.GRACE_SECONDS
-        with self._lock:
+        with this_process().lock:
             top = {master: epoch.group for master, epoch in self._reported.items() if epoch[:2] == self._highest[:2]}
             if len(set(top.values())) > 1:
                 self._reported, self._highest = {}, Epoch()
@@ -60,11 +59,14 @@ class Epochs:
     def _probe(self, master: str) -> str:
         """Returns why the master cannot be asked; empty if it has answered."""
         try:
-            with self._open(master + self.PROBE) as answer:
-                if not self.saw(master, answer.headers):
-                    self._note(master, Epoch(int(json.load(answer).get("epoch", 1))))
-        except HTTPError as refusal:
-            return "" if self.saw(master, refusal.headers) or refusal.code < 500 else Refusal.read(refusal).text
+            with self._send_probe(master) as answer:
+                body = answer.read()
+            if self.saw(master, answer.headers):
+                return ""
+            if answer.status == 200:
+                self._note(master, Epoch(int(json.loads(body).get("epoch", 1))))
+            elif answer.status >= 500:
+                return Refusal.read(answer.status, answer.reason, body).text
         except Exception as failure:  # Whatever it is, `survey` waits for this result.
             return f"no complete response: {failure}"
         return ""
@@ -88,7 +90,7 @@ class Epochs:
         return bool(found)
 
     def _note(self, master: str, epoch: Epoch) -> None:
-        with self._lock:
+        with this_process().lock:
             self._reported[master] = epoch
             highest = self._highest
             # A cluster that was set up anew has another id, and starts at epoch 1.
@@ -96,7 +98,7 @@ class Epochs:
                 self._highest = epoch
 
     def lost(self, master: str) -> None:
-        with self._lock:
+        with this_process().lock:
             self._reported.pop(master, None)
 
 

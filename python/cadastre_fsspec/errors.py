@@ -2,9 +2,7 @@
 
 import errno
 import json
-from http.client import HTTPException
 from typing import Any, NamedTuple
-from urllib.error import HTTPError
 
 ERRORS: dict[str, type[OSError]] = {
     "NOT_FOUND": FileNotFoundError, "ALREADY_EXISTS": FileExistsError, "NOT_A_DIRECTORY": NotADirectoryError,
@@ -14,6 +12,7 @@ _ERRNOS = {
     "PERMISSION_DENIED": errno.EACCES, "NOT_EMPTY": errno.ENOTEMPTY, "CROSS_MOUNT": errno.EXDEV, "READ_ONLY": errno.EROFS}
 # Codes that say nothing about an earlier attempt. Used only for masters of earlier releases, whose errors have no `outcome`.
 UNSETTLED = ("", "UNAUTHENTICATED", "OPERATION_ID_EXPIRED", "EPOCH_CHANGED", "UNSUPPORTED", "INTERNAL", "CORRUPT")
+RETRIES = ("elsewhere", "later", "limited")
 
 
 class NoAnswer(Exception):
@@ -29,12 +28,11 @@ class Refusal(NamedTuple):
     outcome: str
 
     @staticmethod
-    def read(response: HTTPError) -> "Refusal":
+    def read(status: int, reason: str, body: bytes) -> "Refusal":
         try:
-            with response:
-                return Refusal.of(json.load(response)["error"], response.code)
-        except (HTTPException, OSError, ValueError, KeyError, TypeError):
-            return Refusal("", str(response), _retry_for(response.code), "unknown")
+            return Refusal.of(json.loads(body)["error"], status)
+        except (ValueError, KeyError, TypeError):
+            return Refusal("", f"HTTP Error {status}: {reason}", _retry_for(status), "unknown")
 
     @staticmethod
     def of(error: dict[str, Any], status: int) -> "Refusal":
@@ -58,6 +56,14 @@ class CutOff(Exception):
 
     def __init__(self, error: dict[str, Any]) -> None:
         self.refusal = Refusal.of(error, 503)
+
+    def is_resumable(self) -> bool:
+        """The next request gets a new view, and reads the token again, which may have been renewed during the listing."""
+        return self.refusal.retry in RETRIES or self.refusal.code in ("VIEW_EXPIRED", "UNAUTHENTICATED")
+
+
+class Interrupted(Exception):
+    """A connection broke in the middle of a listing. The entries that had arrived were kept."""
 
 
 def _retry_for(status: int) -> str:

@@ -6,6 +6,7 @@ import os
 import shutil
 from contextlib import suppress
 from datetime import datetime, timezone
+from operator import itemgetter
 from typing import Any, Optional, Union
 
 from fsspec import AbstractFileSystem
@@ -14,7 +15,7 @@ from fsspec.core import get_compression
 
 from .masters import Masters
 from .moving import Mover, plan_moves
-from .namespace import Entry, Namespace
+from .namespace import NAME_FIELDS, Entry, Namespace
 from .newfile import NewFile, NewTextFile
 from .paths import PathLike, Paths, expand, is_pattern, normalize, topmost
 from .reading import Reader, is_absent, readable
@@ -30,18 +31,18 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def __init__(self, masters: Union[str, list[str]] = "", token: str = "", tls_ca: str = "", user: str = "",
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
-                 timeout: Union[float, str] = 30, sync_tables: Union[bool, str] = True, **kwargs: Any) -> None:
+                 timeout: Union[float, str] = 30, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
+                 **kwargs: Any) -> None:
         super().__init__(**kwargs)
         # Options from environment variables and INI files are strings.
-        if (tables := str(sync_tables).lower()) not in ("true", "false"):
-            raise ValueError(f"sync_tables: expected true or false, got {sync_tables!r}")
+        tables, gzip = _flag("sync_tables", sync_tables), _flag("list_gzip", list_gzip)
         try:
             seconds = float(timeout)
         except (TypeError, ValueError):
             raise ValueError(f"timeout: expected a number of seconds, got {timeout!r}") from None
         addresses = masters if isinstance(masters, str) else ",".join(masters)
         interval = "" if sync_interval is None else str(sync_interval)
-        self._namespace = Namespace(Masters(addresses, token, tls_ca, user, seconds), interval, tables == "true")
+        self._namespace = Namespace(Masters(addresses, token, tls_ca, user, seconds), interval, tables, gzip)
         drivers = Drivers(store_options or {})
         self._reader = Reader(self._namespace, drivers)
         self._writer = Writer(self._namespace, drivers)
@@ -84,28 +85,49 @@ class CadastreFileSystem(AbstractFileSystem):
         return int(self.ukey(path), 16)
 
     def ls(self, path: PathLike, detail: bool = True, **kwargs: Any) -> list[Any]:
-        return [entry if detail else entry["name"] for entry in self._namespace.children(normalize(path)) if is_listed(entry)]
+        entries = self._namespace.children(normalize(path), fields="" if detail else NAME_FIELDS)
+        return [entry if detail else entry["name"] for entry in entries if is_listed(entry)]
 
     def find(self, path: PathLike, maxdepth: Optional[int] = None, withdirs: bool = False, detail: bool = False,
              **kwargs: Any) -> Any:
         """All files below a path, by one listing. What lies below `maxdepth` is never listed."""
         if maxdepth is not None and maxdepth < 1:
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
-        top = self._namespace.lookup(normalize(path))
-        found = [top] if top else []
-        if top and top["type"] == "directory":
-            found += self._below(top["name"], maxdepth)
-        wanted = {entry["name"]: entry for entry in sorted(found, key=lambda entry: str(entry["name"]))
-                  if is_listed(entry) and (withdirs or entry["type"] != "directory")}
-        return wanted if detail else list(wanted)
+        found = self._find(normalize(path), maxdepth, withdirs, "" if detail and not kwargs.get("_names_only") else NAME_FIELDS)
+        return found if detail else list(found)
 
-    def _below(self, directory: str, maxdepth: Optional[int]) -> list[Entry]:
-        entries = self._namespace.children(directory, recursive=maxdepth is None)
+    def glob(self, path: PathLike, *args: Any, **kwargs: Any) -> Any:
+        # fsspec's `glob` always asks `find` for details, and passes other options on to it.
+        return super().glob(path, *args, **kwargs, _names_only=not kwargs.get("detail"))
+
+    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str) -> dict[str, Entry]:
+        try:
+            found = [self._namespace.status(path)] if withdirs else []
+            if not found or found[0]["type"] == "directory":
+                found += self._below(path, maxdepth, fields)
+        except (FileNotFoundError, NotADirectoryError):
+            return {}
+        except OSError:
+            if self._namespace.lookup(path):  # An invalid path is absent too.
+                raise
+            return {}
+        return {entry["name"]: entry for entry in sorted(found, key=itemgetter("name"))
+                if is_listed(entry) and (withdirs or entry["type"] != "directory")}
+
+    def _below(self, directory: str, maxdepth: Optional[int], fields: str) -> list[Entry]:
+        entries = self._namespace.children(directory, maxdepth is None, fields)
         if maxdepth is not None and maxdepth > 1:
             for child in [entry["name"] for entry in entries if entry["type"] == "directory"]:
-                with suppress(FileNotFoundError, PermissionError):  # As fsspec's `walk` does.
-                    entries += self._below(child, maxdepth - 1)
+                with suppress(FileNotFoundError, NotADirectoryError, PermissionError):  # As fsspec's `walk` does.
+                    entries += self._below(child, maxdepth - 1, fields)
         return entries
+
+    def du(self, path: PathLike, total: bool = True, maxdepth: Optional[int] = None, withdirs: bool = False, **kwargs: Any) -> Any:
+        """Takes the sizes from the listing. fsspec's own `du` requests the status of each file."""
+        if maxdepth is not None and maxdepth < 1:
+            return super().du(path, total, maxdepth, **kwargs)
+        sizes = {name: entry["size"] for name, entry in self._find(normalize(path), maxdepth, withdirs, NAME_FIELDS + ",size").items()}
+        return sum(sizes.values()) if total else sizes
 
     def store_files(self, pattern: PathLike) -> list[StoreFile]:
         """The files that match a glob, or lie at or below a path, for programs that read the store with their own client."""
@@ -220,3 +242,9 @@ class CadastreFileSystem(AbstractFileSystem):
             mode = "wb" if overwrite else "xb"
             with self._reader.open(entry, {}) as old, self.open(destination, mode, autocommit=autocommit, **options) as new:
                 shutil.copyfileobj(old, new, self.blocksize)
+
+
+def _flag(option: str, value: Union[bool, str]) -> bool:
+    if (text := str(value).lower()) not in ("true", "false"):
+        raise ValueError(f"{option}: expected true or false, got {value!r}")
+    return text == "true"

@@ -5,23 +5,27 @@ import itertools
 import json
 import os
 import re
-import socket
-import ssl
 import time
-from http.client import BadStatusLine, HTTPException
+from contextlib import contextmanager
+from http.client import BadStatusLine, HTTPException, HTTPResponse
 from pathlib import Path
-from typing import Any, Callable, Optional, TypeVar
-from urllib import parse, request
-from urllib.error import HTTPError
+from typing import Any, Callable, Iterator, Optional, TypeVar
+from urllib import parse
 
+from .endpoint import Endpoint, NotSent, tls_context
 from .epochs import Epochs, Skipped
-from .errors import ERRORS, CutOff, NoAnswer, Refusal
-from .operations import operation_ids
+from .errors import ERRORS, RETRIES, CutOff, Interrupted, NoAnswer, Refusal
+from .process import this_process
+from .routing import Routing
 
 T = TypeVar("T")
 PAUSE_SECONDS = 0.2
+# A linearizable read that needs no store. It fails at a master that is frozen, unreachable, or behind the leader.
+HEALTH_CHECK = "/v1/status?path=/&sync-interval=-1&load-type=NEVER&timeout=3s"
+_HEALTH_CHECK_SECONDS = 5
+_SLACK_SECONDS = 5
 _MAX_LIMITED_ATTEMPTS = 3
-_NOT_CONNECTED = (ConnectionRefusedError, socket.gaierror, ssl.SSLCertVerificationError)
+_LEADER_HEADER = "Cadastre-Leader"
 
 
 class Masters:
@@ -42,17 +46,11 @@ class Masters:
         self._token = token
         self._user = user
         self._timeout = timeout
-        try:
-            context = ssl.create_default_context(cafile=tls_ca or None)
-        except ssl.SSLError as error:
-            convert = f"openssl x509 -inform DER -in {tls_ca} -out ca.pem"
-            raise ValueError(f"tls_ca: expected a PEM file of certificates; `{convert}` converts DER") from error
-        except OSError as error:
-            raise OSError(error.errno, f"tls_ca: {error.strerror}", tls_ca) from None
-        # Masters are on the local network, so requests bypass any configured proxy.
-        self._http = request.build_opener(request.ProxyHandler({}), request.HTTPSHandler(context=context))
-        self._epochs = Epochs(
-            self._urls, lambda url: self._http.open(request.Request(url, None, self._identity()), timeout=timeout + 5))
+        if tls_ca:
+            tls_context(tls_ca)  # Reports a wrong file even if no master uses TLS.
+        self._endpoints = {url: Endpoint(url, tls_ca) for url in self._urls}
+        self._routing = Routing(self._urls)
+        self._epochs = Epochs(self._urls, self._probe)
 
     def get(self, route: str, query: dict[str, str], headers: dict[str, str], read: Callable[[Any], T]) -> T:
         """Sends a GET. If `read` raises OSError or ValueError, the response was cut off and the request is repeated."""
@@ -60,7 +58,7 @@ class Masters:
 
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
         """Sends a change, which takes effect at most once."""
-        with operation_ids(os.getpid()).change() as operation:
+        with this_process().operation_ids.change() as operation:
             headers = headers | operation | {"Content-Type": "application/json"}
             return self._ask(route, json.dumps(body).encode(), headers, json.load)
 
@@ -85,27 +83,36 @@ class Masters:
         self._epochs.survey()
         sent = False
         limited = 0
-        for attempt, master in enumerate(itertools.cycle(self._urls), 1):
+        for attempt, master in enumerate(itertools.cycle(self._routing.order(change=bool(data))), 1):
             try:
-                return self._send(master, route, data, headers, read)
+                result = self._send(master, route, data, headers, read)
+                self._routing.served(master)
+                return result
+            except Interrupted:
+                self._lost(master)
+                raise
             except Skipped as skipped:
+                self._routing.failed(master)
                 refusal = Refusal("", str(skipped), "elsewhere", "attempt_failed")
-            except HTTPError as response:
+            except _Refused as refused:
                 sent = True
-                self._epochs.saw(master, response.headers)
-                refusal = Refusal.read(response)
+                refusal = refused.refusal
+                if refusal.retry not in ("elsewhere", "later"):
+                    self._routing.served(master)
+                elif not data:  # A refused change says nothing about this master: any other would forward it to the leader.
+                    self._routing.failed(master)
                 # Only an error about the path may fail a read as OSError, because fsspec takes that for "absent".
                 if refusal.outcome == "failed" if data else refusal.code in ERRORS:
                     raise refusal.exception() from None
             except CutOff as cut:
                 refusal = cut.refusal._replace(text=f"no complete response: {cut.refusal.text}")
             except (HTTPException, OSError, ValueError) as failure:
-                sent |= not isinstance(getattr(failure, "reason", None), _NOT_CONNECTED)
-                self._epochs.lost(master)
+                sent |= not isinstance(failure, NotSent)
+                self._lost(master)
                 why = "not the HTTP port of a master" if type(failure) is BadStatusLine else f"no complete response: {failure}"
                 refusal = Refusal("", why, "elsewhere", "unknown")
             limited += refusal.retry == "limited"
-            if refusal.retry not in ("elsewhere", "later", "limited") or limited == _MAX_LIMITED_ATTEMPTS:
+            if refusal.retry not in RETRIES or limited == _MAX_LIMITED_ATTEMPTS:
                 break
             end_of_round = attempt % len(self._urls) == 0
             if end_of_round and time.monotonic() > end:
@@ -116,8 +123,44 @@ class Masters:
         raise NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
 
     def _send(self, master: str, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T]) -> T:
-        sent = request.Request(f"{master}/v1/{route}", data, headers | self._epochs.headers(master))
-        with self._http.open(sent, timeout=self._timeout + 5) as response:
+        headers = headers | self._epochs.headers(master)
+        works = (lambda: self._works(master)) if len(self._urls) > 1 else None  # A single master has no substitute.
+        with self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works) as response:
             self._epochs.saw(master, response.headers)
-            self._urls = sorted(self._urls, key=lambda other: other != master)  # The next request tries it first.
-            return read(response)
+            succeeded = response.status == 200
+            # A master that has just made a change is the best guess while the leader is unknown.
+            self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
+            if succeeded:
+                return read(response)
+            body = response.read()
+        raise _Refused(Refusal.read(response.status, response.reason, body))
+
+    def _lost(self, master: str) -> None:
+        self._epochs.lost(master)
+        self._routing.failed(master)
+
+    def _works(self, master: str) -> bool:
+        """Tells a slow call from a master that cannot serve it. One that refuses the check because it is busy works."""
+        try:
+            with self._endpoints[master].request(HEALTH_CHECK, None, self._identity(), _HEALTH_CHECK_SECONDS) as response:
+                response.read()
+            return response.status < 500
+        except (HTTPException, OSError):
+            return False
+
+    @contextmanager
+    def _probe(self, master: str) -> Iterator[HTTPResponse]:
+        try:
+            with self._endpoints[master].request(Epochs.PROBE, None, self._identity(), self._timeout + _SLACK_SECONDS) as response:
+                self._routing.saw_leader(response.headers[_LEADER_HEADER])
+                yield response
+        except (HTTPException, OSError):
+            self._routing.failed(master)
+            raise
+
+
+class _Refused(Exception):
+    """A master or a proxy has responded with an error."""
+
+    def __init__(self, refusal: Refusal) -> None:
+        self.refusal = refusal

@@ -4,20 +4,23 @@ import json
 from contextlib import suppress
 from typing import Any, Optional
 
-from .errors import CutOff, NoAnswer, code_of
+from .errors import Interrupted, NoAnswer, code_of
+from .listing import Listing
 from .masters import Masters
 
 Entry = dict[str, Any]
+NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
 
 
 class Namespace:
     """Names and attributes in the cluster. Caches nothing."""
 
-    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool) -> None:
+    def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool) -> None:
         self._masters = masters
         self._query = {"sync-interval": sync_interval} if sync_interval else {}
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
+        self._list_headers = self._read_headers | ({"Accept-Encoding": "gzip"} if list_gzip else {})
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": sync_interval} if sync_interval else {})
 
     def status(self, path: str) -> Entry:
@@ -49,10 +52,15 @@ class Namespace:
         entry = self.lookup(path)
         return str(entry["type"]) if entry else ""
 
-    def children(self, path: str, recursive: bool = False) -> list[Entry]:
-        """The entries of a directory, including incomplete files. A file lists itself."""
+    def children(self, path: str, recursive: bool = False, fields: str = "") -> list[Entry]:
+        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, entries have all fields."""
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
-        return self._masters.get("list", query, self._read_headers, _listing)
+        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {})
+        listing = Listing(path)
+        while not listing.complete:
+            with suppress(Interrupted):
+                self._masters.get("list", query | listing.resume_query(), headers, listing.read)
+        return [_entry(entry) for entry in listing.entries]
 
     def mounts(self) -> dict[str, str]:
         """The store URI of each mount point."""
@@ -68,13 +76,3 @@ def _entry(status: Entry) -> Entry:
     status["name"] = status["path"]
     status["mtime"] = (status.get("modifiedMillis") or 0) / 1000
     return status
-
-
-def _listing(response: Any) -> list[Entry]:
-    """The last line of a listing says that nothing is missing; without it the response was cut off."""
-    *entries, last = [json.loads(line) for line in response] or [{}]
-    if "error" in last:
-        raise CutOff(last["error"])
-    if not last.get("end") or last["entries"] != len(entries):
-        raise OSError("The listing was cut off before its last line")
-    return [_entry(entry) for entry in entries]

@@ -4,7 +4,6 @@ import os
 import threading
 import time
 from contextlib import contextmanager
-from functools import cache
 from typing import Iterator
 
 
@@ -29,9 +28,3 @@ class OperationIds:
         finally:
             with self._lock:
                 self._open.remove(sequence)
-
-
-@cache
-def operation_ids(pid: int) -> OperationIds:
-    """A process that was forked needs its own."""
-    return OperationIds()

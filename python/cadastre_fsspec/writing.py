@@ -23,7 +23,7 @@ _MAX_RENAME_ATTEMPTS = 5
 
 def is_listed(entry: Entry) -> bool:
     """Listings leave out files that are being written, so that engines do not take them for data."""
-    return not entry["incomplete"] and not _TEMPORARY.fullmatch(entry["name"])
+    return not entry["incomplete"] and not (entry["name"].endswith(".tmp") and _TEMPORARY.fullmatch(entry["name"]))
 
 
 class Draft:

@@ -1,0 +1,58 @@
+"""Reads a listing from one or more responses."""
+
+import json
+import zlib
+from http.client import HTTPException, HTTPResponse
+from typing import Any, Iterator
+
+from .errors import CutOff, Interrupted
+
+_BLOCK_BYTES = 256 << 10
+_GZIP = 16 + zlib.MAX_WBITS
+
+
+class Listing:
+    """If a response breaks off or its view expires, the next one resumes after the last entry, possibly on a newer state."""
+
+    def __init__(self, path: str) -> None:
+        self._path = path
+        self.entries: list[dict[str, Any]] = []
+        self.complete = False
+
+    def resume_query(self) -> dict[str, str]:
+        return {"after": self.entries[-1]["path"]} if self.entries else {}  # Earlier releases know only this name of startAfter.
+
+    def read(self, response: HTTPResponse) -> None:
+        """Adds the entries of a response. Raises Interrupted if the connection broke after some, and other errors if it added none."""
+        lines: list[dict[str, Any]] = []
+        broken = False
+        try:
+            for block in _blocks(response):
+                # One call for many lines is faster, and the entries share the strings of their keys.
+                lines += json.loads(b"[" + block.replace(b"\n", b",") + b"]")
+        except (HTTPException, OSError, zlib.error) as failure:
+            if not lines:
+                raise OSError(str(failure)) from failure
+            broken = True
+        last = lines.pop() if lines and "path" not in lines[-1] else {}
+        if "error" in last and not (lines and CutOff(last["error"]).is_resumable()):
+            raise CutOff(last["error"])
+        if last.get("entries") != len(lines) if last.get("end") else not lines:
+            raise OSError("The listing was cut off before its last line")
+        if self.entries and lines and lines[0]["path"] == self.entries[-1]["path"]:
+            raise OSError(f"The server has repeated {lines[0]['path']} in a resumed listing")
+        self.entries += lines
+        self.complete = bool(last.get("end")) or lines[-1]["path"] == self._path  # A file lists only itself.
+        if broken:
+            raise Interrupted()
+
+
+def _blocks(response: HTTPResponse) -> Iterator[bytes]:
+    """Whole lines as they arrive, without the last line break of each block."""
+    gzip = zlib.decompressobj(_GZIP) if response.getheader("Content-Encoding") == "gzip" else None
+    rest = b""
+    while data := response.read1(_BLOCK_BYTES):
+        block, _, rest = (rest + (gzip.decompress(data) if gzip else data)).rpartition(b"\n")
+        if block:
+            yield block
+    response.read()  # Marks a response with Content-Length as complete, which read1 does not in all versions of Python.

@@ -104,6 +104,20 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void aLongListingMayContinueOnANewerStateAndSaysSoOnce() {
+    ListPage.Builder page = ListPage.newBuilder().addEntries(file("f", 7)).setNewerView(true);
+    master.pages.add(page.build());
+    master.pages.add(page.setEntries(0, file("g", 7)).setLast(true).build());
+
+    for (Result result :
+        new Result[] {cli.run("fs", "ls", "-R", "/a"), cli.run("fs", "find", "/a")}) {
+      assertThat(master.lists.remove().getAllowNewerView()).isTrue();
+      assertThat(result.lines()).hasSize(2);
+      assertThat(result.err()).containsOnlyOnce("continues on a newer state");
+    }
+  }
+
+  @Test
   void aFileListsAsItself() {
     master.pages.add(ListPage.newBuilder().addEntries(file("f", 7)).setLast(true).build());
     answer(status(file("f", 7)));

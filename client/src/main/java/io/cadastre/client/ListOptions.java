@@ -10,8 +10,10 @@ import com.google.protobuf.ByteString;
  * @param pageEntries entries a page; 0: the master's choice
  * @param limit at most this many entries in all; 0: no limit
  * @param resumeToken go on after the page that carried this token; empty: from the start
- * @param allowNewerView when the listing's view is gone (failover, too long a pause): go on at a
- *     newer one, which the pages then say, instead of failing with VIEW_EXPIRED
+ * @param allowNewerView if the listing's view expires or its master is lost: resume after the last
+ *     entry on a newer view, instead of failing with VIEW_EXPIRED. No entry is repeated, and none
+ *     that exists throughout is lost, but the pages no longer show one state: see {@link
+ *     Page#newerView}
  */
 public record ListOptions(
     ReadOptions read,

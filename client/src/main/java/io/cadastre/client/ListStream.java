@@ -18,9 +18,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * Closing it before its end tells the master to stop.
  *
  * <p>A page that does not come within the call's timeout fails with DEADLINE_EXCEEDED. When the
- * stream breaks, it goes on by itself after the last page that was read: with VIEW_EXPIRED if the
- * listing's view is gone, unless {@link ListOptions#allowNewerView}. After an error it is closed;
- * the last page's token resumes it.
+ * stream breaks, the listing resumes after the last page that was read. If its view is gone, it
+ * fails with VIEW_EXPIRED, unless {@link ListOptions#allowNewerView} is set. After an error it is
+ * closed; the last page's token resumes it.
  */
 public final class ListStream implements Iterator<Page>, AutoCloseable {
   private final CallEngine engine;
@@ -93,7 +93,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
         }
         return page(stream.take(remaining));
       } catch (MetadataException e) {
-        boolean again = stream.failed(e, attempt);
+        boolean again = stream.failed(e, attempt) || continuesOnNewerView(e);
         long pause = backoff.backoff(attempt, 1);
         if (!again || System.nanoTime() + pause - end >= 0) {
           throw e;
@@ -101,6 +101,11 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
         LeaderStream.pause(pause);
       }
     }
+  }
+
+  /** A master also ends a stream in mid-course with VIEW_EXPIRED; a new request gets a new view. */
+  private boolean continuesOnNewerView(MetadataException error) {
+    return error.code() == ErrorCode.VIEW_EXPIRED && options.allowNewerView();
   }
 
   private Page page(Optional<ListPage> received) {

@@ -309,6 +309,27 @@ final class ListStreamTest {
   }
 
   @Test
+  void aViewThatExpiresInTheMiddleOfAStreamIsReplacedIfTheCallerAllowsIt() {
+    MetadataException expired = new MetadataException(ErrorCode.VIEW_EXPIRED, "gone");
+    one.lister =
+        (request, out) -> {
+          int number = firstPage(request);
+          out.onNext(page(number, number == 2));
+          if (number < 2) {
+            out.onNext(ListPage.newBuilder().setError(ErrorInfos.toProto(expired)).build());
+          }
+          out.onCompleted();
+        };
+    try (MetadataClient client = Clients.of(one).build();
+        ListStream stream = client.list("/d", ListOptions.DEFAULT.withAllowNewerView(true))) {
+      List<String> firsts = new ArrayList<>();
+      stream.forEachRemaining(page -> firsts.add(page.entries().get(0).getName()));
+
+      assertThat(firsts).containsExactly("00000-000", "00001-000", "00002-000");
+    }
+  }
+
+  @Test
   void aPageThatDoesNotComeIsNotWaitedForForEver() {
     one.lister = (request, out) -> {};
     try (MetadataClient client = Clients.of(one).silentAfter(Duration.ofMillis(50)).build();

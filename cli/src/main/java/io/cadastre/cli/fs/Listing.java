@@ -30,13 +30,16 @@ final class Listing {
     this.staleness = staleness;
   }
 
-  /** Hands the pages over in their order, none of them empty. Memory stays flat. */
+  /**
+   * Hands the pages over in their order, none of them empty. Memory stays flat. A listing that
+   * outlasts its view or its master resumes on a newer state.
+   */
   void forEachPage(ListOptions options, Consumer<List<Entry>> consumer) {
     known = options.read().withLoadType(LoadType.NEVER).withSyncIntervalMillis(-1);
-    try (ListStream pages = client.list(path.toString(), options)) {
+    try (ListStream pages = client.list(path.toString(), options.withAllowNewerView(true))) {
       while (pages.hasNext()) {
         Page page = pages.next();
-        staleness.look(page.served());
+        staleness.look(page);
         if (!page.entries().isEmpty()) {
           consumer.accept(
               page.entries().stream().map(entry -> new Entry(entry, pathOf(entry))).toList());

@@ -2,15 +2,27 @@ package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.Output;
 import io.cadastre.cli.format.ListingFormat;
+import io.cadastre.client.Page;
 import io.cadastre.client.Served;
 
-/** Says, once per command, that an answer could not be compared with its store. */
+/** Warns, once each, that a result may be stale, and that a listing shows more than one state. */
 final class Staleness {
   private final Output output;
   private boolean said;
+  private boolean saidResumed;
 
   Staleness(Output output) {
     this.output = output;
+  }
+
+  void look(Page page) {
+    look(page.served());
+    if (page.newerView() && !saidResumed) {
+      saidResumed = true;
+      output.note(
+          "Warning: the listing was interrupted, and continues on a newer state. Entries that"
+              + " were created, deleted or renamed meanwhile may or may not appear.");
+    }
   }
 
   void look(Served served) {

@@ -19,10 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * nothing in the store depends on it. The applier writes, anybody reads.
  */
 public final class AnswerWindows {
-  /** Sequences of a client that are remembered; a kilobyte. */
+  /** Sequences of a client that are remembered; up to a kilobyte. */
   private static final int SIZE = 8_192;
 
-  private static final int MAX_CLIENTS = 4_096;
+  /** Further clients get no window until others are idle; their ids are looked up in the store. */
+  static final int MAX_CLIENTS = 16_384;
+
+  /** A client is idle if it has none among this many of the newest answers. */
+  static final int IDLE_ANSWERS = 4 * MAX_CLIENTS;
 
   /** Stored answers above the first id seen; a client with more of them is not remembered. */
   private static final int MAX_AHEAD = 1_024;
@@ -30,13 +34,18 @@ public final class AnswerWindows {
   private final RowReader committed;
   private final ConcurrentHashMap<Long, Window> windows = new ConcurrentHashMap<>();
 
+  // Used only by the applier: the number of answers so far, and that number at the last trim.
+  private long answers;
+  private long trimmedAt;
+
   /** One client. */
   private static final class Window {
     // Of what lies below, only the store knows.
     private final long known;
     private volatile long watermark;
-    private final BitSet answered = new BitSet(SIZE);
+    private final BitSet answered = new BitSet();
     private long top;
+    private long usedAt;
 
     Window(long known, long watermark) {
       this.known = known;
@@ -89,6 +98,7 @@ public final class AnswerWindows {
 
   /** The applier stores an answer, through this batch. */
   void stored(StoreBatch batch, long client, long sequence) {
+    answers++;
     Window window = windows.get(client);
     if (window == null) {
       if (windows.size() >= MAX_CLIENTS) {
@@ -97,6 +107,7 @@ public final class AnswerWindows {
       window = open(batch, client, sequence);
       windows.put(client, window);
     }
+    window.usedAt = answers;
     window.add(sequence);
   }
 
@@ -131,10 +142,14 @@ public final class AnswerWindows {
     }
   }
 
-  /** The batch is written and empty: clients may be forgotten. */
+  /**
+   * The batch is written and empty: idle clients may be forgotten. Busy ones stay, because opening
+   * a window costs more than the lookups of one operation.
+   */
   void trim() {
-    if (windows.size() >= MAX_CLIENTS) {
-      windows.clear();
+    if (windows.size() >= MAX_CLIENTS && answers - trimmedAt >= MAX_CLIENTS) {
+      trimmedAt = answers;
+      windows.values().removeIf(window -> answers - window.usedAt >= IDLE_ANSWERS);
     }
   }
 }

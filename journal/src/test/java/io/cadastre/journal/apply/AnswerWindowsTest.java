@@ -144,16 +144,26 @@ class AnswerWindowsTest {
   }
 
   @Test
-  void tooManyClientsAreForgottenWhenNothingIsPending() {
-    for (int client = 1; client <= 5_000; client++) {
+  void busyClientsKeepTheirWindowsAndIdleOnesAreForgottenWhenNothingIsPending() {
+    int extra = AnswerWindows.MAX_CLIENTS + 1;
+    for (int client = 1; client <= extra; client++) {
       store(client, 1);
     }
-    assertThat(windows.mayHave(1, 2)).isFalse();
-    assertThat(windows.mayHave(5_000, 2)).isTrue();
     commit();
+    assertThat(windows.mayHave(1, 2)).isFalse();
+    assertThat(windows.mayHave(extra, 2)).isTrue();
+
+    int last = AnswerWindows.IDLE_ANSWERS + 1;
+    for (int sequence = 2; sequence <= last; sequence++) {
+      store(2, sequence);
+    }
+    assertThat(windows.mayHave(1, 2)).isFalse();
+    commit();
+
     assertThat(windows.mayHave(1, 2)).isTrue();
-    store(5_000, 2);
-    assertThat(windows.mayHave(5_000, 1)).isTrue();
-    assertThat(windows.mayHave(5_000, 3)).isFalse();
+    assertThat(windows.mayHave(2, last + 1)).isFalse();
+    store(extra, 2);
+    assertThat(windows.mayHave(extra, 1)).isTrue();
+    assertThat(windows.mayHave(extra, 3)).isFalse();
   }
 }

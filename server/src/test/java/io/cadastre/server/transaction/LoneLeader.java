@@ -57,6 +57,10 @@ final class LoneLeader implements AutoCloseable {
    * @param stores what carries changes through to stores
    */
   LoneLeader(Path directory, StoreChanges stores) {
+    this(directory, stores, TimeSource.system());
+  }
+
+  LoneLeader(Path directory, StoreChanges stores, TimeSource clusterTime) {
     store =
         RocksInodeStore.open(
             directory.resolve("store"), new StoreSettings(8 << 20, 4 << 20, 16 << 20));
@@ -73,7 +77,7 @@ final class LoneLeader implements AutoCloseable {
             });
     journal.start();
     long term = leading.orTimeout(30, TimeUnit.SECONDS).join();
-    ClusterClock clock = new ClusterClock(TimeSource.system(), 0);
+    ClusterClock clock = new ClusterClock(clusterTime, 0);
     leadership =
         new Leadership(
             journal,

@@ -9,6 +9,7 @@ import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.transaction.StoredAnswers;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Finds what can be removed from the table of stored answers: each client's leading run of old
@@ -16,9 +17,11 @@ import java.util.Optional;
  * sinks. Rows are ordered by client and sequence, with a client's watermark last.
  *
  * @param oldestMillis an answer whose id was minted before this cluster time is old
- * @param evictedUpTo an answer stored at or before this state index is old too
+ * @param evictedUpTo an answer stored at or before this state index is old too, if its client is
+ *     evicted
+ * @param evicted the users whose clients are evicted
  */
-record OldAnswers(long oldestMillis, long evictedUpTo) {
+record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted) {
   /** Clients in one record; about 150 KB. */
   static final int MAX_CLIENTS = 5_000;
 
@@ -51,7 +54,11 @@ record OldAnswers(long oldestMillis, long evictedUpTo) {
     long watermark = watermark(view, client);
     long below = watermark;
     long count = 0;
-    for (; rows.valid() && isOld(rows, client, watermark); rows.next()) {
+    long upTo =
+        evictedUpTo > 0 && evicted.test(StoredAnswers.parse(rows.value()).getUser())
+            ? evictedUpTo
+            : 0;
+    for (; rows.valid() && isOld(rows, client, watermark, upTo); rows.next()) {
       below = Math.max(below, KeyLayout.sequenceOf(rows.key()) + 1);
       count++;
     }
@@ -64,7 +71,7 @@ record OldAnswers(long oldestMillis, long evictedUpTo) {
     }
   }
 
-  private boolean isOld(RowCursor rows, long client, long watermark) {
+  private boolean isOld(RowCursor rows, long client, long watermark, long upTo) {
     byte[] key = rows.key();
     if (KeyLayout.clientOf(key) != client || KeyLayout.sequenceOf(key) == KeyLayout.WATERMARK) {
       return false;
@@ -72,7 +79,7 @@ record OldAnswers(long oldestMillis, long evictedUpTo) {
     OperationAnswer answer = StoredAnswers.parse(rows.value());
     return answer.getSequence() < watermark
         || answer.getMintedMillis() < oldestMillis
-        || answer.getStateIndex() <= evictedUpTo;
+        || answer.getStateIndex() <= upTo;
   }
 
   /** The sequence below which a client's ids are refused; 0 if there is none. */

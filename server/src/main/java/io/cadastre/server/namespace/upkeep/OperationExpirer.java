@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Removes stored answers: acknowledged ones immediately, the others when their TTL ends, or earlier
- * while there are too many. It removes them only by journaled records, so that all replicas keep
- * the same ones. Each removal leaves a watermark, so an id whose answer is gone is refused and
- * never takes effect twice.
+ * while there are too many and their user has more than a fair share. It removes them only by
+ * journaled records, so that all replicas keep the same ones. Each removal leaves a watermark, so
+ * an id whose answer is gone is refused and never takes effect twice.
  */
 public final class OperationExpirer implements LeaderTask {
   private static final long PERIOD_MILLIS = 500;
@@ -85,7 +85,7 @@ public final class OperationExpirer implements LeaderTask {
   }
 
   private void removeOld(Leadership leadership, long nowMillis) throws InterruptedException {
-    OldAnswers old = new OldAnswers(nowMillis - lifeMillis, evictedUpTo(leadership, nowMillis));
+    OldAnswers old = oldAnswers(leadership, nowMillis);
     Optional<byte[]> from = Optional.of(new byte[0]);
     while (from.isPresent()) {
       ExpireOperations.Builder expire = ExpireOperations.newBuilder();
@@ -96,16 +96,18 @@ public final class OperationExpirer implements LeaderTask {
     }
   }
 
-  /** The state index up to which answers are removed whatever their TTL; 0 for none. */
-  private long evictedUpTo(Leadership leadership, long nowMillis) {
+  private OldAnswers oldAnswers(Leadership leadership, long nowMillis) {
+    long oldestMillis = nowMillis - lifeMillis;
     try (AppliedView view = leadership.view()) {
       scans.put(nowMillis, view.stateIndex());
       Map.Entry<Long, Long> oldEnough = scans.floorEntry(nowMillis - MIN_RETENTION_MILLIS);
-      if (oldEnough == null) {
-        return 0;
+      if (oldEnough != null) {
+        scans.headMap(oldEnough.getKey()).clear();
       }
-      scans.headMap(oldEnough.getKey()).clear();
-      return view.operationCount() > maxAnswers ? oldEnough.getValue() : 0;
+      return oldEnough == null || view.operationCount() <= maxAnswers
+          ? new OldAnswers(oldestMillis, 0, user -> false)
+          : new OldAnswers(
+              oldestMillis, oldEnough.getValue(), AnswerShares.usersOverShare(view, maxAnswers));
     }
   }
 

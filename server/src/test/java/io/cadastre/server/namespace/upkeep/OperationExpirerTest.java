@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.OperationAnswer;
@@ -12,6 +13,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.LeadershipOfOne;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -54,10 +56,49 @@ class OperationExpirerTest {
     }
   }
 
+  @Test
+  void aFullTableCostsOnlyTheUsersAboveAFairShareTheirAnswers(@TempDir Path directory)
+      throws Exception {
+    ManualTimeSource time = new ManualTimeSource();
+    try (LeadershipOfOne leader = new LeadershipOfOne(directory, time)) {
+      Leadership leadership = leader.leadership();
+      long now = leadership.clock().millis();
+      // Of 100 answers, the two large users can have 45 each: the small one leaves them the rest.
+      for (int i = 1; i <= 200; i++) {
+        store(leadership, "many-clients", 100 + i, 1, now);
+      }
+      for (int i = 1; i <= 45; i++) {
+        store(leadership, "at-its-share", 1, i, now);
+      }
+      for (int i = 1; i <= 10; i++) {
+        store(leadership, "small", 2, i, now).join();
+      }
+      OperationExpirer expirer = new OperationExpirer(LIFE_MILLIS, 100);
+      expirer.runOnce(leadership);
+      store(leadership, "many-clients", 101, 2, now).join();
+
+      time.advance(Duration.ofMinutes(2));
+      expirer.runOnce(leadership);
+
+      try (AppliedView view = leadership.view()) {
+        assertThat(view.operationCount()).isEqualTo(45 + 10 + 1);
+        assertThat(OldAnswers.watermark(view, 1)).isZero();
+        assertThat(OldAnswers.watermark(view, 2)).isZero();
+        assertThat(OldAnswers.watermark(view, 101)).isEqualTo(2);
+      }
+    }
+  }
+
   private static CompletableFuture<Void> store(
       Leadership leadership, long client, long sequence, long mintedMillis) {
+    return store(leadership, "", client, sequence, mintedMillis);
+  }
+
+  private static CompletableFuture<Void> store(
+      Leadership leadership, String user, long client, long sequence, long mintedMillis) {
     OperationAnswer.Builder answer =
         OperationAnswer.newBuilder()
+            .setUser(user)
             .setClient(client)
             .setSequence(sequence)
             .setMintedMillis(mintedMillis);

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
  */
 public record User(String name, boolean operator) {
   /**
-   * Administrative calls of all operators. They have their own share, so that a super-user can
-   * still unmount a store that the same user's job is waiting for.
+   * Administrative calls of all operators, and the master's own work. They have their own share, so
+   * that a super-user can still unmount a store that the same user's job is waiting for.
    */
   public static final User ADMINISTRATION = new User("", true);
 

@@ -125,7 +125,7 @@ final class IntentRun {
     public void applied(long stateIndex, long term) {
       leadership.intents().opened();
       try {
-        tools.stores().execute(change.mountId(), IntentRun.this::opened);
+        onStoreThread(IntentRun.this::opened);
       } catch (MetadataException e) {
         certainlyNotDone(e);
       }
@@ -144,6 +144,10 @@ final class IntentRun {
     }
   }
 
+  private void onStoreThread(Runnable step) {
+    tools.stores().execute(change.mountId(), call.caller().share(), step);
+  }
+
   /** On a store thread. */
   private void opened() {
     tools.failpoints().hit(Failpoints.Point.INTENT_OPENED);
@@ -157,7 +161,7 @@ final class IntentRun {
 
   private void executeLater(CompletableFuture<Void> passed) {
     try {
-      tools.stores().execute(change.mountId(), () -> execute(passed));
+      onStoreThread(() -> execute(passed));
     } catch (MetadataException e) {
       certainlyNotDone(e);
     }
@@ -204,7 +208,7 @@ final class IntentRun {
                 outcome.unknown(MetadataExceptions.unwrap(failure));
               } else if (tools.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
                 // Not on the apply thread, which a test must not hold up.
-                tools.stores().execute(change.mountId(), () -> applied(effect, index));
+                onStoreThread(() -> applied(effect, index));
               } else {
                 applied(effect, index);
               }

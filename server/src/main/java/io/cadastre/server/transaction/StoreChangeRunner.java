@@ -42,7 +42,7 @@ public final class StoreChangeRunner implements StoreChanges {
       Leadership leadership, CallContext call, StoreChange change, LockedPaths held) {
     LockedOutcome outcome = new LockedOutcome(held, new CompletableFuture<>());
     try {
-      stores.checkRoom(change.mountId());
+      stores.checkRoom(change.mountId(), call.caller().share());
       Optional<OpenIntent.Builder> intent = change.intent();
       if (intent.isPresent()) {
         new IntentRun(
@@ -53,7 +53,10 @@ public final class StoreChangeRunner implements StoreChanges {
                 new IntentRun.Tools(stores, gate, journal, failpoints, storeDeadlineNanos))
             .open(intent.get());
       } else {
-        stores.execute(change.mountId(), () -> readOnly(leadership, call, change, outcome));
+        stores.execute(
+            change.mountId(),
+            call.caller().share(),
+            () -> readOnly(leadership, call, change, outcome));
       }
     } catch (MetadataException e) {
       outcome.failed(e);

@@ -1,8 +1,10 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import java.util.ArrayDeque;
+import io.cadastre.server.admission.FairQueue;
+import io.cadastre.server.admission.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -12,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shares one pool of threads between mounts, so that a store that hangs takes its own share and not
- * the others': each mount has at most `perMount` tasks running and `queuePerMount` waiting.
- * Thread-safe; never blocks.
+ * the others': each mount has at most `perMount` tasks running and `queuePerMount` waiting. Users
+ * share that queue and take turns. Thread-safe; never blocks.
  */
 public final class StoreExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(StoreExecutor.class);
@@ -24,8 +26,8 @@ public final class StoreExecutor {
   // Guarded by this. Only mounts with something to do have a lane.
   private final Map<Long, Lane> lanes = new HashMap<>();
 
-  private static final class Lane {
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final class Lane {
+    private final FairQueue<Runnable> waiting = new FairQueue<>(queuePerMount);
     private int running;
   }
 
@@ -45,15 +47,19 @@ public final class StoreExecutor {
    *
    * @throws MetadataException BUSY
    */
-  public synchronized void checkRoom(long mountId) {
+  public synchronized void checkRoom(long mountId, User user) {
     Lane lane = lanes.get(mountId);
-    if (lane != null && lane.waiting.size() >= queuePerMount) {
-      throw tooManyWait();
+    if (lane != null && !lane.waiting.hasRoom(user)) {
+      throw tooManyWait(user);
     }
   }
 
-  private static MetadataException tooManyWait() {
-    return busy("Too many changes are waiting for the store; it is slow or does not respond");
+  private static MetadataException tooManyWait(User user) {
+    return busy(
+        "Too many changes are waiting for the store; it is slow or does not respond. The queue's share for "
+            + user.text()
+            + " is full; retry later, or raise "
+            + ConfigKeys.UFS_THREADS.name());
   }
 
   /**
@@ -62,14 +68,13 @@ public final class StoreExecutor {
    * @param mountId 0 for what belongs to no mount yet
    * @throws MetadataException BUSY; the task will not run
    */
-  public void execute(long mountId, Runnable task) {
+  public void execute(long mountId, User user, Runnable task) {
     synchronized (this) {
       Lane lane = lanes.computeIfAbsent(mountId, unused -> new Lane());
       if (lane.running >= perMount) {
-        if (lane.waiting.size() >= queuePerMount) {
-          throw tooManyWait();
+        if (!lane.waiting.offer(user, task)) {
+          throw tooManyWait(user);
         }
-        lane.waiting.add(task);
         return;
       }
       lane.running++;
@@ -99,7 +104,7 @@ public final class StoreExecutor {
   }
 
   private synchronized Runnable next(long mountId) {
-    Runnable next = lanes.get(mountId).waiting.poll();
+    Runnable next = lanes.get(mountId).waiting.poll(task -> true);
     if (next == null) {
       left(mountId);
     }

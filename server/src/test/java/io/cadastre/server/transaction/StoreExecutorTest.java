@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.User;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks run when the test says so, in the order in which the pool got them. */
 class StoreExecutorTest {
+  private static final User ALICE = new User("alice", false);
+
   private final ArrayDeque<Runnable> pool = new ArrayDeque<>();
   private final List<String> ran = new ArrayList<>();
   private final StoreExecutor stores = new StoreExecutor(this::offer, 2, 1);
@@ -26,7 +29,7 @@ class StoreExecutorTest {
   }
 
   private void submit(long mount, String name) {
-    stores.execute(mount, () -> ran.add(name));
+    stores.execute(mount, ALICE, () -> ran.add(name));
   }
 
   @Test
@@ -38,10 +41,26 @@ class StoreExecutorTest {
     assertThatThrownBy(() -> submit(1, "d"))
         .isInstanceOfSatisfying(
             MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
-    assertThatThrownBy(() -> stores.checkRoom(1)).isInstanceOf(MetadataException.class);
-    stores.checkRoom(2);
+    assertThatThrownBy(() -> stores.checkRoom(1, ALICE)).isInstanceOf(MetadataException.class);
+    stores.checkRoom(2, ALICE);
     submit(2, "other");
     assertThat(pool).hasSize(3);
+  }
+
+  @Test
+  void oneUsersBacklogNeitherFillsAMountsQueueNorDelaysAnotherUser() {
+    StoreExecutor shared = new StoreExecutor(this::offer, 1, 90);
+    User bob = new User("bob", false);
+    for (int i = 0; i < 81; i++) {
+      shared.execute(1, ALICE, () -> ran.add("a"));
+    }
+
+    assertThatThrownBy(() -> shared.checkRoom(1, ALICE)).hasMessageContaining("user 'alice'");
+    shared.checkRoom(1, bob);
+    shared.execute(1, bob, () -> ran.add("b"));
+    pool.poll().run();
+
+    assertThat(ran).hasSize(82).startsWith("a", "a", "b", "a");
   }
 
   @Test
@@ -63,11 +82,13 @@ class StoreExecutorTest {
   void aTaskThatFailsStopsNothing() {
     stores.execute(
         1,
+        ALICE,
         () -> {
           throw new IllegalStateException("planted");
         });
     stores.execute(
         1,
+        ALICE,
         () -> {
           throw new NoClassDefFoundError("planted");
         });

@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.namespace.through.Finding;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.transaction.IntentJournal;
@@ -57,7 +58,10 @@ public final class IntentSettler implements LeaderTask {
   public long runOnce(Leadership leadership) {
     for (UnsettledIntent unsettled : leadership.intents().takeDue()) {
       try {
-        stores.execute(unsettled.intent().getMountId(), () -> settle(leadership, unsettled));
+        stores.execute(
+            unsettled.intent().getMountId(),
+            User.ADMINISTRATION,
+            () -> settle(leadership, unsettled));
       } catch (MetadataException e) {
         unsettled.again(e.getMessage());
       }

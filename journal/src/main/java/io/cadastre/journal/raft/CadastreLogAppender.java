@@ -12,13 +12,16 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' log appender, with four changes.
+ * Ratis' log appender, with five changes.
  *
  * <p>It notes when each append was sent, for the lease.
+ *
+ * <p>It wakes up exactly when it has something to send ({@link AppenderSignal}).
  *
  * <p>It sends heartbeats until the follower has heard of a commit that it waits for ({@link
  * CommitNews}). One may not do: a heartbeat that is sent while entries are unanswered says nothing
@@ -46,6 +49,7 @@ final class CadastreLogAppender extends GrpcLogAppender {
   private final SendTimes sendTimes;
   private final LeaseClock lease;
   private final PeerExchange peers;
+  private final AppenderSignal signal = new AppenderSignal(this, this::hasNothingToSend);
 
   /** Whether the follower has compared its history with this leader's, and accepted it. */
   private volatile boolean compared;
@@ -93,6 +97,17 @@ final class CadastreLogAppender extends GrpcLogAppender {
   @Override
   public GrpcServicesImpl getServerRpc() {
     return (GrpcServicesImpl) GuardedNetwork.unwrap(getServer().getRaftServer().getServerRpc());
+  }
+
+  @Override
+  public AwaitForSignal getEventAwaitForSignal() {
+    return signal;
+  }
+
+  private boolean hasNothingToSend() {
+    return compared
+        && getHeartbeatWaitTimeMs() > 0
+        && getFollower().getNextIndex() >= getRaftLog().getNextIndex();
   }
 
   /** Takes in a reply of a follower that recognises this leader, after Ratis has. */

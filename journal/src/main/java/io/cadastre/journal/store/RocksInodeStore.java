@@ -33,6 +33,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -74,6 +75,9 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
    * Removed rows that a look for the next key passes over: each costs about a tenth of a lookup.
    */
   private static final int MAX_SKIPPED = 100;
+
+  /** Whether this thread has turned off RocksDB's performance counters. */
+  private static final ThreadLocal<Boolean> COUNTERS_OFF = new ThreadLocal<>();
 
   private final Path directory;
   private final List<AutoCloseable> resources = new ArrayList<>();
@@ -403,6 +407,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     if (handle == null) {
       return null;
     }
+    turnOffCounters();
     try {
       return db.get(handle, options, key);
     } catch (RocksDBException e) {
@@ -410,7 +415,19 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
+  /**
+   * RocksDB counts key comparisons and more for each thread, unless that thread turns it off.
+   * Nothing reads these counters, and they cost 5% of the applier's time.
+   */
+  private void turnOffCounters() {
+    if (COUNTERS_OFF.get() == null) {
+      db.setPerfLevel(PerfLevel.DISABLE);
+      COUNTERS_OFF.set(true);
+    }
+  }
+
   RowCursor scan(Snapshot snapshot, Family family, byte[] from, byte[] to) {
+    turnOffCounters();
     ColumnFamilyHandle handle = handles.get(family);
     return handle == null ? new NoRows() : new RocksCursor(this, handle, snapshot, from, to);
   }
@@ -458,6 +475,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
 
   /** Writes the batch, all of it or nothing. */
   void write(WriteBatch batch) {
+    turnOffCounters();
     try {
       db.write(unsynced, batch);
     } catch (RocksDBException e) {

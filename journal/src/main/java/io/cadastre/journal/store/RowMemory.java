@@ -58,9 +58,10 @@ final class RowMemory {
     if (rows.isEmpty()) {
       return;
     }
-    Key known = Key.of(key);
-    if (rows.remove(known) != null && row != null) {
-      keep(key, row);
+    if (row == null || key.length + row.length > MAX_BYTES) {
+      rows.remove(Key.of(key));
+    } else {
+      rows.replace(Key.of(key), row);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.server.transaction.Caller;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +31,18 @@ class AuditLogTest {
               "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z m1 user=alice"
                   + " from=127\\.0\\.0\\.1:9 op=mkdir path=/a\\\\u0020b\\\\u000ac result=OK"
                   + " micros=812");
+    }
+  }
+
+  @Test
+  void theTimeIsUtcWithThreeDigitsOfMilliseconds() {
+    for (String time :
+        List.of(
+            "2026-01-31T23:59:59.999Z", "2026-02-01T00:00:00.000Z", "2026-02-01T00:00:00.042Z")) {
+      StringBuilder line = new StringBuilder();
+      AuditLine.of(Instant.parse(time).toEpochMilli(), ALICE, "mkdir", "/a", null, "OK", 0)
+          .appendTo(line, "m1");
+      assertThat(line).startsWith(time + " m1 user=alice ");
     }
   }
 

@@ -43,6 +43,8 @@
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
     <gson.version>2.14.0</gson.version>
+    <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
+    <netty.version>4.2.18.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
     <nimbus.version>10.10</nimbus.version>
     <lz4.version>1.14.0</lz4.version>
@@ -108,6 +110,11 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency>
+        <groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version>
+        <!-- Listings are compressed with the JDK's Deflater, outside the event loops. -->
+        <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

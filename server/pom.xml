@@ -15,6 +15,7 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-spi</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></dependency>

@@ -177,6 +177,14 @@ class ImportRulesTest {
     checkLayers(classes, "io.cadastre.server", SERVER_LAYERS);
   }
 
+  @ArchTest
+  static final ArchRule NETTY =
+      onlyIn(List.of("io.cadastre.server.http.transport.."), "io.netty..");
+
+  @ArchTest
+  static final ArchRule HTTP_TRANSPORT =
+      seesOnly("io.cadastre.server.http.transport..", "io.cadastre.core..");
+
   /** The protocols are independent of each other; what they share is in a lower layer. */
   @ArchTest
   static void onlyTheWiringImportsAProtocol(JavaClasses classes) {

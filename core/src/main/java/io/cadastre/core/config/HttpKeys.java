@@ -26,6 +26,14 @@ public interface HttpKeys {
       key("cadastre.master.http.threads", ValueTypes.integer(8, 1024, "threads"))
           .defaultValue("32")
           .doc(
-              "The number of threads that serve HTTP requests. Four of them are reserved for"
-                  + " /metrics and /health.");
+              "The number of threads for HTTP requests that block. Four serve /metrics, /health and"
+                  + " the web page; the others serve /v1/diff, /v1/quorum and /v1/report. Other"
+                  + " requests hold no thread while they wait.");
+
+  ConfigKey<Integer> HTTP_CONNECTIONS_MAX =
+      key("cadastre.master.http.connections.max", ValueTypes.integer(16, 1_000_000, "connections"))
+          .defaultValue("10000")
+          .doc(
+              "The number of open HTTP connections, but at most half of the process's limit on open"
+                  + " files. Above 90% of it, the master closes idle connections early.");
 }

@@ -1,5 +1,6 @@
 package io.cadastre.core.json;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -48,6 +49,9 @@ public final class Json {
 
   /** ISO-8601 in UTC with milliseconds: `2026-11-21T13:03:07.250Z`. */
   public static String utc(long millis) {
+    if (JsonBytes.hasFourDigitYear(millis)) {
+      return JsonBytes.utcText(millis);
+    }
     return ISO.format(Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC));
   }
 
@@ -66,6 +70,13 @@ public final class Json {
     return text.toString();
   }
 
+  /** In UTF-8, with a line feed at the end. */
+  public byte[] toLine() {
+    StringBuilder text = new StringBuilder(32 * members.size());
+    appendObject(text, members);
+    return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+  }
+
   /** A text as JSON has it, in quotes. */
   static String quoted(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2);
@@ -74,7 +85,11 @@ public final class Json {
   }
 
   private static void appendValue(StringBuilder text, Object value) {
-    if (value == null || value instanceof Boolean) {
+    if (value instanceof String string) {
+      appendString(text, string);
+    } else if (value instanceof Long number) {
+      text.append(number.longValue());
+    } else if (value == null || value instanceof Boolean) {
       text.append(value);
     } else if (value instanceof Number number) {
       if (!Double.isFinite(number.doubleValue())) {
@@ -125,8 +140,22 @@ public final class Json {
     return HiddenCharacters.isHidden(value, second ? index - 1 : index);
   }
 
+  private static boolean isPlain(String value) {
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c < 0x20 || c >= 0x7f || c == '"' || c == '\\') {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private static void appendString(StringBuilder text, String value) {
     text.append('"');
+    if (isPlain(value)) {
+      text.append(value).append('"');
+      return;
+    }
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
       switch (c) {

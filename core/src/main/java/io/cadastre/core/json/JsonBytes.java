@@ -18,8 +18,22 @@ final class JsonBytes {
   private static final int MAX_DIGITS = 20;
   private static final int UTC_BYTES = 26;
 
-  private byte[] bytes = new byte[64 << 10];
+  private byte[] bytes;
   private int size;
+
+  JsonBytes(int initialCapacity) {
+    bytes = new byte[initialCapacity];
+  }
+
+  static boolean hasFourDigitYear(long millis) {
+    return millis >= 0 && millis < MAX_MILLIS;
+  }
+
+  /** Such a time without quotes; several times faster than a DateTimeFormatter. */
+  static String utcText(long millis) {
+    byte[] quoted = new JsonBytes(UTC_BYTES).utc(millis).bytes;
+    return new String(quoted, 1, UTC_BYTES - 2, StandardCharsets.ISO_8859_1);
+  }
 
   /** A constant made of these characters. */
   static byte[] constant(String text) {
@@ -99,7 +113,7 @@ final class JsonBytes {
 
   /** A moment as {@link Json#utc} gives it, in quotes. */
   JsonBytes utc(long millis) {
-    if (millis < 0 || millis >= MAX_MILLIS) {
+    if (!hasFourDigitYear(millis)) {
       return raw(constant(Json.quoted(Json.utc(millis))));
     }
     ensure(UTC_BYTES);

@@ -35,9 +35,9 @@ public final class JsonReader {
   /** What has to come next, for the error message. Gson's own messages are for programmers. */
   private String expected = "a value";
 
-  private JsonReader(String text) {
+  private JsonReader(String text, int charactersPerRead) {
     this.text = text;
-    this.input = new CountingReader(text);
+    this.input = new CountingReader(text, charactersPerRead);
     this.parser = new com.google.gson.stream.JsonReader(input);
     parser.setStrictness(Strictness.STRICT);
   }
@@ -52,7 +52,16 @@ public final class JsonReader {
     if (!text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK) {
       throw invalid(0, "a value");
     }
-    JsonReader reader = new JsonReader(text);
+    try {
+      return new JsonReader(text, Integer.MAX_VALUE).document();
+    } catch (IOException | IllegalArgumentException e) {
+      return readToLocateError(text);
+    }
+  }
+
+  /** Gson has no API for the position of an error, so it gets one character at a time. */
+  private static Object readToLocateError(String text) {
+    JsonReader reader = new JsonReader(text, 1);
     try {
       return reader.document();
     } catch (IOException e) {
@@ -162,17 +171,16 @@ public final class JsonReader {
         "invalid JSON at character " + (index + 1) + ": expected " + expected);
   }
 
-  /**
-   * Gson has no API for the position of an error. It gets one character at a time, so the count is
-   * the position.
-   */
+  /** Counts the characters that the parser has taken. */
   private static final class CountingReader extends Reader {
     private final String text;
+    private final int charactersPerRead;
 
     /** Characters read so far. The end of the text counts as one more. */
     private int position;
 
-    CountingReader(String text) {
+    CountingReader(String text, int charactersPerRead) {
+      this.charactersPerRead = charactersPerRead;
       this.text = text;
     }
 
@@ -182,8 +190,10 @@ public final class JsonReader {
         position = text.length() + 1;
         return -1;
       }
-      buffer[offset] = text.charAt(position++);
-      return 1;
+      int count = Math.min(Math.min(length, charactersPerRead), text.length() - position);
+      text.getChars(position, position + count, buffer, offset);
+      position += count;
+      return count;
     }
 
     @Override

@@ -43,7 +43,8 @@ public final class StatusJson {
 
   /** Four octal digits. */
   static String mode(int mode) {
-    return String.format(Locale.ROOT, "%04o", mode);
+    String digits = Integer.toOctalString(mode);
+    return digits.length() >= 4 ? digits : "0000".substring(digits.length()) + digits;
   }
 
   /** `name`, `base64`, and `text` if the value is UTF-8. */

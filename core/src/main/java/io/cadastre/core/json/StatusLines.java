@@ -8,12 +8,15 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import io.cadastre.core.json.EntryFields.Field;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * Entries of a listing as lines of JSON, the same that {@link StatusJson} gives, from a serialised
@@ -23,7 +26,8 @@ public final class StatusLines {
   private static final byte[] NULL = constant("null");
   private static final int LAST_OCTAL_OF_FOUR = 07777;
 
-  private final JsonBytes out = new JsonBytes();
+  private final JsonBytes out = new JsonBytes(8 << 10);
+  private final EntryFields fields;
   private final byte[] parent;
 
   // Where texts of the entry lie in the page: offset and length; length 0 if it has none.
@@ -38,6 +42,12 @@ public final class StatusLines {
    *     gives names only
    */
   public StatusLines(String directory) {
+    this(directory, EntryFields.ALL);
+  }
+
+  /** As above, with only these fields in each line. */
+  public StatusLines(String directory, EntryFields fields) {
+    this.fields = fields;
     parent = (directory.equals("/") ? "/" : directory + "/").getBytes(StandardCharsets.UTF_8);
   }
 
@@ -59,8 +69,8 @@ public final class StatusLines {
   }
 
   private void read(CodedInputStream in, byte[] page) throws IOException {
-    java.util.Arrays.fill(lengths, 0);
-    java.util.Arrays.fill(numbers, 0);
+    Arrays.fill(lengths, 0);
+    Arrays.fill(numbers, 0);
     xattrs.clear();
     timed = false;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -87,34 +97,16 @@ public final class StatusLines {
   }
 
   private static final byte[] PATH = constant("{\"path\":\"");
-  private static final byte[] TYPE = constant("\",\"type\":\"");
-  private static final byte[] ID = constant("\",\"id\":");
-  private static final byte[] SIZE = constant(",\"size\":");
-  private static final byte[] CHILD_COUNT = constant(",\"childCount\":");
-  private static final byte[] OWNER = constant(",\"owner\":\"");
-  private static final byte[] GROUP = constant("\",\"group\":\"");
-  private static final byte[] MODE = constant("\",\"mode\":\"");
-  private static final byte[] MODIFIED_MILLIS = constant("\",\"modifiedMillis\":");
-  private static final byte[] MODIFIED = constant(",\"modified\":");
-  private static final byte[] CHANGED_MILLIS = constant(",\"changedMillis\":");
-  private static final byte[] CHANGED = constant(",\"changed\":");
-  private static final byte[] CREATED_MILLIS = constant(",\"createdMillis\":");
-  private static final byte[] CREATED = constant(",\"created\":");
-  private static final byte[] INCOMPLETE = constant(",\"incomplete\":");
-  private static final byte[] LINK_TARGET = constant(",\"linkTarget\":\"");
-  private static final byte[] STORE_URI = constant(",\"storeUri\":\"");
-  private static final byte[] MOUNT_POINT = constant(",\"mountPoint\":");
-  private static final byte[] FINGERPRINT = constant(",\"fingerprint\":\"");
-  private static final byte[] SYNCED_MILLIS = constant(",\"syncedMillis\":");
-  private static final byte[] SYNCED = constant(",\"synced\":");
-  private static final byte[] CHILDREN_SYNCED_MILLIS = constant(",\"childrenSyncedMillis\":");
-  private static final byte[] CHILDREN_SYNCED = constant(",\"childrenSynced\":");
-  private static final byte[] SYNC_DUE = constant(",\"syncDue\":\"");
-  private static final byte[] CHANGE_INDEX = constant(",\"changeIndex\":");
-  private static final byte[] XATTRS = constant(",\"xattrs\":[");
-  private static final byte[] END = constant("]}\n");
+  private static final byte[] END = constant("}\n");
+  private static final byte[] NO_XATTRS = constant("[]");
   private static final byte[] QUOTE = constant("\"");
-  private static final byte[] COMMA = constant(",");
+
+  /** What precedes the value of each field. */
+  private static final byte[][] NAMES =
+      Arrays.stream(Field.values())
+          .map(field -> constant(",\"" + field.jsonName + "\":"))
+          .toArray(byte[][]::new);
+
   private static final byte[][] KINDS = kinds();
 
   private static byte[][] kinds() {
@@ -133,50 +125,89 @@ public final class StatusLines {
       out.escaped(parent, 0, parent.length);
       text(page, FileStatus.NAME_FIELD_NUMBER);
     }
+    out.raw(QUOTE);
     int kind = (int) numbers[FileStatus.KIND_FIELD_NUMBER];
-    out.raw(TYPE).raw(KINDS[kind]).raw(ID).number(numbers[FileStatus.ID_FIELD_NUMBER]);
-    out.raw(SIZE).number(numbers[FileStatus.SIZE_FIELD_NUMBER]).raw(CHILD_COUNT);
-    if (kind == InodeKind.DIRECTORY_VALUE) {
-      out.number(numbers[FileStatus.CHILD_COUNT_FIELD_NUMBER]);
-    } else {
-      out.raw(NULL);
+    if (begin(Field.TYPE)) {
+      out.raw(QUOTE).raw(KINDS[kind]).raw(QUOTE);
     }
-    out.raw(OWNER);
-    text(page, FileStatus.OWNER_FIELD_NUMBER);
-    out.raw(GROUP);
-    text(page, FileStatus.GROUP_FIELD_NUMBER);
-    out.raw(MODE);
-    mode((int) numbers[FileStatus.MODE_FIELD_NUMBER]);
-    moment(MODIFIED_MILLIS, MODIFIED, timed, numbers[FileStatus.MTIME_MILLIS_FIELD_NUMBER]);
-    time(CHANGED_MILLIS, CHANGED, numbers[FileStatus.CTIME_MILLIS_FIELD_NUMBER]);
-    time(CREATED_MILLIS, CREATED, numbers[FileStatus.CREATED_MILLIS_FIELD_NUMBER]);
-    out.raw(INCOMPLETE).bool(numbers[FileStatus.INCOMPLETE_FIELD_NUMBER] != 0);
-    optional(page, LINK_TARGET, FileStatus.LINK_TARGET_FIELD_NUMBER);
-    optional(page, STORE_URI, FileStatus.STORE_URI_FIELD_NUMBER);
-    out.raw(MOUNT_POINT).bool(numbers[FileStatus.MOUNT_POINT_FIELD_NUMBER] != 0);
-    optional(page, FINGERPRINT, FileStatus.FINGERPRINT_FIELD_NUMBER);
-    time(SYNCED_MILLIS, SYNCED, numbers[FileStatus.SYNCED_MILLIS_FIELD_NUMBER]);
+    number(Field.ID, true, FileStatus.ID_FIELD_NUMBER);
+    number(Field.SIZE, true, FileStatus.SIZE_FIELD_NUMBER);
+    number(
+        Field.CHILD_COUNT, kind == InodeKind.DIRECTORY_VALUE, FileStatus.CHILD_COUNT_FIELD_NUMBER);
+    string(page, Field.OWNER, FileStatus.OWNER_FIELD_NUMBER);
+    string(page, Field.GROUP, FileStatus.GROUP_FIELD_NUMBER);
+    if (begin(Field.MODE)) {
+      out.raw(QUOTE);
+      mode((int) numbers[FileStatus.MODE_FIELD_NUMBER]);
+      out.raw(QUOTE);
+    }
+    moment(Field.MODIFIED_MILLIS, Field.MODIFIED, timed, FileStatus.MTIME_MILLIS_FIELD_NUMBER);
+    time(Field.CHANGED_MILLIS, Field.CHANGED, FileStatus.CTIME_MILLIS_FIELD_NUMBER);
+    time(Field.CREATED_MILLIS, Field.CREATED, FileStatus.CREATED_MILLIS_FIELD_NUMBER);
+    flag(Field.INCOMPLETE, FileStatus.INCOMPLETE_FIELD_NUMBER);
+    optional(page, Field.LINK_TARGET, FileStatus.LINK_TARGET_FIELD_NUMBER);
+    optional(page, Field.STORE_URI, FileStatus.STORE_URI_FIELD_NUMBER);
+    flag(Field.MOUNT_POINT, FileStatus.MOUNT_POINT_FIELD_NUMBER);
+    optional(page, Field.FINGERPRINT, FileStatus.FINGERPRINT_FIELD_NUMBER);
+    time(Field.SYNCED_MILLIS, Field.SYNCED, FileStatus.SYNCED_MILLIS_FIELD_NUMBER);
     time(
-        CHILDREN_SYNCED_MILLIS,
-        CHILDREN_SYNCED,
-        numbers[FileStatus.CHILDREN_SYNCED_MILLIS_FIELD_NUMBER]);
-    optional(page, SYNC_DUE, FileStatus.DUE_FIELD_NUMBER);
-    out.raw(CHANGE_INDEX).number(numbers[FileStatus.CHANGE_INDEX_FIELD_NUMBER]).raw(XATTRS);
-    for (int i = 0; i < xattrs.size(); i++) {
-      out.raw(i == 0 ? new byte[0] : COMMA).raw(constant(StatusJson.of(xattrs.get(i)).toString()));
+        Field.CHILDREN_SYNCED_MILLIS,
+        Field.CHILDREN_SYNCED,
+        FileStatus.CHILDREN_SYNCED_MILLIS_FIELD_NUMBER);
+    optional(page, Field.SYNC_DUE, FileStatus.DUE_FIELD_NUMBER);
+    number(Field.CHANGE_INDEX, true, FileStatus.CHANGE_INDEX_FIELD_NUMBER);
+    if (begin(Field.XATTRS)) {
+      out.raw(xattrs.isEmpty() ? NO_XATTRS : constant(xattrArray()));
     }
     out.raw(END);
   }
 
-  private void text(byte[] page, int field) {
-    out.escaped(page, starts[field], lengths[field]);
+  private String xattrArray() {
+    return xattrs.stream()
+        .map(xattr -> StatusJson.of(xattr).toString())
+        .collect(Collectors.joining(",", "[", "]"));
   }
 
-  private void optional(byte[] page, byte[] name, int field) {
-    if (lengths[field] > 0) {
-      out.raw(name);
-      text(page, field);
+  /** Writes the name of a field; false, with nothing written, if the field is not selected. */
+  private boolean begin(Field field) {
+    if (!fields.has(field)) {
+      return false;
+    }
+    out.raw(NAMES[field.ordinal()]);
+    return true;
+  }
+
+  private void text(byte[] page, int source) {
+    out.escaped(page, starts[source], lengths[source]);
+  }
+
+  private void string(byte[] page, Field field, int source) {
+    if (begin(field)) {
       out.raw(QUOTE);
+      text(page, source);
+      out.raw(QUOTE);
+    }
+  }
+
+  private void optional(byte[] page, Field field, int source) {
+    if (lengths[source] > 0) {
+      string(page, field, source);
+    }
+  }
+
+  private void number(Field field, boolean known, int source) {
+    if (begin(field)) {
+      if (known) {
+        out.number(numbers[source]);
+      } else {
+        out.raw(NULL);
+      }
+    }
+  }
+
+  private void flag(Field field, int source) {
+    if (begin(field)) {
+      out.bool(numbers[source] != 0);
     }
   }
 
@@ -190,15 +221,18 @@ public final class StatusLines {
     }
   }
 
-  private void time(byte[] millisName, byte[] name, long millis) {
-    moment(millisName, name, millis != 0, millis);
+  private void time(Field millis, Field text, int source) {
+    moment(millis, text, numbers[source] != 0, source);
   }
 
-  private void moment(byte[] millisName, byte[] name, boolean known, long millis) {
-    if (known) {
-      out.raw(millisName).number(millis).raw(name).utc(millis);
-    } else {
-      out.raw(millisName).raw(NULL).raw(name).raw(NULL);
+  private void moment(Field millis, Field text, boolean known, int source) {
+    number(millis, known, source);
+    if (begin(text)) {
+      if (known) {
+        out.utc(numbers[source]);
+      } else {
+        out.raw(NULL);
+      }
     }
   }
 }

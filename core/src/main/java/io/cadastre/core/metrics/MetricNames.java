@@ -73,6 +73,25 @@ public final class MetricNames {
           .help(
               "Calls and listings that failed with BUSY. The reason is `queue_full` or `timeout`.");
 
+  private static final MetricGroup HTTP = group("HTTP");
+  public static final MetricName HTTP_CONNECTIONS =
+      HTTP.gauge("cadastre.http.connections")
+          .unit("connections")
+          .help("Open connections. The limit is `cadastre.master.http.connections.max`.");
+  public static final MetricName HTTP_BUFFERED_BYTES =
+      HTTP.gauge("cadastre.http.buffered.bytes")
+          .unit("bytes")
+          .help(
+              "Memory for large requests and for responses that clients have not read. The limit"
+                  + " is a quarter of the heap's size.");
+  public static final MetricName HTTP_CONNECTIONS_DROPPED =
+      HTTP.counter("cadastre.http.connections.dropped", "reason")
+          .unit("connections")
+          .advice("If it rises, see [Limits](../clients/http.md#limits).")
+          .help(
+              "Connections that the master closed while a client used them. The reason is"
+                  + " `connection_limit`, `memory_limit`, `slow_request` or `slow_reader`.");
+
   private static final MetricGroup JOURNAL = group("Journal");
   public static final MetricName JOURNAL_ENTRIES =
       JOURNAL

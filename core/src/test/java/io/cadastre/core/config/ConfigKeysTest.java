@@ -126,6 +126,7 @@ class ConfigKeysTest {
       cadastre.master.http.enabled = true
       cadastre.master.http.hosts =
       cadastre.master.http.threads = 32
+      cadastre.master.http.connections.max = 10000
       cadastre.master.raft.unsafe.no.fsync = false
       cadastre.master.raft.lease = true
       cadastre.test.failpoints =

@@ -11,6 +11,12 @@ import io.cadastre.core.inode.proto.Xattr;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +94,35 @@ final class StatusLinesTest {
 
     assertThat(lines.toString(StandardCharsets.UTF_8).split("\n"))
         .containsExactly(expected.toString().split("\n"));
+  }
+
+  @Test
+  void eachSelectedFieldHasItsValueAndNoOtherIsWritten() throws IOException {
+    for (int i = 0; i < 500; i++) {
+      FileStatus status = status(true);
+      List<String> names = EntryFields.NAMES.stream().filter(name -> random.nextBoolean()).toList();
+      Map<?, ?> expected =
+          (Map<?, ?>) JsonReader.read(StatusJson.of(status, status.getPath()).toString());
+      assertThat(expected.keySet()).allMatch(EntryFields.NAMES::contains);
+      expected.keySet().removeIf(name -> !name.equals("path") && !names.contains(name));
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+      new StatusLines("/", EntryFields.of(names))
+          .write(ListPage.newBuilder().addEntries(status).build().toByteArray(), line);
+
+      assertThat(JsonReader.read(line.toString(StandardCharsets.UTF_8))).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void timesAreWhatTheJdkFormats() {
+    DateTimeFormatter iso =
+        DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT);
+    for (int i = 0; i < 5_000; i++) {
+      long millis = time();
+      assertThat(Json.utc(millis))
+          .isEqualTo(iso.format(Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC)));
+    }
   }
 
   @Test

@@ -61,10 +61,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -90,6 +88,7 @@ public final class MasterServer implements AutoCloseable {
   private final InetSocketAddress httpAddress;
   private final boolean httpEnabled;
   private final int httpThreads;
+  private final int httpConnections;
   private final List<String> httpHosts;
   private final Optional<ReloadingTls> tls;
   private final Optional<IssuedTokens> issued;
@@ -236,6 +235,7 @@ public final class MasterServer implements AutoCloseable {
     httpEnabled = configuration.get(ConfigKeys.HTTP_ENABLED);
     httpHosts = configuration.get(ConfigKeys.HTTP_HOSTS);
     httpThreads = configuration.get(ConfigKeys.HTTP_THREADS);
+    httpConnections = configuration.get(ConfigKeys.HTTP_CONNECTIONS_MAX);
     rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
     httpAddress = new InetSocketAddress(rpcAddress.host(), self.httpPort());
     memberMetrics = MasterMetrics.register(metrics, journal, role, following.cache(), views, disk);
@@ -474,6 +474,7 @@ public final class MasterServer implements AutoCloseable {
               httpAddress,
               tls,
               httpThreads,
+              httpConnections,
               new HttpEndpoint.Sources(metrics, status, Optional.of(apiSources())));
     }
     journal.start();
@@ -488,15 +489,6 @@ public final class MasterServer implements AutoCloseable {
         this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private Map<String, HostPort> httpPorts() {
-    Map<String, HostPort> ports = new TreeMap<>();
-    journal.membership().all().stream()
-        // Of others nobody has said where they are.
-        .filter(member -> member.clientAddress().isPresent())
-        .forEach(member -> ports.put(member.name(), member.place().http()));
-    return ports;
-  }
-
   private ApiSources apiSources() {
     return new ApiSources(
         storage.groupId(),
@@ -504,9 +496,9 @@ public final class MasterServer implements AutoCloseable {
         status,
         replica.link(),
         journal::leader,
-        this::httpPorts,
+        new HttpPorts(journal::membership),
         () -> Stream.concat(journal.memberHosts().stream(), httpHosts.stream()).toList(),
-        () -> replica.reads().catchUp().join());
+        () -> replica.reads().catchUp());
   }
 
   private void sweep() {

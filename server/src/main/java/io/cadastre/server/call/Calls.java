@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Where calls come in, whatever wire they came by: all wires share its limits, its audit log and
@@ -103,18 +104,32 @@ public final class Calls {
         request.getTimeoutMillis(),
         new Start(
             planner,
-            permit ->
-                handler.handle(
-                    request,
-                    request.getCaller(),
-                    "",
-                    principal,
-                    arrival,
-                    response -> {
-                      permit.close();
-                      answer.accept(withNode(response));
-                    }),
+            permit -> run(request, principal, arrival, permit, answer),
             busy -> answer.accept(CallAdmission.refusals(List.of(request), busy).get(0))));
+  }
+
+  /** For a network thread that receives many single calls. */
+  public CallBatch newBatch() {
+    return new CallBatch(this, planner);
+  }
+
+  /** Runs an admitted call, on a planner thread. */
+  void run(
+      CallRequest request,
+      Principal principal,
+      long arrivalNanos,
+      Permit permit,
+      Consumer<CallResponse> answer) {
+    handler.handle(
+        request,
+        request.getCaller(),
+        "",
+        principal,
+        arrivalNanos,
+        response -> {
+          permit.close();
+          answer.accept(withNode(response));
+        });
   }
 
   /** Hands admitted work to a pool, in its user's name. */
@@ -144,6 +159,21 @@ public final class Calls {
    */
   public Permit admit(User user, int timeoutMillis, Admission.Listener listener) {
     return admission.request(user, timeoutMillis, listener);
+  }
+
+  /**
+   * Starts work once it is admitted, and counts it as one call in progress until it completes.
+   *
+   * @param work must not block; it is started on any thread
+   * @return fails with BUSY if the user's share has no room in time
+   */
+  public <T> CompletableFuture<T> admitted(
+      User user, int timeoutMillis, Supplier<CompletableFuture<T>> work) {
+    CompletableFuture<Permit> slot = new CompletableFuture<>();
+    admit(
+        user, timeoutMillis, new Start(Runnable::run, slot::complete, slot::completeExceptionally));
+    return slot.thenCompose(unused -> work.get())
+        .whenComplete((result, failure) -> slot.thenAccept(Permit::close));
   }
 
   /** Whose share a request counts against. Never fails. */

@@ -7,57 +7,59 @@ import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.json.Json;
+import io.cadastre.server.admission.Permit;
+import io.cadastre.server.call.CallBatch;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.call.LeaderCalls;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
- * Makes calls for requests of the API, and waits for them. What only the leader can do is passed on
- * to it, again and again while there is none, for as long as the call may take. Thread-safe.
+ * Makes the calls of API requests. A call that only the leader can serve is forwarded to it, and
+ * retried as {@link Attempts} decides. No thread waits. Each method is called on an event loop,
+ * passes a successful response to its consumer on the same loop, and responds to a failure itself.
  */
 final class ApiCalls {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
   private final Calls calls;
   private final LeaderCalls leader;
   private final OperationIds ids = new OperationIds();
 
+  /** The calls that each event loop has received in its current round. */
+  private final ThreadLocal<CallBatch> batches;
+
   ApiCalls(Calls calls, LeaderCalls leader) {
     this.calls = calls;
     this.leader = leader;
+    this.batches = ThreadLocal.withInitial(() -> calls.newBatch());
   }
 
   /**
    * A read, which any master answers.
    *
    * @param operation with its operation only
-   * @throws MetadataException what the call failed with
    */
-  CallResponse read(ApiExchange exchange, CallRequest.Builder operation) {
+  void read(ApiExchange exchange, CallRequest.Builder operation, Consumer<CallResponse> then) {
     ReadFields.Level level = ReadFields.level(exchange.arguments());
-    return call(
+    look(
         exchange,
         operation
             .setReadLevel(level.level())
             .setBoundMillis(level.boundMillis())
-            .setTimeoutMillis(ReadFields.timeoutMillis(exchange.arguments()))
-            .setAnyMaster(true));
+            .setTimeoutMillis(ReadFields.timeoutMillis(exchange.arguments())),
+        then);
   }
 
-  /**
-   * A change: takes effect once under its id, however often and to whichever master it is sent.
-   *
-   * @throws MetadataException what the call failed with
-   */
-  CallResponse change(ApiExchange exchange, CallRequest.Builder operation) {
+  /** A read without a read level. It is forwarded if only the leader has the answer. */
+  void look(ApiExchange exchange, CallRequest.Builder operation, Consumer<CallResponse> then) {
+    new Call(exchange, operation.setAnyMaster(true), then, null).attempt();
+  }
+
+  /** A change: takes effect once under its id, however often and to whichever master it is sent. */
+  void change(ApiExchange exchange, CallRequest.Builder operation, Consumer<CallResponse> then) {
     operation.setChangeSync(SyncHeaders.of(exchange));
     Optional<OperationId> given = exchange.header(OperationIds.HEADER).map(OperationIds::parse);
     Optional<String> answeredBelow = exchange.header(OperationIds.ANSWERED_BELOW);
@@ -66,7 +68,8 @@ final class ApiCalls {
       answeredBelow.ifPresent(
           text -> operation.setAckedBelow(OperationIds.parseAnsweredBelow(text, given.get())));
       // Never the only attempt: a proxy or an HTTP library may have sent the request twice.
-      return call(exchange, operation.setOperationId(given.get()));
+      new Call(exchange, operation.setOperationId(given.get()), then, null).attempt();
+      return;
     }
     if (answeredBelow.isPresent()) {
       throw MetadataException.invalid(
@@ -74,75 +77,108 @@ final class ApiCalls {
     }
     OperationId id = ids.next();
     exchange.setHeader(OperationIds.HEADER, OperationIds.text(id));
-    try {
-      return call(
-          exchange,
-          operation.setOperationId(id).setAckedBelow(ids.ackedBelow()).setOnlyAttempt(true));
-    } finally {
-      ids.answered(id);
-    }
+    operation.setOperationId(id).setAckedBelow(ids.ackedBelow()).setOnlyAttempt(true);
+    new Call(exchange, operation, then, id).attempt();
   }
 
-  /**
-   * As above, of what is not told how new it must be; the leader is asked if only that one knows.
-   *
-   * @throws MetadataException what the call failed with
-   */
-  CallResponse look(ApiExchange exchange, CallRequest.Builder operation) {
-    return call(exchange, operation.setAnyMaster(true));
-  }
+  /** One call, from its first attempt to its response. Its state is confined to the event loop. */
+  private final class Call {
+    private final ApiExchange exchange;
+    private final Consumer<CallResponse> then;
+    private final Attempts attempts;
 
-  private CallResponse call(ApiExchange exchange, CallRequest.Builder operation) {
-    if (operation.getTimeoutMillis() == 0) {
-      operation.setTimeoutMillis((int) calls.defaultTimeoutMillis());
-    }
-    CallRequest request = operation.setCaller(exchange.caller()).build();
-    long end =
-        System.nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
-    return repeated(request, next -> attempt(exchange, next), end);
-  }
+    /** The id that this master has created for the call; null if there is none. */
+    private final OperationId ownId;
 
-  /**
-   * Makes attempts while another master may answer, or the outcome is unknown. Other retries are
-   * left to the HTTP client, so that they hold no thread here. An unknown outcome stays unknown
-   * until a final answer arrives.
-   */
-  static CallResponse repeated(
-      CallRequest request, Function<CallRequest, CallResponse> attempt, long endNanos) {
-    MetadataException unknown = null;
-    while (true) {
-      MetadataException failure;
-      try {
-        return attempt.apply(
-            unknown == null ? request : request.toBuilder().clearOnlyAttempt().build());
-      } catch (CompletionException | MetadataException e) {
-        failure = MetadataExceptions.unwrap(e);
+    Call(
+        ApiExchange exchange,
+        CallRequest.Builder operation,
+        Consumer<CallResponse> then,
+        OperationId ownId) {
+      this.exchange = exchange;
+      this.then = then;
+      this.ownId = ownId;
+      if (operation.getTimeoutMillis() == 0) {
+        operation.setTimeoutMillis((int) calls.defaultTimeoutMillis());
       }
-      RetryAdvice advice = failure.advice();
-      boolean again = advice.retry() == RetryAdvice.Retry.ELSEWHERE;
-      if (advice.outcome() == RetryAdvice.Outcome.UNKNOWN) {
-        unknown = failure;
-        again = advice.retry() != RetryAdvice.Retry.NEVER;
-      }
-      if (!again || System.nanoTime() + PAUSE_NANOS - endNanos > 0) {
-        throw unknown == null || advice.outcome() == RetryAdvice.Outcome.FAILED ? failure : unknown;
-      }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      long millis = Integer.toUnsignedLong(operation.getTimeoutMillis());
+      attempts =
+          new Attempts(
+              operation.setCaller(exchange.caller()).build(),
+              System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
-  }
 
-  private CallResponse attempt(ApiExchange exchange, CallRequest request) {
-    CompletableFuture<CallResponse> answer = new CompletableFuture<>();
-    calls.call(request, exchange.principal(), answer::complete);
-    CallResponse response = answer.join();
-    if (response.getError().getCode().equals(ErrorCode.NOT_LEADER.name())) {
-      response = leader.call(calls.proven(request, exchange.principal())).join();
+    void attempt() {
+      CallRequest request = attempts.next();
+      CallBatch batch = batches.get();
+      if (batch.isEmpty()) {
+        exchange.http().execute(batch::flush);
+      }
+      Permit permit =
+          batch.add(
+              request,
+              exchange.principal(),
+              response -> exchange.onEventLoop(() -> answeredHere(request, response)));
+      exchange.http().onLeave(() -> withdraw(permit));
     }
-    if (response.hasError()) {
-      throw ErrorInfos.toException(response.getError());
+
+    /** A call that has started runs to its end, because it may hold locks or be in the journal. */
+    private void withdraw(Permit permit) {
+      if (permit.cancel()) {
+        failed(
+            new MetadataException(
+                ErrorCode.BUSY,
+                "The client closed the connection while the call was queued. Nothing was done"));
+      }
     }
-    return response;
+
+    private void answeredHere(CallRequest request, CallResponse response) {
+      if (!response.getError().getCode().equals(ErrorCode.NOT_LEADER.name())) {
+        answered(response);
+        return;
+      }
+      calls
+          .admitted(
+              calls.user(request.getCaller(), exchange.principal()),
+              request.getTimeoutMillis(),
+              () -> forward(request))
+          .whenComplete(
+              (forwarded, failure) ->
+                  exchange.onEventLoop(
+                      failure == null
+                          ? () -> answered(forwarded)
+                          : () -> failed(MetadataExceptions.unwrap(failure))));
+    }
+
+    /** On another thread, because the first call to a leader sets up the connection to it. */
+    private CompletableFuture<CallResponse> forward(CallRequest request) {
+      return CompletableFuture.completedFuture(calls.proven(request, exchange.principal()))
+          .thenComposeAsync(leader::call, exchange.workers()::background);
+    }
+
+    private void answered(CallResponse response) {
+      if (response.hasError()) {
+        failed(ErrorInfos.toException(response.getError()));
+      } else {
+        finish();
+        then.accept(response);
+      }
+    }
+
+    private void failed(MetadataException failure) {
+      if (attempts.failed(failure) && !exchange.http().hasClientLeft()) {
+        exchange.workers().after(Attempts.PAUSE, () -> exchange.onEventLoop(this::attempt));
+      } else {
+        finish();
+        exchange.fail(attempts.failure());
+      }
+    }
+
+    private void finish() {
+      if (ownId != null) {
+        ids.answered(ownId);
+      }
+    }
   }
 
   /** Adds where and when it was read, or took effect. */

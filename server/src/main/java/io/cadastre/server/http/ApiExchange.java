@@ -1,34 +1,48 @@
 package io.cadastre.server.http;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.cadastre.core.api.proto.Caller;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.call.Principal;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.cadastre.server.http.transport.Exchange;
+import io.cadastre.server.transaction.MetadataExceptions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** One request of the API and the way back to its client. Used by one thread. */
+/** One request of the API and its response. Used by one thread at a time. */
 final class ApiExchange {
   static final String USER = "Cadastre-User";
   static final String GROUPS = "Cadastre-Groups";
   private static final String NOBODY = "nobody";
+  private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
+  private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);
 
-  private final HttpExchange exchange;
-  private final SlowReaders readers;
+  private final Exchange exchange;
+  private final Workers workers;
   private final String groupId;
   private Arguments arguments;
   private Principal principal;
-  private boolean begun;
 
-  ApiExchange(HttpExchange exchange, SlowReaders readers, String groupId) {
+  ApiExchange(Exchange exchange, Workers workers, String groupId) {
     this.exchange = exchange;
-    this.readers = readers;
+    this.workers = workers;
     this.groupId = groupId;
+  }
+
+  Exchange http() {
+    return exchange;
+  }
+
+  Workers workers() {
+    return workers;
   }
 
   /** What the request says, and who sent it: known once it is in order. */
@@ -55,94 +69,87 @@ final class ApiExchange {
   Caller caller() {
     String user = text(USER).orElse(principal.proof() == null ? NOBODY : "");
     Caller.Builder caller = Caller.newBuilder().setUser(user);
-    text(GROUPS)
-        .ifPresent(groups -> caller.addAllGroups(List.of(groups.trim().split("\\s*,\\s*"))));
+    text(GROUPS).ifPresent(groups -> caller.addAllGroups(List.of(COMMA.split(groups.trim()))));
     return caller.build();
   }
 
   /** A header that holds names: in UTF-8 as curl sends it, or else in Latin-1 as Python does. */
   private Optional<String> text(String name) {
-    return header(name)
-        .map(
-            latin1 -> {
-              try {
-                ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(latin1);
-                return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-              } catch (CharacterCodingException notUtf8) {
-                return latin1;
-              }
-            });
+    return header(name).map(ApiExchange::decoded);
+  }
+
+  private static String decoded(String latin1) {
+    return Arguments.utf8(latin1.getBytes(StandardCharsets.ISO_8859_1), latin1.length())
+        .orElse(latin1);
   }
 
   Optional<String> header(String name) {
-    return Optional.ofNullable(exchange.getRequestHeaders().getFirst(name));
+    return Optional.ofNullable(exchange.request().header(name));
   }
 
   void setHeader(String name, String value) {
-    exchange.getResponseHeaders().set(name, value);
+    exchange.setHeader(name, value);
   }
 
-  /** Whether the client has seen a status: then nothing but more of the answer can follow. */
-  boolean hasBegun() {
-    return begun;
+  /** Continues on the connection's event loop. An exception becomes the response. */
+  void onEventLoop(Runnable step) {
+    exchange.execute(() -> run(step));
   }
 
-  /** The whole answer. */
-  void answer(int status, Json json) throws IOException {
-    answer(status, "application/json", (json + "\n").getBytes(StandardCharsets.UTF_8));
+  /**
+   * Continues on a thread that may block, in this user's share. An exception becomes the response.
+   */
+  void onBlockingThread(User user, Runnable step) {
+    workers.blocking(user).execute(() -> run(exchange.isOpen() ? step : exchange::abort));
   }
 
-  /** The whole answer. */
-  void answer(int status, String contentType, byte[] body) throws IOException {
-    begun = true;
-    setHeader("Content-Type", contentType);
+  private void run(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  /** Sends the whole response. */
+  void answer(int status, Json json) {
+    byte[] body = json.toLine();
+    setHeader("Content-Type", "application/json");
     if (status == HttpStatus.UNAUTHORIZED) {
       // RFC 9110, section 15.5.2, requires a challenge.
       setHeader("WWW-Authenticate", "Bearer realm=\"cadastre\"");
     }
-    if (isHead()) {
-      setHeader("Content-Length", Integer.toString(body.length));
-      exchange.sendResponseHeaders(status, -1);
+    exchange.respond(status, body);
+  }
+
+  /** Responds that the client's copy is current. */
+  void answerUnchanged() {
+    exchange.respond(HttpStatus.NOT_MODIFIED, new byte[0]);
+  }
+
+  /** Responds with an error, or disconnects if the response has begun. */
+  void fail(Throwable failure) {
+    if (failure instanceof Refusal refusal) {
+      answer(
+          refusal.status(),
+          ErrorJson.of(new MetadataException(refusal.code(), refusal.getMessage())));
       return;
     }
-    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-    try (OutputStream out = readers.watched(exchange.getResponseBody())) {
-      out.write(body);
+    MetadataException error = MetadataExceptions.unwrap(failure);
+    logIfBug(error);
+    if (exchange.hasBegun()) {
+      exchange.abort();
+      return;
     }
-  }
-
-  /** That the client has it already. */
-  void answerUnchanged() throws IOException {
-    begun = true;
-    exchange.sendResponseHeaders(HttpStatus.NOT_MODIFIED, -1);
-  }
-
-  /**
-   * Begins an answer of lines, each a JSON object; close it.
-   *
-   * @throws HeadAnswered if the client wants only the headers
-   */
-  SlowReaders.Watched lines() throws IOException {
-    begun = true;
-    setHeader("Content-Type", "application/x-ndjson");
-    if (isHead()) {
-      exchange.sendResponseHeaders(HttpStatus.OK, -1);
-      throw new HeadAnswered();
+    if (error.advice().retry() != RetryAdvice.Retry.NEVER) {
+      setHeader("Retry-After", "1");
     }
-    exchange.sendResponseHeaders(HttpStatus.OK, 0);
-    return readers.watched(exchange.getResponseBody());
+    answer(HttpStatus.of(error.code()), ErrorJson.of(error));
   }
 
-  private boolean isHead() {
-    return exchange.getRequestMethod().equals("HEAD");
-  }
-
-  /** Stops the work on a streamed answer whose body nobody wants. */
-  static final class HeadAnswered extends IOException {
-    private static final long serialVersionUID = 1L;
-  }
-
-  static void line(OutputStream out, Json json) throws IOException {
-    out.write((json + "\n").getBytes(StandardCharsets.UTF_8));
+  static void logIfBug(MetadataException error) {
+    if (error.code().fault() == ErrorCode.Fault.BUG) {
+      LOG.error("An HTTP request failed with an internal error", error);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.cadastre.server.call.LeaderCalls;
 import io.cadastre.server.quorum.NodeStatus;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  * @param leaderName its name, as far as this master knows; else empty
  * @param ports HTTP ports of the masters, by name
  * @param hosts of the masters of this cluster, and of proxies in front of them
- * @param catchUp waits until this master shows all that the cluster has answered; throws
+ * @param catchUp completes when this master shows all that the cluster has answered; fails with
  *     UNAVAILABLE if it cannot
  */
 public record ApiSources(
@@ -27,4 +28,4 @@ public record ApiSources(
     Supplier<String> leaderName,
     Supplier<Map<String, HostPort>> ports,
     Supplier<? extends Collection<String>> hosts,
-    Runnable catchUp) {}
+    Supplier<CompletableFuture<Void>> catchUp) {}

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
  */
 final class Arguments {
   private static final long NEVER = -1;
+  private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
   /** In octal: a directory's or a file's, where nobody has more rights than the owner. */
   private static final Pattern USUAL_MODE =
@@ -89,11 +90,11 @@ final class Arguments {
   /**
    * Parses a query.
    *
-   * @param raw as it was sent; null if there is none
+   * @param raw as it was sent
    */
   static Arguments ofQuery(Route route, String raw) {
     Map<String, Object> values = new LinkedHashMap<>();
-    for (String pair : raw == null ? new String[0] : raw.split("&")) {
+    for (String pair : raw.split("&")) {
       if (!pair.isEmpty()) {
         int equals = pair.indexOf('=');
         String name = decoded(equals < 0 ? pair : pair.substring(0, equals), "the query");
@@ -128,7 +129,7 @@ final class Arguments {
   }
 
   private static String decoded(String text, String field) {
-    // The JDK's server turns each byte that was not escaped into one character.
+    // Each byte that was not escaped has become one character.
     byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
     int size = 0;
     int at = 0;
@@ -154,10 +155,21 @@ final class Arguments {
   }
 
   private static String utf8(byte[] bytes, int size, String field) {
+    return utf8(bytes, size).orElseThrow(() -> MetadataException.invalid(field, "is not UTF-8"));
+  }
+
+  /** Empty if the bytes are not UTF-8. */
+  static Optional<String> utf8(byte[] bytes, int size) {
+    // Much faster than a decoder, but it puts the replacement character in place of an error.
+    String text = new String(bytes, 0, size, StandardCharsets.UTF_8);
+    if (text.indexOf(REPLACEMENT_CHARACTER) < 0) {
+      return Optional.of(text);
+    }
     try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, size)).toString();
+      return Optional.of(
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, size)).toString());
     } catch (CharacterCodingException e) {
-      throw MetadataException.invalid(field, "is not UTF-8");
+      return Optional.empty();
     }
   }
 

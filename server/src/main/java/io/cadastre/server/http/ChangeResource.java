@@ -4,7 +4,6 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.json.Json;
-import java.io.IOException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -20,8 +19,11 @@ record ChangeResource(
     BiFunction<Arguments, Done, Json> told)
     implements Route.Resource {
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
-    CallResponse response = calls.change(exchange, request.apply(exchange));
+  public void answer(ApiExchange exchange) {
+    calls.change(exchange, request.apply(exchange), response -> send(exchange, response));
+  }
+
+  private void send(ApiExchange exchange, CallResponse response) {
     Done done = response.getDone();
     exchange.answer(
         HttpStatus.OK,

@@ -12,7 +12,7 @@ final class ClusterRoutes {
     return List.of(quorum(sources), report(sources), recent(recent));
   }
 
-  /** Only descriptions: {@link HttpEndpoint} serves these paths itself, without authentication. */
+  /** Only descriptions: {@link Pages} serves these paths, without authentication. */
   static List<Route> probes() {
     return List.of(
         probe(

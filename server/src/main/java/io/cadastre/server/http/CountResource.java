@@ -5,15 +5,20 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.json.Json;
-import java.io.IOException;
 
 /** What is known below a path. */
 record CountResource(ApiCalls calls) implements Route.Resource {
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
     Count.Builder count = Count.newBuilder().setPath(path).setSync(ReadFields.sync(exchange));
-    CallResponse response = calls.read(exchange, CallRequest.newBuilder().setCount(count));
+    calls.read(
+        exchange,
+        CallRequest.newBuilder().setCount(count),
+        response -> send(exchange, path, response));
+  }
+
+  private static void send(ApiExchange exchange, String path, CallResponse response) {
     CountResult result = response.getCount();
     exchange.answer(
         HttpStatus.OK,

@@ -7,15 +7,23 @@ import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.DifferenceJson;
 import io.cadastre.core.json.ErrorJson;
-import io.cadastre.core.json.Json;
+import io.cadastre.server.call.LeaderCalls;
+import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.transaction.Caller;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InterruptedIOException;
+import java.util.concurrent.ExecutionException;
 
 /** What differs between the namespace and the store, a line each, as the leader finds it. */
-record DiffResource(ApiSources sources) implements Route.Resource {
+final class DiffResource implements Route.Resource {
+  private final ApiSources sources;
+
+  DiffResource(ApiSources sources) {
+    this.sources = sources;
+  }
+
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
     Caller caller =
         sources.calls().caller("", exchange.caller(), exchange.principal(), "diff", path);
@@ -28,63 +36,68 @@ record DiffResource(ApiSources sources) implements Route.Resource {
                     .addAllGroups(caller.groups()))
             .setRecursive(exchange.arguments().flag("recursive"))
             .build();
-    Lines lines = new Lines(exchange, path);
-    try {
-      sources
-          .leader()
-          .diff(
-              request,
-              page -> {
-                sources.calls().authenticator().check(exchange.principal());
-                lines.write(page);
-              });
-    } catch (MetadataException e) {
-      lines.fail(e);
-    } finally {
-      lines.close();
+    exchange.onBlockingThread(caller.share(), () -> compare(exchange, request));
+  }
+
+  private void compare(ApiExchange exchange, DiffRequest request) {
+    Exchange http = exchange.http();
+    http.setHeader("Vary", "Accept-Encoding");
+    try (LineStream out = new LineStream(http)) {
+      try {
+        sources.leader().diff(request, new Lines(exchange, request.getPath(), out));
+        out.end(true);
+      } catch (MetadataException e) {
+        if (!http.hasBegun()) {
+          throw e;
+        }
+        out.add(ErrorJson.of(e));
+        out.end(true);
+      } catch (IOException unwanted) {
+        if (http.request().isHead() && http.isOpen()) {
+          out.end(false);
+        } else {
+          http.abort();
+        }
+      }
     }
   }
 
-  /** The answer, which begins with the first page. */
-  private static final class Lines {
+  /** Sends each page, and waits until the client has room for it. */
+  private final class Lines implements LeaderCalls.Pages {
     private final ApiExchange exchange;
     private final String path;
-    private OutputStream out;
+    private final LineStream out;
     private long count;
 
-    Lines(ApiExchange exchange, String path) {
+    Lines(ApiExchange exchange, String path, LineStream out) {
       this.exchange = exchange;
       this.path = path;
+      this.out = out;
     }
 
-    void write(DiffPage page) throws IOException {
+    @Override
+    public void take(DiffPage page) throws IOException {
+      sources.calls().authenticator().check(exchange.principal());
       if (page.hasError()) {
         throw ErrorInfos.toException(page.getError());
       }
-      if (out == null) {
-        out = exchange.lines();
+      if (exchange.http().request().isHead()) {
+        throw new IOException("The client wants only the headers");
       }
       for (Difference difference : page.getDifferencesList()) {
         count++;
-        ApiExchange.line(out, DifferenceJson.of(difference));
+        out.add(DifferenceJson.of(difference));
       }
       if (page.getLast()) {
-        Json summary = DifferenceJson.summary(path, count, page.getSummary());
-        ApiExchange.line(out, summary.put("end", true));
+        out.add(DifferenceJson.summary(path, count, page.getSummary()).put("end", true));
       }
-      out.flush();
-    }
-
-    void fail(MetadataException error) throws IOException {
-      if (out == null) {
-        throw error;
-      }
-      ApiExchange.line(out, ErrorJson.of(error));
-    }
-
-    void close() throws IOException {
-      if (out != null) {
-        out.close();
+      try {
+        out.flush().get();
+      } catch (ExecutionException e) {
+        throw new IOException(e.getCause());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
       }
     }
   }

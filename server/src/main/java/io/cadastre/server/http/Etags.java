@@ -3,6 +3,7 @@ package io.cadastre.server.http;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.EntryFields;
 import io.cadastre.server.namespace.listing.Listing;
 import java.util.List;
 import java.util.Optional;
@@ -60,17 +61,17 @@ final class Etags {
   }
 
   /** Weak, as when an entry was compared with its store is no change. */
-  static String of(Listing listing) {
-    return "W/\"" + head(listing) + listing.view().stateIndex() + tail(listing) + "\"";
+  static String of(Listing listing, EntryFields fields) {
+    return "W/\"" + head(listing) + listing.view().stateIndex() + tail(listing, fields) + "\"";
   }
 
   /** The tag in `If-None-Match` that still holds, if one does. Before the first page. */
-  static Optional<String> unchanged(String header, Listing listing) {
+  static Optional<String> unchanged(String header, Listing listing, EntryFields fields) {
     if (tags(header).anyMatch(ANY::equals)) {
-      return Optional.of(of(listing));
+      return Optional.of(of(listing, fields));
     }
     String head = "\"" + head(listing);
-    String tail = tail(listing) + "\"";
+    String tail = tail(listing, fields) + "\"";
     return tags(header)
         .filter(tag -> tag.startsWith(head) && tag.endsWith(tail))
         .map(
@@ -87,8 +88,9 @@ final class Etags {
     return listing.inodeId() + "-";
   }
 
-  private static String tail(Listing listing) {
-    return "-" + listing.view().groupId();
+  /** Another selection of fields is another representation, but another encoding is not. */
+  private static String tail(Listing listing, EntryFields fields) {
+    return "-" + listing.view().groupId() + (fields.key().isEmpty() ? "" : "+" + fields.key());
   }
 
   private static Stream<String> tags(String header) {

@@ -68,7 +68,17 @@ final class FileRoutes {
                         Field.Type.TEXT,
                         "Resumes after this entry, given as a name or an absolute path. A resumed"
                             + " listing does not sync the directory.")
-                    .alsoNamed("after", "start-after")),
+                    .alsoNamed("after", "start-after"),
+                optional(
+                    "fields",
+                    Field.Type.TEXT,
+                    "The fields of each entry, separated by commas. `path` is always included; all"
+                        + " other fields are left out unless they are named."),
+                optional(
+                    "allowNewerView",
+                    Field.Type.FLAG,
+                    "If the listing's view expires, continues on a newer state instead of"
+                        + " failing.")),
             new ListResource(sources.calls()))
         .returns(FileSchemas.ENTRY, FileSchemas.LIST_END)
         .example(
@@ -83,7 +93,8 @@ final class FileRoutes {
                  "childrenSynced":null,"changeIndex":1007,"xattrs":[]}
                 """,
             """
-                {"end":true,"entries":1,"stateIndex":1042,"node":"m1","epoch":1,"ageMillis":0}
+                {"end":true,"entries":1,"truncated":true,"stateIndex":1042,"node":"m1","epoch":1,
+                 "ageMillis":0}
                 """);
   }
 

@@ -65,7 +65,13 @@ final class FileSchemas {
       Schema.object("ListEnd", "The last line of a complete listing.")
           .including(CommonSchemas.READ_INFO)
           .has("end", BOOLEAN, "Always true.")
-          .has("entries", INTEGER, "The number of entries in the response.");
+          .has("entries", INTEGER, "The number of entries in the response.")
+          .has("truncated", BOOLEAN, "True if `limit` ended the listing before its last entry.")
+          .optional(
+              "resumed",
+              BOOLEAN,
+              "True if the listing continued on a newer state (`allowNewerView`). `stateIndex` is"
+                  + " then that of its start.");
 
   static final Schema COUNT =
       Schema.object("Count", "The totals of a subtree.")

@@ -1,69 +1,30 @@
 package io.cadastre.server.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.server.http.transport.Exchange;
+import io.cadastre.server.http.transport.HttpListener;
+import io.cadastre.server.http.transport.Limits;
+import io.cadastre.server.http.transport.Peer;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP port of a master: {@code /metrics} in Prometheus text, {@code /health} as JSON, {@code
- * /health/live}, {@code /health/ready} and {@code /health/leader} as 200 or 503 for probes and load
- * balancers, the {@link Api}, and the {@link WebPage} over it. It runs on threads of its own with a
- * bounded queue; what does not fit is disconnected, so that a flood of requests costs a master
- * nothing else.
+ * The HTTP port of a master. It passes each request to the {@link Api} or, for probes, metrics and
+ * the web page, to {@link Pages}.
  */
 public final class HttpEndpoint implements AutoCloseable {
-  /** Threads that the API leaves to probes and metrics. */
-  private static final int PROBE_THREADS = 4;
-
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final long LOOK_MILLIS = 5_000;
-  private static final int QUEUED_CONNECTIONS = 64;
-  private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
-
-  static {
-    // The JDK's server waits for ever for a request to be sent, on one of our few threads, and
-    // offers a limit (in seconds) as a system property only.
-    defaultProperty("sun.net.httpserver.maxReqTime", "10");
-    // Else each answer on a kept connection waits 40 ms for the client's acknowledgement.
-    defaultProperty("sun.net.httpserver.nodelay", "true");
-    // Beyond 200 it would close connections that engines with many workers keep.
-    defaultProperty("sun.net.httpserver.maxIdleConnections", "2000");
-  }
-
-  private final HttpServer server;
-  private final ThreadPoolExecutor executor;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "http-timer"));
+  private final Workers workers;
+  private final Pages pages;
   private final Api api;
-  private final Map<String, Supplier<HttpAnswer>> routes = new TreeMap<>();
+  private HttpListener listener;
 
   /**
    * What is served.
@@ -72,43 +33,23 @@ public final class HttpEndpoint implements AutoCloseable {
    */
   public record Sources(Metrics metrics, HealthSource health, Optional<ApiSources> api) {}
 
-  private HttpEndpoint(HttpServer server, int threads, Sources sources) {
-    this.server = server;
-    SlowReaders readers = new SlowReaders(PATIENCE);
-    timer.scheduleWithFixedDelay(readers::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+  private HttpEndpoint(int threads, Sources sources) {
+    workers = new Workers(threads - Pages.THREADS);
+    pages = new Pages(sources);
     RecentRates recent = new RecentRates(sources.metrics());
-    timer.scheduleAtFixedRate(
-        recent::sample, RecentRates.PERIOD_SECONDS, RecentRates.PERIOD_SECONDS, TimeUnit.SECONDS);
-    this.api =
+    api =
         sources
             .api()
-            .map(
-                served ->
-                    new Api(served, Routes.of(served, recent), readers, threads - PROBE_THREADS))
+            .map(served -> new Api(served, Routes.of(served, recent), workers))
             .orElse(null);
-    HealthSource source = sources.health();
-    AtomicInteger started = new AtomicInteger();
-    this.executor =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(QUEUED_CONNECTIONS),
-            task -> daemon(task, "http-" + started.incrementAndGet()));
-    executor.allowCoreThreadTimeOut(true);
-    if (api != null) {
-      routes.putAll(WebPage.routes());
-      routes.put("/openapi.json", () -> new HttpAnswer(200, "application/json", OpenApi.TEXT));
-    }
-    routes.put(
-        "/metrics",
-        () ->
-            new HttpAnswer(200, PrometheusText.CONTENT_TYPE, PrometheusText.of(sources.metrics())));
-    routes.put("/health", () -> new HttpAnswer(200, "application/json", source.health().toJson()));
-    routes.put("/health/live", () -> probe(source.health().live(), "live"));
-    routes.put("/health/ready", () -> probe(source.health().ready(), "ready"));
-    routes.put("/health/leader", () -> probe(source.health().leader(), "leader"));
+    workers.every(Duration.ofSeconds(RecentRates.PERIOD_SECONDS), recent::sample);
+    workers.every(Duration.ofMillis(500), pages::dropOverdue);
+  }
+
+  /** As below, with the default limit on connections. */
+  public static HttpEndpoint start(
+      InetSocketAddress address, Optional<ReloadingTls> tls, int threads, Sources sources) {
+    return start(address, tls, threads, ConfigKeys.HTTP_CONNECTIONS_MAX.defaultValue(), sources);
   }
 
   /**
@@ -116,133 +57,88 @@ public final class HttpEndpoint implements AutoCloseable {
    *
    * @param address where to listen; port 0 chooses a free one
    * @param tls serves HTTPS; empty: HTTP
-   * @param threads that answer; more than 4
+   * @param threads for the requests that may block; at least 8
+   * @param connections how many may be open
    * @throws MetadataException INVALID_ARGUMENT if the address cannot be bound
    */
   public static HttpEndpoint start(
-      InetSocketAddress address, Optional<ReloadingTls> tls, int threads, Sources sources) {
-    HttpServer server;
+      InetSocketAddress address,
+      Optional<ReloadingTls> tls,
+      int threads,
+      int connections,
+      Sources sources) {
+    HttpEndpoint endpoint = new HttpEndpoint(threads, sources);
     try {
-      server =
-          tls.isPresent()
-              ? encrypted(address, tls.get())
-              : HttpServer.create(address, QUEUED_CONNECTIONS);
-    } catch (BindException e) {
-      throw cannotListen(
-          address,
-          e.getMessage() + "; stop the process that uses it, or choose another HTTP port",
-          e);
+      endpoint.listener =
+          HttpListener.start(
+              address,
+              tls,
+              Limits.of(connections),
+              sources.metrics(),
+              peer -> endpoint.new Dispatcher(peer));
+      return endpoint;
     } catch (IOException e) {
-      throw cannotListen(address, e.toString(), e);
-    }
-    HttpEndpoint endpoint = new HttpEndpoint(server, threads, sources);
-    server.setExecutor(endpoint.executor);
-    server.createContext("/", endpoint::handle);
-    server.start();
-    return endpoint;
-  }
-
-  private static HttpServer encrypted(InetSocketAddress address, ReloadingTls tls)
-      throws IOException {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          new KeyManager[] {tls.keyManager()}, new TrustManager[] {tls.trustManager()}, null);
-      HttpsServer server = HttpsServer.create(address, QUEUED_CONNECTIONS);
-      // A session that is resumed has no check of the client's certificate.
-      context.getServerSessionContext().setSessionTimeout(1);
-      server.setHttpsConfigurator(
-          new HttpsConfigurator(context) {
-            @Override
-            public void configure(HttpsParameters parameters) {
-              SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
-              wanted.setWantClientAuth(true);
-              parameters.setSSLParameters(wanted);
-            }
-          });
-      return server;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be used: " + e.getMessage(), e);
-    }
-  }
-
-  private static MetadataException cannotListen(
-      InetSocketAddress address, String why, Exception cause) {
-    return new MetadataException(
-            ErrorCode.INVALID_ARGUMENT, "Cannot listen for HTTP on " + address + ": " + why, cause)
-        .with("field", "cadastre.cluster.members");
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
-
-  private static void defaultProperty(String name, String value) {
-    if (System.getProperty(name) == null) {
-      System.setProperty(name, value);
+      endpoint.stopThreads();
+      String why =
+          e instanceof BindException
+              ? e.getMessage() + "; stop the process that uses it, or choose another HTTP port"
+              : e.toString();
+      throw new MetadataException(
+              ErrorCode.INVALID_ARGUMENT, "Cannot listen for HTTP on " + address + ": " + why, e)
+          .with("field", "cadastre.cluster.members");
     }
   }
 
   /** Where it listens. */
   public InetSocketAddress address() {
-    return server.getAddress();
+    return listener.address();
   }
 
   /** Closes the port; requests that are being answered are cut off. */
   @Override
   public void close() {
-    server.stop(0);
-    executor.shutdownNow();
-    timer.shutdownNow();
+    listener.close();
+    stopThreads();
   }
 
-  private static HttpAnswer probe(boolean claim, String name) {
-    return claim ? HttpAnswer.plain(200, name) : HttpAnswer.plain(503, "not " + name);
+  private void stopThreads() {
+    pages.close();
+    workers.close();
   }
 
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      exchange.getResponseHeaders().set("Content-Security-Policy", WebPage.POLICY);
-      exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-      if (api != null && exchange.getRequestURI().getPath().startsWith(Api.PREFIX)) {
-        api.handle(exchange);
-        return;
-      }
-      String method = exchange.getRequestMethod();
-      HttpAnswer answer = answer(method, exchange.getRequestURI().getPath());
-      byte[] body = answer.body();
-      exchange.getResponseHeaders().set("Content-Type", answer.contentType());
-      if (answer.status() == 405) {
-        exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-      }
-      if (method.equals("HEAD")) {
-        exchange.getResponseHeaders().set("Content-Length", String.valueOf(body.length));
-        exchange.sendResponseHeaders(answer.status(), -1);
+  private static void protect(Exchange exchange) {
+    exchange.setHeader("Cache-Control", "no-store");
+    exchange.setHeader("Content-Security-Policy", WebPage.POLICY);
+    exchange.setHeader("X-Content-Type-Options", "nosniff");
+  }
+
+  /** The handler of one connection. */
+  private final class Dispatcher implements HttpListener.Handler {
+    private final Sender sender;
+
+    Dispatcher(Peer peer) {
+      sender = new Sender(peer);
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
+      protect(exchange);
+      if (api != null && exchange.request().path().startsWith(Api.PREFIX)) {
+        api.handle(exchange, sender);
       } else {
-        exchange.sendResponseHeaders(answer.status(), body.length);
-        try (OutputStream out = exchange.getResponseBody()) {
-          out.write(body);
-        }
+        pages.handle(exchange);
       }
     }
-  }
 
-  private HttpAnswer answer(String method, String path) {
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      return HttpAnswer.plain(405, "This path accepts only GET and HEAD");
-    }
-    Supplier<HttpAnswer> route = routes.get(path);
-    if (route == null) {
-      return HttpAnswer.plain(404, "Not found; try one of " + String.join(", ", routes.keySet()));
-    }
-    try {
-      return route.get();
-    } catch (RuntimeException e) {
-      LOG.error("An HTTP request failed, path={}", path, e);
-      return HttpAnswer.plain(500, "Internal error; the master's log has the cause");
+    @Override
+    public void reject(Exchange exchange, int status, String reason) {
+      protect(exchange);
+      ApiExchange response = new ApiExchange(exchange, workers, "");
+      if (status == HttpStatus.of(ErrorCode.BUSY)) {
+        response.fail(new MetadataException(ErrorCode.BUSY, reason));
+      } else {
+        response.answer(status, ErrorJson.of(new MetadataException(ErrorCode.UNSUPPORTED, reason)));
+      }
     }
   }
 }

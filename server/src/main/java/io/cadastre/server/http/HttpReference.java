@@ -45,7 +45,8 @@ public final class HttpReference {
           {"error":{"code":"NOT_FOUND","message":"...","context":{...},"retry":"never","outcome":"failed"}}
 
       Branch on `code`, and [retry](../clients/http.md#retries) according to `retry` and `outcome`. If a retry may help, the response has
-      a `Retry-After` header. An invalid HTTP request gets the code UNSUPPORTED with the status 404 (unknown route), 405
+      a `Retry-After` header. An invalid HTTP request gets the code UNSUPPORTED with the status 400 (malformed),
+      414 or 431 (URL or headers too large), 404 (unknown route), 405
       (method), 415 (content type) or 421 (host name).
 
       | status | `retry` | `outcome` | codes |

@@ -2,27 +2,22 @@ package io.cadastre.server.http;
 
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
-import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.config.NearestName;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.json.ErrorJson;
-import io.cadastre.core.json.Json;
-import io.cadastre.core.json.StatusLines;
+import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.call.Calls;
-import io.cadastre.server.call.Principal;
-import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.MetadataExceptions;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A listing: a line for each entry, straight from the stored pages, and a last one that says how
  * many there were. An answer without that line was cut off.
  */
 final class ListResource implements Route.Resource {
-  private static final String WHAT = "list";
+  /** Selects fields like the parameter, which masters of earlier releases refuse. */
+  static final String FIELDS_HEADER = "Cadastre-Fields";
 
   private final Calls calls;
 
@@ -31,62 +26,45 @@ final class ListResource implements Route.Resource {
   }
 
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     ListRequest request = request(exchange);
+    ListResponse.Options options =
+        new ListResponse.Options(fields(exchange), exchange.arguments().flag("allowNewerView"));
     Caller caller =
-        calls.caller("", request.getCaller(), exchange.principal(), WHAT, request.getPath());
-    long start = System.nanoTime();
-    String result = "LEFT";
-    try (Listing listing = calls.list(request, caller).join()) {
-      Optional<String> unchanged =
-          exchange.header(Etags.IF_NONE_MATCH).flatMap(tags -> Etags.unchanged(tags, listing));
-      if (unchanged.isPresent()) {
-        exchange.setHeader(Etags.ETAG, unchanged.get());
-        exchange.answerUnchanged();
-        result = "OK";
-        return;
-      }
-      // Before the answer begins: what fails by then has a status of its own.
-      byte[] page = listing.nextPage();
-      exchange.setHeader(Etags.ETAG, Etags.of(listing));
-      try (SlowReaders.Watched out = exchange.lines()) {
-        // Who takes a little now and then may not keep the view either.
-        listing.onOverdue(out::cutOff);
-        result = write(listing, page, exchange.principal(), out);
-      }
-    } catch (RuntimeException e) {
-      result = MetadataExceptions.unwrap(e).code().name();
-      throw e;
-    } finally {
-      calls.audit().write(caller, WHAT, request.getPath(), result, System.nanoTime() - start);
-    }
+        calls.caller(
+            "",
+            request.getCaller(),
+            exchange.principal(),
+            ListResponse.AUDIT_NAME,
+            request.getPath());
+    new ListResponse(calls, exchange, request, caller, options).start();
   }
 
-  /** Returns how it ended, for the audit log. */
-  private String write(Listing listing, byte[] first, Principal principal, OutputStream out)
-      throws IOException {
-    StatusLines lines = new StatusLines(listing.directory().toString());
-    try {
-      lines.write(first, out);
-      while (!listing.isComplete()) {
-        if (!listing.isLive()) {
-          throw new MetadataException(
-              ErrorCode.VIEW_EXPIRED, "The listing's view has expired; resume it with startAfter");
-        }
-        out.flush();
-        calls.authenticator().check(principal);
-        lines.write(listing.nextPage(), out);
+  /** The header may name fields of later releases, so only the parameter is checked. */
+  private static EntryFields fields(ApiExchange exchange) {
+    List<String> names = names(exchange.arguments().text("fields"));
+    for (String name : names) {
+      if (!EntryFields.NAMES.contains(name)) {
+        throw MetadataException.invalid(
+            "fields",
+            "an entry has no field '"
+                + name
+                + "'; "
+                + NearestName.of(name, EntryFields.NAMES)
+                    .map(nearest -> "did you mean '" + nearest + "'?")
+                    .orElse("it has " + String.join(", ", EntryFields.NAMES)));
       }
-      ApiExchange.line(
-          out,
-          ApiCalls.served(
-              Json.object().put("end", true).put("entries", listing.sent()), listing.served()));
-      return "OK";
-    } catch (RuntimeException e) {
-      MetadataException error = MetadataExceptions.unwrap(e);
-      ApiExchange.line(out, ErrorJson.of(error));
-      return error.code().name();
     }
+    if (names.isEmpty()) {
+      names = names(exchange.header(FIELDS_HEADER).orElse(""));
+    }
+    return names.isEmpty() ? EntryFields.ALL : EntryFields.of(names);
+  }
+
+  private static List<String> names(String text) {
+    return text.isEmpty()
+        ? List.of()
+        : Stream.of(text.split(",")).map(String::strip).filter(name -> !name.isEmpty()).toList();
   }
 
   private static ListRequest request(ApiExchange exchange) {

@@ -8,18 +8,23 @@ import io.cadastre.core.api.proto.StartLoad;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.LoadJson;
-import java.io.IOException;
 
 /** Loads, schedules, and what is held back. */
 record LoadsResource(ApiCalls calls) implements Route.Resource {
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     Arguments arguments = exchange.arguments();
     ListTasks.Builder list =
         ListTasks.newBuilder()
             .setTaskId(arguments.count("id").orElse(0L))
             .setEndedMax((int) Math.min(Integer.MAX_VALUE, arguments.count("ended").orElse(0L)));
-    TaskList tasks = calls.look(exchange, CallRequest.newBuilder().setListTasks(list)).getTasks();
+    calls.look(
+        exchange,
+        CallRequest.newBuilder().setListTasks(list),
+        response -> send(exchange, response.getTasks()));
+  }
+
+  private static void send(ApiExchange exchange, TaskList tasks) {
     exchange.answer(
         HttpStatus.OK,
         Json.object()

@@ -12,16 +12,19 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.MountJson;
-import java.io.IOException;
 import java.util.List;
 
 /** The mount table, and its changes. */
 record MountsResource(ApiCalls calls) implements Route.Resource {
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
-    CallResponse response =
-        calls.look(
-            exchange, CallRequest.newBuilder().setListMounts(ListMounts.getDefaultInstance()));
+  public void answer(ApiExchange exchange) {
+    calls.look(
+        exchange,
+        CallRequest.newBuilder().setListMounts(ListMounts.getDefaultInstance()),
+        response -> send(exchange, response));
+  }
+
+  private static void send(ApiExchange exchange, CallResponse response) {
     exchange.answer(
         HttpStatus.OK,
         Json.object().putAll("mounts", response.getMounts().getMountsList(), MountJson::of));

@@ -1,7 +1,7 @@
 package io.cadastre.server.http;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.server.http.transport.Request;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -13,30 +13,29 @@ import java.util.regex.Pattern;
  */
 final class Origins {
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-fA-F:.%]+\\]");
-  private static final Pattern PORT = Pattern.compile(":[0-9]+$");
 
   private Origins() {}
 
   /**
+   * @param loopback whether the request was sent to a loopback address
    * @param hosts names of masters and of proxies in front of them
    * @throws Refusal with 421 or 403
    */
-  static void check(HttpExchange exchange, Supplier<? extends Collection<String>> hosts) {
-    String asked = exchange.getRequestHeaders().getFirst("Host");
-    String origin = exchange.getRequestHeaders().getFirst("Origin");
+  static void check(
+      Request request, boolean loopback, Supplier<? extends Collection<String>> hosts) {
+    String asked = request.header("Host");
+    String origin = request.header("Origin");
     if (origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(asked)) {
       throw new Refusal(
           HttpStatus.FORBIDDEN, "Cross-origin requests from " + origin + " are not allowed");
     }
-    if (asked == null || !exchange.getLocalAddress().getAddress().isLoopbackAddress()) {
+    if (asked == null || !loopback) {
       return;
     }
-    String host = PORT.matcher(asked).replaceFirst("").toLowerCase(Locale.ROOT);
-    if (!ADDRESS.matcher(host).matches()
-        && !host.equals("localhost")
-        && hosts.get().stream()
-            .map(name -> PORT.matcher(name).replaceFirst(""))
-            .noneMatch(host::equalsIgnoreCase)) {
+    String host = withoutPort(asked).toLowerCase(Locale.ROOT);
+    if (!host.equals("localhost")
+        && !ADDRESS.matcher(host).matches()
+        && hosts.get().stream().map(Origins::withoutPort).noneMatch(host::equalsIgnoreCase)) {
       throw new Refusal(
           HttpStatus.MISDIRECTED,
           "'"
@@ -44,5 +43,15 @@ final class Origins {
               + "' is not a host name of this master; use localhost or its address, or add the name to "
               + ConfigKeys.HTTP_HOSTS.name());
     }
+  }
+
+  private static String withoutPort(String host) {
+    int colon = host.length() - 1;
+    while (colon >= 0 && host.charAt(colon) >= '0' && host.charAt(colon) <= '9') {
+      colon--;
+    }
+    return colon >= 0 && colon < host.length() - 1 && host.charAt(colon) == ':'
+        ? host.substring(0, colon)
+        : host;
   }
 }

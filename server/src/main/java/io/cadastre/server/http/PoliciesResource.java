@@ -10,33 +10,34 @@ import io.cadastre.core.api.proto.SetPolicy;
 import io.cadastre.core.api.proto.UnsetPolicy;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.PolicyJson;
-import java.io.IOException;
 
 /** Settings of paths, and their changes. */
 record PoliciesResource(ApiCalls calls) implements Route.Resource {
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
     if (exchange.arguments().flag("effective")) {
-      CallResponse response =
-          calls.look(
-              exchange,
-              CallRequest.newBuilder()
-                  .setEffectivePolicy(EffectivePolicy.newBuilder().setPath(path)));
-      exchange.answer(
-          HttpStatus.OK,
-          Json.object()
-              .put("path", path)
-              .putAll("properties", response.getEffective().getPropertiesList(), PolicyJson::of));
-      return;
+      calls.look(
+          exchange,
+          CallRequest.newBuilder().setEffectivePolicy(EffectivePolicy.newBuilder().setPath(path)),
+          response -> exchange.answer(HttpStatus.OK, effective(path, response)));
+    } else {
+      calls.look(
+          exchange,
+          CallRequest.newBuilder().setListPolicies(ListPolicies.newBuilder().setPath(path)),
+          response -> exchange.answer(HttpStatus.OK, policies(response)));
     }
-    CallResponse response =
-        calls.look(
-            exchange,
-            CallRequest.newBuilder().setListPolicies(ListPolicies.newBuilder().setPath(path)));
-    exchange.answer(
-        HttpStatus.OK,
-        Json.object().putAll("policies", response.getPolicies().getPoliciesList(), PolicyJson::of));
+  }
+
+  private static Json effective(String path, CallResponse response) {
+    return Json.object()
+        .put("path", path)
+        .putAll("properties", response.getEffective().getPropertiesList(), PolicyJson::of);
+  }
+
+  private static Json policies(CallResponse response) {
+    return Json.object()
+        .putAll("policies", response.getPolicies().getPoliciesList(), PolicyJson::of);
   }
 
   static CallRequest.Builder set(ApiExchange exchange) {

@@ -2,14 +2,18 @@ package io.cadastre.server.http;
 
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.json.QuorumJson;
-import java.io.IOException;
 
 /** The members, as the leader sees them; without one as this master does. */
 record QuorumResource(ApiSources sources) implements Route.Resource {
   private static final String LEADER = "LEADER";
 
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
+    exchange.onBlockingThread(
+        sources.calls().user(exchange.caller(), exchange.principal()), () -> send(exchange));
+  }
+
+  private void send(ApiExchange exchange) {
     boolean leads = sources.status().info().getRole().equals(LEADER);
     QuorumInfo quorum =
         (leads

@@ -1,14 +1,13 @@
 package io.cadastre.server.http;
 
 import io.cadastre.server.call.Right;
-import java.io.IOException;
 import java.util.List;
 
 /**
  * One method at one path of the API.
  *
  * @param right who may send the request
- * @param streams whether the response is a stream of lines, of which only a few may run at a time
+ * @param streams whether the response is a stream of lines
  */
 record Route(
     String method,
@@ -22,11 +21,10 @@ record Route(
   @FunctionalInterface
   interface Resource {
     /**
-     * Called on a thread that may block. An exception becomes the response, unless one has begun.
-     *
-     * @throws IOException if the client does not read the response
+     * Called on an event loop, so it must not block. It responds now or later. An exception becomes
+     * the response.
      */
-    void answer(ApiExchange exchange) throws IOException;
+    void answer(ApiExchange exchange);
   }
 
   /**

@@ -4,7 +4,6 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.json.StatusJson;
-import java.io.IOException;
 
 /** All that is known of a path. */
 final class StatusResource implements Route.Resource {
@@ -15,14 +14,17 @@ final class StatusResource implements Route.Resource {
   }
 
   @Override
-  public void answer(ApiExchange exchange) throws IOException {
+  public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
-    CallResponse response =
-        calls.read(
-            exchange,
-            CallRequest.newBuilder()
-                .setGetStatus(
-                    GetStatus.newBuilder().setPath(path).setSync(ReadFields.sync(exchange))));
+    GetStatus.Builder status =
+        GetStatus.newBuilder().setPath(path).setSync(ReadFields.sync(exchange));
+    calls.read(
+        exchange,
+        CallRequest.newBuilder().setGetStatus(status),
+        response -> send(exchange, path, response));
+  }
+
+  private static void send(ApiExchange exchange, String path, CallResponse response) {
     String etag = Etags.of(response.getStatus(), exchange.groupId());
     exchange.setHeader(Etags.ETAG, etag);
     if (exchange

@@ -11,7 +11,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutPeer;
-import io.cadastre.server.testing.JdkServers;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class BadClustersTest {
   static {
-    JdkServers.configure();
   }
 
   private static TestMaster london;

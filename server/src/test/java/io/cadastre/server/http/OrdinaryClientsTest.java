@@ -69,6 +69,28 @@ class OrdinaryClientsTest {
   }
 
   @Test
+  void everyFormOfATargetReachesItsRoute() throws IOException {
+    for (String target :
+        List.of(
+            "http://localhost/v1/status?path=/",
+            "/v1/%73tatus?path=/",
+            "/v1/status?path=/#fragment",
+            "/v1/status?&path=%2f&",
+            "/v1/status?path=/" + "&".repeat(300_000))) {
+      assertThat(get(target)).startsWith("HTTP/1.1 200").contains("{\"path\":\"/\",");
+    }
+    assertThat(get("/v1/status?path=/{à|€}")).startsWith("HTTP/1.1 404").contains("/{à|€}");
+  }
+
+  @Test
+  @Tag("bad-input:http.malformed")
+  void aSpaceInTheTargetDoesNotShortenThePath() throws IOException {
+    assertThat(get("/v1/status?path=/données 2"))
+        .startsWith("HTTP/1.1 400")
+        .contains("UNSUPPORTED", "percent-encoded");
+  }
+
+  @Test
   void aUserNameIsReadInUtf8AndInLatin1() throws Exception {
     assertThat(api.post("mkdir", "{\"path\":\"/open\"}")).isEqualTo("OK");
     assertThat(api.post("attributes", "{\"path\":\"/open\",\"mode\":\"0777\"}")).isEqualTo("OK");

@@ -30,7 +30,6 @@ import javax.net.ssl.SSLContext;
 /** An OpenID Connect issuer on this machine, which can also hang, or be away. Thread-safe. */
 public final class TestIssuer implements AutoCloseable {
   static {
-    JdkServers.configure();
   }
 
   private final ExecutorService threads = Executors.newCachedThreadPool();

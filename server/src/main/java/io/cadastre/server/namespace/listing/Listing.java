@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountTable;
@@ -35,6 +36,7 @@ public final class Listing implements AutoCloseable {
   private final PageWriter writer = new PageWriter();
   private boolean started;
   private boolean complete;
+  private boolean exhausted;
   private boolean closed;
   private long sent;
 
@@ -103,6 +105,7 @@ public final class Listing implements AutoCloseable {
     }
     sent += writer.entries();
     views.sent(lease, writer.entries());
+    exhausted = !more;
     // More than the limit if a later request has a lower one: that is an end too.
     complete = !more || sent >= limit;
     ByteString resume = ByteString.EMPTY;
@@ -168,6 +171,24 @@ public final class Listing implements AutoCloseable {
     return complete;
   }
 
+  /** After the last page: whether the limit has left entries out. Call it at most once. */
+  public boolean isTruncated() {
+    try {
+      return !exhausted && walk.next();
+    } catch (MetadataException e) {
+      // The next entry would be in a directory that the caller may not read.
+      if (e.code() == ErrorCode.PERMISSION_DENIED) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  /** After a page that is not the last: a token that resumes after it, on a new view. */
+  public ByteString position() {
+    return token.clone().clearViewId().build().toByteString();
+  }
+
   /** The view that is listed. */
   public AppliedView view() {
     return lease.view();
@@ -194,6 +215,12 @@ public final class Listing implements AutoCloseable {
 
   public long sent() {
     return sent;
+  }
+
+  /** Closes it without keeping the view for a client that may resume. */
+  public void discard() {
+    complete = true;
+    close();
   }
 
   @Override

@@ -10,11 +10,23 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ApiCallsTest {
+class AttemptsTest {
+  /** Makes attempts, each of which fails, as long as they are wanted. */
+  private static void repeated(
+      CallRequest request, Function<CallRequest, MetadataException> attempt, long endNanos) {
+    Attempts attempts = new Attempts(request, endNanos);
+    boolean again = true;
+    while (again) {
+      again = attempts.failed(attempt.apply(attempts.next()));
+    }
+    throw attempts.failure();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "OUTCOME_UNKNOWN, BUSY, OUTCOME_UNKNOWN",
@@ -30,10 +42,10 @@ class ApiCallsTest {
 
     assertThatThrownBy(
             () ->
-                ApiCalls.repeated(
+                repeated(
                     CallRequest.getDefaultInstance(),
                     request -> {
-                      throw new MetadataException(answers.next(), "no");
+                      return new MetadataException(answers.next(), "no");
                     },
                     end))
         .isInstanceOfSatisfying(MetadataException.class, e -> assertThat(e.code()).isEqualTo(told));
@@ -47,11 +59,11 @@ class ApiCallsTest {
 
     assertThatThrownBy(
             () ->
-                ApiCalls.repeated(
+                repeated(
                     CallRequest.newBuilder().setOnlyAttempt(true).build(),
                     request -> {
                       onlyAttempt.add(request.getOnlyAttempt());
-                      throw new MetadataException(answers.next(), "no");
+                      return new MetadataException(answers.next(), "no");
                     },
                     System.nanoTime() + TimeUnit.MINUTES.toNanos(1)))
         .isInstanceOf(MetadataException.class);

@@ -1,0 +1,251 @@
+package io.cadastre.server.http;
+
+import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.ListRequest;
+import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.EntryFields;
+import io.cadastre.core.json.ErrorJson;
+import io.cadastre.core.json.Json;
+import io.cadastre.core.json.StatusLines;
+import io.cadastre.server.call.Calls;
+import io.cadastre.server.http.transport.Exchange;
+import io.cadastre.server.namespace.listing.Listing;
+import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Sends one listing. Each page is a task of the scan pool, and the next task starts when the socket
+ * has accepted the page, so a slow reader holds one page and no thread.
+ *
+ * <p>The steps form one chain, which ends in {@link #finish}; no two of them run concurrently.
+ * Between two steps the listing is parked. Whichever thread takes it from there owns it: the next
+ * step, or a thread that releases the view because it has expired or the connection is closed.
+ */
+final class ListResponse {
+  static final String AUDIT_NAME = "list";
+
+  /**
+   * @param allowNewerView whether to continue on a newer state when the view expires
+   */
+  record Options(EntryFields fields, boolean allowNewerView) {}
+
+  private final Calls calls;
+  private final ApiExchange api;
+  private final Exchange http;
+  private final ListRequest request;
+  private final Caller caller;
+  private final Options options;
+  private final LineStream out;
+  private final long startNanos = System.nanoTime();
+  private final AtomicReference<Open> parked = new AtomicReference<>();
+
+  /** Of the first view; null until the first page is read. */
+  private ServedAt served;
+
+  private ByteString position = ByteString.EMPTY;
+  private boolean resumed;
+
+  /** A listing with the buffer for its pages, which is released with it. */
+  private record Open(Listing listing, StatusLines lines) {}
+
+  ListResponse(Calls calls, ApiExchange api, ListRequest request, Caller caller, Options options) {
+    this.calls = calls;
+    this.api = api;
+    this.http = api.http();
+    this.request = request;
+    this.caller = caller;
+    this.options = options;
+    this.out = new LineStream(http);
+  }
+
+  void start() {
+    http.onLeave(
+        () -> {
+          if (!http.isOpen()) {
+            release(parked.getAndSet(null));
+          }
+        });
+    open(request);
+  }
+
+  private void open(ListRequest wanted) {
+    calls
+        .list(wanted, caller)
+        .whenComplete(
+            (listing, failure) -> {
+              if (failure != null) {
+                fail(failure);
+                return;
+              }
+              String directory = listing.directory().toString();
+              parked.set(new Open(listing, new StatusLines(directory, options.fields())));
+              schedule(true);
+            });
+  }
+
+  private void schedule(boolean newView) {
+    if (!http.isOpen()) {
+      disconnected();
+      return;
+    }
+    try {
+      calls.scans(caller).execute(() -> step(newView));
+    } catch (RejectedExecutionException e) {
+      fail(e);
+    }
+  }
+
+  private void step(boolean newView) {
+    Open open = parked.getAndSet(null);
+    try {
+      if (!http.isOpen()) {
+        close(open);
+        disconnected();
+      } else if (open == null || (!newView && !open.listing().isLive())) {
+        expired(open);
+      } else if (served != null || !answerIfUnchanged(open)) {
+        sendPage(open, newView);
+      }
+    } catch (IOException | RuntimeException e) {
+      close(open);
+      report(MetadataExceptions.unwrap(e));
+    }
+  }
+
+  private void expired(Open open) {
+    if (!options.allowNewerView()) {
+      if (open != null) {
+        open.listing().checkLive();
+      }
+      throw new MetadataException(
+          ErrorCode.VIEW_EXPIRED, "The listing's view has expired; resume it with startAfter");
+    }
+    close(open);
+    resumed = true;
+    open(request.toBuilder().setAllowNewerView(true).setResumeToken(position).build());
+  }
+
+  private boolean answerIfUnchanged(Open open) {
+    Optional<String> unchanged =
+        api.header(Etags.IF_NONE_MATCH)
+            .flatMap(tags -> Etags.unchanged(tags, open.listing(), options.fields()));
+    if (unchanged.isPresent()) {
+      close(open);
+      describe(unchanged.get());
+      finish("OK");
+      api.answerUnchanged();
+    }
+    return unchanged.isPresent();
+  }
+
+  private void describe(String etag) {
+    api.setHeader(Etags.ETAG, etag);
+    api.setHeader("Vary", "Accept-Encoding, " + ListResource.FIELDS_HEADER);
+  }
+
+  private void sendPage(Open open, boolean newView) throws IOException {
+    Listing listing = open.listing();
+    calls.authenticator().check(api.principal());
+    // Before the response begins, so that a failure of the first page has its own status.
+    open.lines().write(listing.nextPage(), out.lines());
+    if (served == null) {
+      served = listing.served();
+      describe(Etags.of(listing, options.fields()));
+    }
+    if (listing.isComplete() || http.request().isHead()) {
+      boolean complete = listing.isComplete();
+      if (complete) {
+        out.add(lastLine(listing));
+      }
+      close(open);
+      finish("OK");
+      out.end(complete);
+      return;
+    }
+    position = listing.position();
+    if (newView) {
+      listing.onOverdue(() -> overdue(open));
+    }
+    parked.set(open);
+    out.flush()
+        .whenComplete(
+            (unused, failure) -> {
+              if (failure == null) {
+                schedule(false);
+              } else {
+                disconnected();
+              }
+            });
+  }
+
+  private Json lastLine(Listing listing) {
+    Json end =
+        Json.object()
+            .put("end", true)
+            .put("entries", listing.sent())
+            .put("truncated", listing.isTruncated());
+    return ApiCalls.served(resumed ? end.put("resumed", true) : end, served);
+  }
+
+  /** A client that has stopped reading cannot keep its view. */
+  private void overdue(Open open) {
+    if (parked.compareAndSet(open, null)) {
+      release(open);
+      if (!options.allowNewerView()) {
+        http.abortIfStalled();
+      }
+    }
+  }
+
+  /** For threads that must not call the inode store. */
+  private void release(Open open) {
+    if (open != null) {
+      api.workers().background(() -> close(open));
+    }
+  }
+
+  private static void close(Open open) {
+    if (open != null) {
+      open.listing().discard();
+    }
+  }
+
+  /** Like {@link #fail}, it may be called on an event loop, where the audit log must not block. */
+  private void disconnected() {
+    api.workers()
+        .background(
+            () -> {
+              finish("LEFT");
+              out.close();
+              http.abort();
+            });
+  }
+
+  private void fail(Throwable failure) {
+    api.workers().background(() -> report(MetadataExceptions.unwrap(failure)));
+  }
+
+  private void report(MetadataException error) {
+    finish(error.code().name());
+    if (http.hasBegun()) {
+      ApiExchange.logIfBug(error);
+      out.add(ErrorJson.of(error));
+      out.end(true);
+    } else {
+      out.close();
+      api.fail(error);
+    }
+  }
+
+  private void finish(String result) {
+    release(parked.getAndSet(null));
+    long nanos = System.nanoTime() - startNanos;
+    calls.audit().write(caller, AUDIT_NAME, request.getPath(), result, nanos);
+  }
+}

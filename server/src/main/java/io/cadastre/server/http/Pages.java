@@ -1,0 +1,124 @@
+package io.cadastre.server.http;
+
+import io.cadastre.server.http.transport.Exchange;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Everything outside the API: {@code /health} and the probes below it, {@code /metrics}, and the
+ * files of the {@link WebPage}. They need no authentication and no admission, and run on their own
+ * threads, so a busy API does not delay them. Thread-safe.
+ */
+final class Pages implements AutoCloseable {
+  static final int THREADS = 4;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Pages.class);
+
+  /** This many requests wait for a thread as long as it takes; the others only for a burst. */
+  private static final int ALWAYS_QUEUED = 64;
+
+  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Map<String, Supplier<HttpAnswer>> routes = new TreeMap<>();
+
+  // Separate, so that a flood of requests for large pages does not fail a probe.
+  private final ThreadPoolExecutor probes = Workers.pool("http-probe", THREADS / 2);
+  private final ThreadPoolExecutor others = Workers.pool("http-page", THREADS / 2);
+
+  Pages(HttpEndpoint.Sources sources) {
+    HealthSource source = sources.health();
+    if (sources.api().isPresent()) {
+      routes.putAll(WebPage.routes());
+      routes.put("/openapi.json", () -> new HttpAnswer(200, "application/json", OpenApi.TEXT));
+    }
+    routes.put(
+        "/metrics",
+        () ->
+            new HttpAnswer(200, PrometheusText.CONTENT_TYPE, PrometheusText.of(sources.metrics())));
+    routes.put("/health", () -> new HttpAnswer(200, "application/json", source.health().toJson()));
+    routes.put("/health/live", () -> probe(source.health().live(), "live"));
+    routes.put("/health/ready", () -> probe(source.health().ready(), "ready"));
+    routes.put("/health/leader", () -> probe(source.health().leader(), "leader"));
+  }
+
+  private static HttpAnswer probe(boolean claim, String name) {
+    return claim ? HttpAnswer.plain(200, name) : HttpAnswer.plain(503, "not " + name);
+  }
+
+  /** Never blocks. */
+  void handle(Exchange exchange) {
+    String path = exchange.request().path();
+    Supplier<HttpAnswer> route = routes.get(path);
+    if (!exchange.request().method().equals("GET") && !exchange.request().isHead()) {
+      exchange.setHeader("Allow", "GET, HEAD");
+      send(exchange, HttpAnswer.plain(405, "This path accepts only GET and HEAD"));
+    } else if (route == null) {
+      String known = String.join(", ", routes.keySet());
+      send(exchange, HttpAnswer.plain(404, "Not found; try one of " + known));
+    } else {
+      try {
+        (path.startsWith("/health") ? probes : others)
+            .execute(new Job(exchange, route, System.nanoTime()));
+      } catch (RejectedExecutionException stopping) {
+        exchange.abort();
+      }
+    }
+  }
+
+  private record Job(Exchange exchange, Supplier<HttpAnswer> route, long arrivalNanos)
+      implements Runnable {
+    @Override
+    public void run() {
+      if (exchange.isOpen()) {
+        send(exchange, answer());
+      } else {
+        exchange.abort();
+      }
+    }
+
+    private HttpAnswer answer() {
+      try {
+        return route.get();
+      } catch (RuntimeException e) {
+        LOG.error("An HTTP request failed, path={}", exchange.request().path(), e);
+        return HttpAnswer.plain(500, "Internal error; the master's log has the cause");
+      }
+    }
+  }
+
+  private static void send(Exchange exchange, HttpAnswer answer) {
+    exchange.setHeader("Content-Type", answer.contentType());
+    exchange.respond(answer.status(), answer.body());
+  }
+
+  /** Bounds the queues, by disconnecting the requests of a flood. Must be called periodically. */
+  void dropOverdue() {
+    dropOverdue(probes);
+    dropOverdue(others);
+  }
+
+  private static void dropOverdue(ThreadPoolExecutor pool) {
+    long now = System.nanoTime();
+    int position = 0;
+    for (Runnable task : pool.getQueue()) {
+      Job job = (Job) task;
+      if (++position > ALWAYS_QUEUED
+          && now - job.arrivalNanos() > BURST_NANOS
+          && pool.remove(job)) {
+        job.exchange().abort();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    probes.shutdownNow();
+    others.shutdownNow();
+  }
+}

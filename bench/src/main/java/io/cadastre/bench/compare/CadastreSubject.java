@@ -162,4 +162,9 @@ public final class CadastreSubject implements Subject {
               return client.submit(Operation.completeFile(path, CompleteOptions.DEFAULT));
             });
   }
+
+  @Override
+  public void disconnect() {
+    client.close();
+  }
 }

@@ -21,7 +21,7 @@ import org.HdrHistogram.Histogram;
 record Contender(String label, String subject, String classPath, List<String> jvmOptions) {
   /** The same for every system's client. */
   private static final List<String> CLIENT_JVM =
-      List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC", "-XX:+AlwaysPreTouch");
+      List.of("-Xms512m", "-Xmx512m", "-XX:+UseParallelGC", "-XX:+AlwaysPreTouch");
 
   /** The build that this JVM runs. */
   static Contender thisBuild() {

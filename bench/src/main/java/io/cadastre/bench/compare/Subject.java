@@ -18,7 +18,7 @@ public interface Subject {
 
   /**
    * Starts the servers. Then mounts and loads {@link Plan#lakeStore} and {@link Plan#writableStore}
-   * at the roots of their places, if the system has mounts.
+   * at the roots of their places, if it supports workloads there.
    */
   void start(Plan plan) throws Exception;
 
@@ -27,4 +27,7 @@ public interface Subject {
 
   /** Sends a load of a supported workload. A wrong result must count as an error. */
   LoadResult send(Workload workload, Load load) throws Exception;
+
+  /** Closes the client, so that it does not report the end of the servers. */
+  void disconnect() throws Exception;
 }

@@ -7,10 +7,12 @@ import io.cadastre.bench.compare.Workload.Client;
 import io.cadastre.bench.compare.Workload.Place;
 import io.cadastre.bench.load.LoadResult;
 import io.cadastre.bench.report.Figure;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
@@ -83,8 +85,10 @@ public final class Trial {
         samples.add(sample);
       }
     }
+    double compilerShare = compilers.share();
+    subject.disconnect();
     return new Results(
-        subject.name(), subject.notes(), warmUp, compilers.share(), warmUpErrors, samples);
+        subject.name(), subject.notes(), warmUp, compilerShare, warmUpErrors, samples);
   }
 
   /** Creates the lake's directories outside mounts, and its files if a workload reads them. */
@@ -137,7 +141,7 @@ public final class Trial {
     long followersBefore = cpuMicros(followers);
     long clientBefore = cpuMicros(client);
     LoadResult result =
-        subject.send(workload, traffic.load(workload, slice.multipliedBy(workload.turns())));
+        send(workload, traffic.load(workload, slice.multipliedBy(workload.turns())));
     Figure figure =
         Figure.of(
             workload.name(),
@@ -151,6 +155,15 @@ public final class Trial {
             ProcessUsage.loadAverage());
     result.firstError().ifPresent(e -> System.out.printf("%s failed: %s%n", workload.name(), e));
     return new Sample(figure, result.refusals(), result.droppedConnections());
+  }
+
+  /** A load that breaks off fails its own row, and the run continues. */
+  private LoadResult send(Workload workload, Load load) throws Exception {
+    try {
+      return subject.send(workload, load);
+    } catch (IOException e) {
+      return new LoadResult(0, 1, Optional.of(e), 0, LoadResult.histogram());
+    }
   }
 
   private static long cpuMicros(List<Long> pids) {

@@ -20,13 +20,14 @@ import io.cadastre.bench.compare.Workload;
 import io.cadastre.bench.compare.Workload.Place;
 import io.cadastre.bench.load.LoadResult;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Alluxio's masters, and its Java client. */
 public final class AlluxioSubject implements Subject {
   private static final CreateFilePOptions UNPERSISTED_FILE =
       CreateFilePOptions.newBuilder().setWriteType(WritePType.MUST_CACHE).build();
+  private static final CreateDirectoryPOptions UNPERSISTED_DIRECTORY =
+      CreateDirectoryPOptions.newBuilder().setWriteType(WritePType.MUST_CACHE).build();
 
   private AlluxioMasters masters;
   private FileSystem client;
@@ -50,7 +51,7 @@ public final class AlluxioSubject implements Subject {
         && switch (workload.place()) {
           case OUTSIDE_MOUNTS -> workload.kind() != Request.Kind.STAT;
           case READ_ONLY_MOUNT -> true;
-          case WRITABLE_MOUNT -> workload.kind() == Request.Kind.MKDIR;
+          case WRITABLE_MOUNT -> false;
         };
   }
 
@@ -59,15 +60,9 @@ public final class AlluxioSubject implements Subject {
     masters = new AlluxioMasters(plan.servers(), plan.basePort());
     masters.start();
     client = FileSystem.Factory.create(masters.clientConfiguration());
-    mount(Place.READ_ONLY_MOUNT, plan.lakeStore());
-    mount(Place.WRITABLE_MOUNT, plan.writableStore());
-  }
-
-  private void mount(Place place, Path store) throws IOException, AlluxioException {
-    AlluxioURI root = new AlluxioURI(place.root());
-    MountPOptions options =
-        MountPOptions.newBuilder().setReadOnly(place == Place.READ_ONLY_MOUNT).build();
-    client.mount(root, new AlluxioURI(store.toString()), options);
+    AlluxioURI root = new AlluxioURI(Place.READ_ONLY_MOUNT.root());
+    AlluxioURI store = new AlluxioURI(plan.lakeStore().toString());
+    client.mount(root, store, MountPOptions.newBuilder().setReadOnly(true).build());
     client.loadMetadata(root, ListStatusPOptions.newBuilder().setRecursive(true).build());
   }
 
@@ -78,21 +73,17 @@ public final class AlluxioSubject implements Subject {
 
   @Override
   public LoadResult send(Workload workload, Load load) throws InterruptedException {
-    WritePType type =
-        workload.place() == Place.WRITABLE_MOUNT ? WritePType.THROUGH : WritePType.MUST_CACHE;
-    CreateDirectoryPOptions mkdir = CreateDirectoryPOptions.newBuilder().setWriteType(type).build();
-    return load.sendFromThreads(request -> call(request, mkdir));
+    return load.sendFromThreads(this::call);
   }
 
-  private void call(Request request, CreateDirectoryPOptions mkdir)
-      throws IOException, AlluxioException {
+  private void call(Request request) throws IOException, AlluxioException {
     AlluxioURI path = new AlluxioURI(request.path());
     switch (request.kind()) {
       case STAT -> client.getStatus(path);
       case ABSENT -> request.check(!client.exists(path));
       case LIST -> request.check(client.listStatus(path).size() == Lake.FILES_PER_PARTITION);
       case CREATE -> client.createFile(path, UNPERSISTED_FILE).close();
-      case MKDIR -> client.createDirectory(path, mkdir);
+      case MKDIR -> client.createDirectory(path, UNPERSISTED_DIRECTORY);
       case SETATTR ->
           client.setAttribute(
               path,
@@ -102,5 +93,10 @@ public final class AlluxioSubject implements Subject {
       case RENAME -> client.rename(path, new AlluxioURI(request.destination()));
       case DELETE -> client.delete(path);
     }
+  }
+
+  @Override
+  public void disconnect() throws IOException {
+    client.close();
   }
 }

@@ -17,13 +17,13 @@ final class Servers {
   static final String HOST = "127.0.0.1";
 
   /**
-   * The collector of Cadastre's masters, which takes less CPU time than G1. The heap is four times
+   * The collector of Cadastre's masters, which takes less CPU time than G1. The heap is three times
    * theirs, because both peers keep inodes on it.
    */
   private static final List<String> JVM =
       List.of(
-          "-Xms2g",
-          "-Xmx2g",
+          "-Xms1536m",
+          "-Xmx1536m",
           "-XX:+UseParallelGC",
           "-XX:+AlwaysPreTouch",
           "-Djava.net.preferIPv4Stack=true");

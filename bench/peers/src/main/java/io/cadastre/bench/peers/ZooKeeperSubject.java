@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
@@ -23,11 +24,15 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 
-/** An ensemble of three, and one session with its leader, as Cadastre's client has one stream. */
+/** An ensemble of three, and a few sessions with its leader. */
 public final class ZooKeeperSubject implements Subject {
   private static final int CLIENT_PORT = 0;
   private static final int QUORUM_PORT = 1;
   private static final int ELECTION_PORT = 2;
+
+  /** On two cores, this beats 1 and 32 sessions, and sessions that are spread over the servers. */
+  private static final int SESSIONS = 4;
+
   private static final int SESSION_TIMEOUT_MILLIS = 40_000;
   private static final int ANY_VERSION = -1;
   private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
@@ -35,8 +40,8 @@ public final class ZooKeeperSubject implements Subject {
   /** Stands in for the attributes of an inode. */
   private static final byte[] DATA = new byte[100];
 
+  private final List<ZooKeeper> sessions = new ArrayList<>();
   private Servers servers;
-  private ZooKeeper session;
 
   @Override
   public String name() {
@@ -46,9 +51,9 @@ public final class ZooKeeperSubject implements Subject {
   @Override
   public List<String> notes() {
     return List.of(
-        "Its client is asynchronous, with one session on the leader. It fsyncs its log, holds all data on the heap, and has no audit log.",
+        "Its client is asynchronous, with four sessions on the leader. It fsyncs its log, holds all data on the heap, and has no audit log.",
         "A file or directory is a znode of 100 bytes. Setattr is `setData`, and rename is a `multi` of a create and a delete.",
-        "Stat is `exists` without `sync`, so it is not linearizable. A retried change can take effect twice.");
+        "Stat is `exists` without `sync`, so it is not linearizable. It stores no responses for retried changes.");
   }
 
   @Override
@@ -67,7 +72,9 @@ public final class ZooKeeperSubject implements Subject {
           i, List.of(), "org.apache.zookeeper.server.quorum.QuorumPeerMain", file.toString());
     }
     String leader = Servers.HOST + ":" + servers.port(servers.await(this::leader), CLIENT_PORT);
-    session = new ZooKeeper(leader, SESSION_TIMEOUT_MILLIS, event -> {});
+    while (sessions.size() < SESSIONS) {
+      sessions.add(new ZooKeeper(leader, SESSION_TIMEOUT_MILLIS, event -> {}));
+    }
   }
 
   private List<String> configuration(int server) throws IOException {
@@ -118,11 +125,12 @@ public final class ZooKeeperSubject implements Subject {
   public LoadResult send(Workload workload, Load load) throws InterruptedException {
     return workload.client() == Workload.Client.JAVA_THREADS
         ? load.sendFromThreads(
-            request -> session.create(request.path(), DATA, OPEN, CreateMode.PERSISTENT))
+            request -> anySession().create(request.path(), DATA, OPEN, CreateMode.PERSISTENT))
         : load.sendAsync(this::submit);
   }
 
   private CompletableFuture<?> submit(Request request) {
+    ZooKeeper session = anySession();
     Response response = new Response();
     String path = request.path();
     switch (request.kind()) {
@@ -151,6 +159,17 @@ public final class ZooKeeperSubject implements Subject {
       case ABSENT, LIST -> throw new IllegalArgumentException("ZooKeeper has no mounts");
     }
     return response;
+  }
+
+  private ZooKeeper anySession() {
+    return sessions.get(ThreadLocalRandom.current().nextInt(SESSIONS));
+  }
+
+  @Override
+  public void disconnect() throws InterruptedException {
+    for (ZooKeeper session : sessions) {
+      session.close();
+    }
   }
 
   private static final class Response extends CompletableFuture<Void> {

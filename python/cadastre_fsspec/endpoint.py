@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 from .process import this_process
 
 SILENCE_SECONDS = 3.0
-_CONNECT_SECONDS = 15.0  # Includes the TLS handshake.
+_CONNECT_SECONDS = 5.0  # Also for each step of the TLS handshake, if another master can take over.
 _MAX_IDLE_SECONDS = 60
 _MAX_IDLE_CONNECTIONS = 256
 _REQUEST_TIMEOUT = 408  # What some proxies send before they close an idle connection.
@@ -70,7 +70,7 @@ class Endpoint:
         if kept and response and response.status != _REQUEST_TIMEOUT:
             connection = kept
         else:
-            connection = self._connect(timeout, sent=bool(kept))
+            connection = self._connect(_CONNECT_SECONDS if works else timeout, sent=bool(kept))
             response = exchange(connection.http)
         reusable = False
         try:
@@ -84,8 +84,7 @@ class Endpoint:
                 response.close()
                 connection.http.close()
 
-    def _connect(self, timeout: float, sent: bool) -> _Connection:
-        seconds = min(timeout, _CONNECT_SECONDS)
+    def _connect(self, seconds: float, sent: bool) -> _Connection:
         connection = _Connection(HTTPSConnection(self._authority, timeout=seconds, context=self._tls) if self._tls
                                  else HTTPConnection(self._authority, timeout=seconds))
         try:
@@ -116,7 +115,10 @@ def _await_response(sock: socket.socket, timeout: float, works: Callable[[], boo
 
 
 def _has_data(sock: socket.socket, seconds: float) -> bool:
-    """Looks below TLS, and consumes nothing: http.client cannot continue after a timeout of its own."""
+    """Looks below TLS, and consumes nothing: http.client cannot continue after a timeout of its own.
+
+    On a new TLS connection a session ticket counts as data, so its first request waits for the whole timeout.
+    """
     sock.settimeout(seconds)
     try:
         socket.socket.recv(sock, 1, socket.MSG_PEEK)

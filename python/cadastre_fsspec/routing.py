@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 from .process import this_process
 
 FIRST_AVOID_SECONDS = 5
-MAX_AVOID_SECONDS = 60
+MAX_AVOID_SECONDS = 300
 
 
 class Routing:

@@ -218,20 +218,12 @@ public final class CadastreFileSystem extends FileSystem {
     return new Statuses(listing, root, status -> filter.accept(status.getPath()));
   }
 
+  /** The same iterator, so that the caller can close it. */
   @Override
+  @SuppressWarnings("unchecked")
   public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
-    RemoteIterator<LocatedFileStatus> located = listLocatedStatus(path);
-    return new RemoteIterator<FileStatus>() {
-      @Override
-      public boolean hasNext() throws IOException {
-        return located.hasNext();
-      }
-
-      @Override
-      public FileStatus next() throws IOException {
-        return located.next();
-      }
-    };
+    RemoteIterator<? extends FileStatus> located = listLocatedStatus(path);
+    return (RemoteIterator<FileStatus>) located;
   }
 
   /** One listing, however deep. */

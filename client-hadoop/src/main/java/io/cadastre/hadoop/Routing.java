@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 final class Routing {
   static final long FIRST_AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
-  static final long MAX_AVOID_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long MAX_AVOID_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int NONE = -1;
 

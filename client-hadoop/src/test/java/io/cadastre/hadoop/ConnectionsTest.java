@@ -123,7 +123,7 @@ class ConnectionsTest {
     try (SocketServer master = new SocketServer(ConnectionsTest::respond)) {
       FileSystem files = master.fileSystem();
 
-      ((Closeable) files.listFiles(new Path("/large"), true)).close();
+      ((Closeable) files.listStatusIterator(new Path("/large"))).close();
 
       assertThat(files.listStatus(TABLE)).hasSize(3);
       assertThat(master.connections).hasSize(2);

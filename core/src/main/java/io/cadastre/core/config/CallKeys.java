@@ -26,8 +26,8 @@ public interface CallKeys {
               "The maximum number of calls in progress on one master, over gRPC and HTTP together."
                   + " Each user gets a share: up to 84 % for a user who is alone. Further calls are"
                   + " queued. The master stops reading from a client's stream while that client has"
-                  + " half of this number open. At most a quarter may wait for the store of one"
-                  + " mount.");
+                  + " half of this number open. A user may have at most a quarter waiting for"
+                  + " the store of one mount.");
 
   ConfigKey<Integer> QUEUE_MAX =
       key("cadastre.master.queue.max", ValueTypes.integer(1, 10_000_000, "calls"))

@@ -20,6 +20,11 @@ public final class Shares {
     this.slots = slots;
   }
 
+  /** The number of slots of which a user who is alone can take this many. */
+  public static int slotsFor(int ofOneUser) {
+    return ofOneUser + ofOneUser / FACTOR;
+  }
+
   /** Whether a user may hold this many slots if that leaves this many free. */
   static boolean isWithinShare(long held, long free) {
     return free >= 0 && held < FACTOR * (free + 1);
@@ -59,7 +64,7 @@ public final class Shares {
     return ofUser == null ? 0 : ofUser[0];
   }
 
-  int total() {
+  public int total() {
     return total;
   }
 

@@ -9,6 +9,7 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -65,13 +66,14 @@ final class NamespaceChanges {
     leadership
         .operations()
         .acknowledge(request.getOperationId().getClient(), request.getAckedBelow());
+    User user = caller.share();
     List<NamespacePath> paths = operation.comparedFirst();
     CompletableFuture<String> compared =
         isRepeat(leadership, call, paths)
             ? CompletableFuture.completedFuture("")
             : then(
-                syncBefore(leadership, paths, request.getChangeSync(), deadlineNanos),
-                () -> syncDeleted(leadership, request, deadlineNanos));
+                syncBefore(leadership, user, paths, request.getChangeSync(), deadlineNanos),
+                () -> syncDeleted(leadership, user, request, deadlineNanos));
     return compared
         .handle(
             (unused, failure) ->
@@ -102,26 +104,32 @@ final class NamespaceChanges {
    * compared if they are due.
    */
   private CompletableFuture<String> syncBefore(
-      Leadership leadership, List<NamespacePath> paths, SyncOptions options, long deadlineNanos) {
+      Leadership leadership,
+      User user,
+      List<NamespacePath> paths,
+      SyncOptions options,
+      long deadlineNanos) {
     CompletableFuture<String> synced = CompletableFuture.completedFuture("");
     for (NamespacePath path : paths) {
       if (!path.isRoot()) {
-        synced = then(synced, () -> syncSelf(leadership, path.parent(), options, deadlineNanos));
+        synced =
+            then(synced, () -> syncSelf(leadership, user, path.parent(), options, deadlineNanos));
       }
-      synced = then(synced, () -> syncSelf(leadership, path, options, deadlineNanos));
+      synced = then(synced, () -> syncSelf(leadership, user, path, options, deadlineNanos));
     }
     return synced;
   }
 
   /** A delete is also decided on what is below its path. */
   private CompletableFuture<String> syncDeleted(
-      Leadership leadership, CallRequest request, long deadlineNanos) {
+      Leadership leadership, User user, CallRequest request, long deadlineNanos) {
     Delete delete = request.getDelete();
     if (!request.hasDelete() || delete.getCadastreOnly() || delete.getUnchecked()) {
       return CompletableFuture.completedFuture("");
     }
     return sync.beforeDelete(
         leadership,
+        user,
         NamespacePath.of(delete.getPath()),
         delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
         request.getChangeSync(),
@@ -129,8 +137,12 @@ final class NamespaceChanges {
   }
 
   private CompletableFuture<String> syncSelf(
-      Leadership leadership, NamespacePath path, SyncOptions options, long deadlineNanos) {
-    return sync.beforeChange(leadership, path, options, deadlineNanos);
+      Leadership leadership,
+      User user,
+      NamespacePath path,
+      SyncOptions options,
+      long deadlineNanos) {
+    return sync.beforeChange(leadership, user, path, options, deadlineNanos);
   }
 
   private static CompletableFuture<String> then(

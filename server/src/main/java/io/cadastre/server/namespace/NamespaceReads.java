@@ -142,6 +142,7 @@ public final class NamespaceReads {
         request.getResumeToken().isEmpty()
             ? new ReadNeed(
                 recency,
+                caller.share(),
                 path,
                 request.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
                 request.getSync(),
@@ -189,6 +190,7 @@ public final class NamespaceReads {
       Call call, NamespacePath path, SyncDepth depth, SyncOptions options) {
     return new ReadNeed(
         Recency.of(call.request()),
+        call.caller().share(),
         path,
         depth,
         options,

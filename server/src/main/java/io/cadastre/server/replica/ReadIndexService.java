@@ -11,6 +11,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Leadership;
@@ -95,6 +96,7 @@ public final class ReadIndexService {
             leadership ->
                 sync.beforeRead(
                         leadership,
+                        new User(request.getUser(), false),
                         NamespacePath.of(request.getPath()),
                         SyncDepth.valueOf(request.getDepth().name()),
                         request.getSync(),

@@ -132,7 +132,8 @@ public final class ReplicaReads {
       return behindTheLease(leadership, need, Checked.withoutState(""));
     }
     CompletableFuture<Checked> compared =
-        sync.beforeRead(leadership, need.path(), need.depth(), need.sync(), need.deadlineNanos());
+        sync.beforeRead(
+            leadership, need.user(), need.path(), need.depth(), need.sync(), need.deadlineNanos());
     return compared.isDone() && !compared.isCompletedExceptionally()
         ? behindTheLease(leadership, need, compared.join())
         : compared.thenComposeAsync(checked -> behindTheLease(leadership, need, checked), planner);
@@ -201,6 +202,7 @@ public final class ReplicaReads {
         .setPath(need.path().toString())
         .setDepth(CompareRequest.Depth.valueOf(need.depth().name()))
         .setSync(need.sync())
+        .setUser(need.user().name())
         .setTimeoutMillis((int) Math.max(1, Math.min(Integer.MAX_VALUE, left)))
         .build();
   }

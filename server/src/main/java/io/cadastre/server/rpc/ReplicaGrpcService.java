@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.BarrierResponse;
 import io.cadastre.core.api.proto.CompareRequest;
 import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.replica.ReadIndexService;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -56,15 +57,17 @@ public final class ReplicaGrpcService extends ReplicaServiceGrpc.ReplicaServiceI
   @Override
   public void compare(CompareRequest request, StreamObserver<CompareResponse> follower) {
     try {
-      planner.execute(
-          () ->
-              readIndex
-                  .compare(request)
-                  .thenAccept(
-                      response -> {
-                        follower.onNext(response);
-                        follower.onCompleted();
-                      }));
+      new User(request.getUser(), false)
+          .on(planner)
+          .execute(
+              () ->
+                  readIndex
+                      .compare(request)
+                      .thenAccept(
+                          response -> {
+                            follower.onNext(response);
+                            follower.onCompleted();
+                          }));
     } catch (RejectedExecutionException e) {
       follower.onError(
           Status.RESOURCE_EXHAUSTED

@@ -5,6 +5,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -233,7 +234,12 @@ public final class Loads {
                           ErrorCode.NOT_A_MOUNT, "The path is not in a mount: " + path));
     }
     return runs.run(
-        runs.context(leadership, progress, how), mount, path, depth, fresh.apply(mount));
+        runs.context(leadership, progress, how),
+        User.ADMINISTRATION,
+        mount,
+        path,
+        depth,
+        fresh.apply(mount));
   }
 
   /** How many directories there are, for whoever watches; 0 unless all was loaded before. */

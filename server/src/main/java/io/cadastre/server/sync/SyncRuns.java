@@ -6,6 +6,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.flat.FlatSync;
@@ -77,6 +78,7 @@ final class SyncRuns {
 
   CompletableFuture<SyncProgress> run(
       SyncContext context,
+      User user,
       MountResolution mount,
       NamespacePath path,
       SyncDepth depth,
@@ -87,6 +89,7 @@ final class SyncRuns {
       SyncPool pool = depth == SyncDepth.ALL ? pools.recursive() : pools.single();
       pool.run(
           mountId,
+          user,
           mounts(context.leadership()),
           () -> {
             long begin = System.nanoTime();

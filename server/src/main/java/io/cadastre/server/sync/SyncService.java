@@ -12,6 +12,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
@@ -48,7 +49,7 @@ import java.util.concurrent.TimeUnit;
  * the store on the bounded sync pool. Thread-safe; used on the leader.
  */
 public final class SyncService {
-  /** Of the calls that a master takes, one in so many may wait for the store of one mount. */
+  /** Of the calls that a master takes, one user may have one in so many wait for one mount. */
   private static final int SHARE_OF_CALLS_OF_ONE_MOUNT = 4;
 
   /** Nothing to say about freshness. */
@@ -149,6 +150,7 @@ public final class SyncService {
    */
   public CompletableFuture<Checked> beforeRead(
       Leadership leadership,
+      User user,
       NamespacePath path,
       SyncDepth depth,
       SyncOptions options,
@@ -157,7 +159,7 @@ public final class SyncService {
     long untilNanos = now + (deadlineNanos - now) / (options.getAllowStale() ? 2 : 1);
     List<NamespacePath> below = depth == SyncDepth.ALL ? mountsBelow(leadership, path) : List.of();
     if (below.isEmpty()) {
-      return before(leadership, path, depth, options, true, untilNanos);
+      return before(leadership, user, path, depth, options, true, untilNanos);
     }
     List<NamespacePath> all = new ArrayList<>(List.of(path));
     all.addAll(below);
@@ -165,7 +167,7 @@ public final class SyncService {
             all,
             settings.concurrency(),
             top ->
-                before(leadership, top, depth, options, true, untilNanos)
+                before(leadership, user, top, depth, options, true, untilNanos)
                     .thenApply(Checked::staleReason))
         .thenApply(MountAnswers::together)
         .thenApply(Checked::withoutState);
@@ -212,8 +214,12 @@ public final class SyncService {
    * being refused. Nor is anything decided on a stale answer, whatever the options say.
    */
   public CompletableFuture<String> beforeChange(
-      Leadership leadership, NamespacePath path, SyncOptions options, long deadlineNanos) {
-    return before(leadership, path, SyncDepth.SELF, strict(options), false, deadlineNanos)
+      Leadership leadership,
+      User user,
+      NamespacePath path,
+      SyncOptions options,
+      long deadlineNanos) {
+    return before(leadership, user, path, SyncDepth.SELF, strict(options), false, deadlineNanos)
         .thenApply(Checked::staleReason);
   }
 
@@ -223,6 +229,7 @@ public final class SyncService {
    */
   public CompletableFuture<String> beforeDelete(
       Leadership leadership,
+      User user,
       NamespacePath path,
       SyncDepth depth,
       SyncOptions options,
@@ -237,7 +244,7 @@ public final class SyncService {
         return CompletableFuture.completedFuture("");
       }
     }
-    return before(leadership, path, depth, strict(options), false, deadlineNanos)
+    return before(leadership, user, path, depth, strict(options), false, deadlineNanos)
         .thenApply(Checked::staleReason);
   }
 
@@ -250,6 +257,7 @@ public final class SyncService {
    */
   private CompletableFuture<Checked> before(
       Leadership leadership,
+      User user,
       NamespacePath path,
       SyncDepth depth,
       SyncOptions given,
@@ -271,13 +279,13 @@ public final class SyncService {
               leadership.clock().millis());
     }
     return need.needed()
-        ? sync(leadership, read, need, untilNanos).thenApply(Checked::withoutState)
+        ? sync(leadership, user, read, need, untilNanos).thenApply(Checked::withoutState)
         : CompletableFuture.completedFuture(new Checked(need.staleReason(), need.state()));
   }
 
   /** Starts or joins the run that a read needs; completes with the stale reason. */
   private CompletableFuture<String> sync(
-      Leadership leadership, StoreNeeds.Read read, StoreNeed need, long untilNanos) {
+      Leadership leadership, User user, StoreNeeds.Read read, StoreNeed need, long untilNanos) {
     MountResolution mount = read.mount();
     NamespacePath path = read.path();
     SyncDepth depth = read.depth();
@@ -293,6 +301,7 @@ public final class SyncService {
         waiters
             .ask(
                 mount.mount(),
+                user,
                 () ->
                     shared.join(
                         new SharedRuns.Key(
@@ -303,7 +312,7 @@ public final class SyncService {
                             read.interval(),
                             below(depth, options)),
                         untilNanos,
-                        until -> start(leadership, mount, path, depth, need, options, until)))
+                        until -> start(leadership, user, mount, path, depth, need, options, until)))
             .thenApply(progress -> answer(progress, options));
     return options.getAllowStale() ? staleInTime(asked, mount.mount(), untilNanos) : asked;
   }
@@ -345,6 +354,7 @@ public final class SyncService {
 
   private CompletableFuture<SyncProgress> start(
       Leadership leadership,
+      User user,
       MountResolution mount,
       NamespacePath path,
       SyncDepth depth,
@@ -368,7 +378,7 @@ public final class SyncService {
                     invalidOnly && depth == SyncDepth.ALL
                         ? freshBelow(leadership, mount, directory, options)
                         : Freshness.NEVER);
-    return runs.run(context, mount, path, depth, fresh);
+    return runs.run(context, user, mount, path, depth, fresh);
   }
 
   /** Whether a recursive run lists every directory, however recently it was compared. */

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.Answer;
+import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.Operation;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
@@ -191,8 +193,17 @@ class HungStoreTest {
                     .hasRootCauseMessage("Too many calls are waiting for the store of /hung"));
     assertThat(client.exists("/well/f", AT_ONCE).value()).isTrue();
     assertThat(waiting).filteredOn(call -> !call.isDone()).hasSize(10);
+    // Another user may still wait. The calls of one frame run in order, so this one has started.
+    List<CompletableFuture<Answer<Boolean>>> other =
+        client
+            .withRetries(false)
+            .withCaller(new CallerIdentity("other", List.of()))
+            .batch(
+                List.of(Operation.exists("/hung/d0/f", AT_ONCE), Operation.exists("/", AT_ONCE)));
+    other.get(1).join();
     gate.release();
     hung.faults().clear();
+    assertThat(other.get(0).join().value()).isTrue();
     assertThat(waiting.stream().filter(call -> !call.handle((v, e) -> e != null).join()))
         .hasSize(10);
   }

@@ -6,6 +6,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.Gate;
@@ -34,6 +35,7 @@ class DueReadsTest {
       ReadNeed need =
           new ReadNeed(
               Recency.of(CallRequest.getDefaultInstance()),
+              User.ADMINISTRATION,
               NamespacePath.of("/m/f"),
               SyncDepth.SELF,
               SyncOptions.newBuilder().setIntervalMillis(0).build(),

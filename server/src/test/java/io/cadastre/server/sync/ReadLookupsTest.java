@@ -16,6 +16,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.Records;
+import io.cadastre.server.admission.User;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -132,6 +133,7 @@ class ReadLookupsTest {
     ReadNeed need =
         new ReadNeed(
             Recency.of(CallRequest.getDefaultInstance()),
+            User.ADMINISTRATION,
             NamespacePath.of(path),
             SyncDepth.SELF,
             SyncOptions.newBuilder().setFreshTables(true).build(),

@@ -156,7 +156,8 @@ final class TreeChangeRun {
               before ->
                   parts
                       .sync()
-                      .beforeRead(leadership, path, SyncDepth.ALL, KNOWN_AT_LEAST, until)
+                      .beforeRead(
+                          leadership, caller.share(), path, SyncDepth.ALL, KNOWN_AT_LEAST, until)
                       .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
     }
     return all;

@@ -1,8 +1,8 @@
 package io.cadastre.server.sync.pool;
 
-import java.util.ArrayDeque;
+import io.cadastre.server.admission.FairQueue;
+import io.cadastre.server.admission.User;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,7 +15,8 @@ import java.util.concurrent.RejectedExecutionException;
  * <p>Stores that hang do not keep the syncs of others from beginning: one mount never holds all
  * threads, unless there is only one; and while there are mounts that hold none, a mount that holds
  * some gets another only if as many stay free as it then has. So one mount has at most half of the
- * threads, a second one half of the rest, and so on. Thread-safe.
+ * threads, a second one half of the rest, and so on. Among the runs that wait, users take turns.
+ * Thread-safe.
  */
 public final class SyncPool {
   /** A run that waits for a thread. */
@@ -23,9 +24,8 @@ public final class SyncPool {
 
   private final Executor threads;
   private final int size;
-  private final int mostWaiting;
   // Guarded by this.
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final FairQueue<Waiting> waiting;
   private final Map<Long, Integer> busyByMount = new HashMap<>();
   private int busy;
   private int mounts = 1;
@@ -38,7 +38,7 @@ public final class SyncPool {
   public SyncPool(Executor threads, int size, int mostWaiting) {
     this.threads = threads;
     this.size = size;
-    this.mostWaiting = mostWaiting;
+    this.waiting = new FairQueue<>(mostWaiting);
   }
 
   /**
@@ -47,14 +47,13 @@ public final class SyncPool {
    * @param mountCount how many mounts there are now
    * @throws RejectedExecutionException if too many wait already
    */
-  public void run(long mountId, int mountCount, Runnable run) {
+  public void run(long mountId, User user, int mountCount, Runnable run) {
     synchronized (this) {
       mounts = mountCount;
       if (!hasRoom(mountId)) {
-        if (waiting.size() >= mostWaiting) {
+        if (!waiting.offer(user, new Waiting(mountId, run))) {
           throw new RejectedExecutionException("too many syncs are queued");
         }
-        waiting.add(new Waiting(mountId, run));
         return;
       }
       take(mountId);
@@ -129,16 +128,12 @@ public final class SyncPool {
     }
   }
 
-  /** Gives a thread to the first that waits and may have one; null if there is none. */
+  /** Gives a thread to the run whose turn it is and that may have one; null if there is none. */
   private synchronized Waiting next() {
-    for (Iterator<Waiting> queued = waiting.iterator(); busy < size && queued.hasNext(); ) {
-      Waiting candidate = queued.next();
-      if (hasRoom(candidate.mountId())) {
-        queued.remove();
-        take(candidate.mountId());
-        return candidate;
-      }
+    Waiting next = busy < size ? waiting.poll(run -> hasRoom(run.mountId())) : null;
+    if (next != null) {
+      take(next.mountId());
     }
-    return null;
+    return next;
   }
 }

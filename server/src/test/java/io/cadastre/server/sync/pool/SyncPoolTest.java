@@ -3,6 +3,7 @@ package io.cadastre.server.sync.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.server.admission.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -10,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Who gets a thread. The threads are a list of what was started and is not ended yet. */
 class SyncPoolTest {
+  private static final User ALICE = new User("alice", false);
+
   private final List<Runnable> started = new ArrayList<>();
   private final List<String> done = new ArrayList<>();
 
@@ -29,11 +32,11 @@ class SyncPoolTest {
   void oneMountLeavesAThreadToOthers() {
     SyncPool pool = pool(3, 10);
     for (int i = 0; i < 4; i++) {
-      pool.run(1, 1, task("one" + i));
+      pool.run(1, ALICE, 1, task("one" + i));
     }
     assertThat(started).hasSize(2);
     assertThat(pool.waiting()).isEqualTo(2);
-    pool.run(2, 2, task("two"));
+    pool.run(2, ALICE, 2, task("two"));
     assertThat(started).hasSize(3);
     end(2);
     assertThat(done).containsExactly("two");
@@ -51,8 +54,8 @@ class SyncPoolTest {
   @Test
   void theOnlyThreadServesAnyMount() {
     SyncPool pool = pool(1, 10);
-    pool.run(1, 1, task("one"));
-    pool.run(2, 1, task("two"));
+    pool.run(1, ALICE, 1, task("one"));
+    pool.run(2, ALICE, 1, task("two"));
     assertThat(started).hasSize(1);
     end(0);
     end(0);
@@ -66,7 +69,7 @@ class SyncPoolTest {
     for (int mount = 1; mount <= 4; mount++) {
       int before = started.size();
       for (int i = 0; i < 10; i++) {
-        pool.run(mount, 100, task(mount + "-" + i));
+        pool.run(mount, ALICE, 100, task(mount + "-" + i));
       }
       taken.add(started.size() - before);
     }
@@ -82,21 +85,21 @@ class SyncPoolTest {
   void whereNoOtherMayComeAMountTakesWhatItCan() {
     SyncPool pool = pool(8, 100);
     for (int i = 0; i < 10; i++) {
-      pool.run(1, 1, task("alone" + i));
+      pool.run(1, ALICE, 1, task("alone" + i));
     }
     assertThat(started).hasSize(7);
-    pool.run(2, 2, task("other"));
+    pool.run(2, ALICE, 2, task("other"));
     assertThat(started).hasSize(8);
   }
 
   @Test
   void helpersTakeOnlyWhatNobodyWaitsFor() {
     SyncPool pool = pool(3, 10);
-    pool.run(1, 1, task("run"));
+    pool.run(1, ALICE, 1, task("run"));
     assertThat(pool.help(1, task("helper"))).isTrue();
     assertThat(pool.help(1, task("too many"))).isFalse();
     assertThat(pool.isWanted()).isFalse();
-    pool.run(1, 1, task("waits"));
+    pool.run(1, ALICE, 1, task("waits"));
     assertThat(pool.isWanted()).isTrue();
     assertThat(pool.help(2, task("not before a run"))).isFalse();
     end(1);
@@ -105,11 +108,24 @@ class SyncPoolTest {
   }
 
   @Test
+  void aUsersSyncDoesNotWaitBehindAnotherUsersBacklog() {
+    SyncPool pool = pool(1, 10);
+    for (int i = 0; i < 4; i++) {
+      pool.run(1, ALICE, 1, task("a" + i));
+    }
+    pool.run(1, new User("bob", false), 1, task("b"));
+    while (!started.isEmpty()) {
+      end(0);
+    }
+    assertThat(done).containsExactly("a0", "a1", "b", "a2", "a3");
+  }
+
+  @Test
   void theQueueIsBounded() {
     SyncPool pool = pool(1, 1);
-    pool.run(1, 1, task("runs"));
-    pool.run(1, 1, task("waits"));
-    assertThatThrownBy(() -> pool.run(1, 1, task("too many")))
+    pool.run(1, ALICE, 1, task("runs"));
+    pool.run(1, ALICE, 1, task("waits"));
+    assertThatThrownBy(() -> pool.run(1, ALICE, 1, task("too many")))
         .isInstanceOf(RejectedExecutionException.class);
     end(0);
     end(0);

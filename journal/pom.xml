@@ -38,7 +38,7 @@
           <execution><goals><goal>compile</goal></goals></execution>
         </executions>
       </plugin>
-      <!-- The hooks into Ratis, for the tests that start a master. -->
+      <!-- For the tests of other modules: the hooks into Ratis, and random journals. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -49,6 +49,7 @@
             <configuration>
               <includes>
                 <include>org/apache/ratis/**</include>
+                <include>io/cadastre/journal/testing/RandomJournal*</include>
               </includes>
             </configuration>
           </execution>

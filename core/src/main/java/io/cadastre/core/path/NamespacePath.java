@@ -53,23 +53,23 @@ public final class NamespacePath implements Comparable<NamespacePath> {
       throw invalid("The path is longer than " + MAX_PATH_BYTES + " bytes", shorten(path));
     }
     List<String> parts = new ArrayList<>(8);
-    int start = 1;
-    int length = path.length();
-    for (int i = 1; i <= length; i++) {
-      if (i == length || path.charAt(i) == '/') {
-        if (i > start) {
-          String part = path.substring(start, i);
-          checkComponent(part, path);
-          parts.add(part);
-        }
-        start = i + 1;
+    boolean normal = true;
+    for (int start = 1; start <= path.length(); ) {
+      int slash = path.indexOf('/', start);
+      int end = slash < 0 ? path.length() : slash;
+      if (end == start) {
+        normal = false;
+      } else {
+        String part = path.substring(start, end);
+        checkComponent(part, path);
+        parts.add(part);
       }
+      start = end + 1;
     }
     if (parts.isEmpty()) {
       return ROOT;
     }
     String[] components = parts.toArray(String[]::new);
-    boolean normal = path.charAt(length - 1) != '/' && !path.contains("//");
     return new NamespacePath(normal ? path : "/" + String.join("/", components), components);
   }
 

@@ -37,7 +37,8 @@ public interface NamespaceKeys {
           .doc(
               "The number of directories that are cached for path resolution, at about 150"
                   + " bytes each. The sync marks of as many mounted directories are cached too, at"
-                  + " about 130 bytes each.");
+                  + " about 130 bytes each, and an eighth as many mounted files, at about 400 bytes"
+                  + " each.");
 
   ConfigKey<Integer> LIST_PAGE_ENTRIES =
       key("cadastre.master.list.page.entries", ValueTypes.integer(1, 10_000, "entries"))

@@ -66,8 +66,9 @@ public final class AppliedChanges {
   }
 
   /**
-   * Ids of directories that were renamed or removed, that gained or lost an entry, or whose sync
-   * marks or invalidations changed. A change of only `SyncRow.belowIndex` is not reported.
+   * Ids of directories that were renamed or removed, that gained or lost an entry, in which a
+   * file's row changed, or whose sync marks or invalidations changed. A change of only
+   * `SyncRow.belowIndex` is not reported.
    */
   public Set<Long> directories() {
     return directories;

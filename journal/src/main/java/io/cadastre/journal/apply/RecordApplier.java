@@ -328,6 +328,8 @@ final class RecordApplier {
     batch.put(Family.CHILDREN, key, row);
     if (InodeRow.isDirectory(row)) {
       changes.directoryEdge(update.getParentId(), name);
+    } else {
+      changes.directory(update.getParentId());
     }
   }
 

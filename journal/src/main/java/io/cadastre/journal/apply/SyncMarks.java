@@ -66,6 +66,7 @@ final class SyncMarks {
       byte[] marked = row.clone();
       InodeRow.applySyncMark(marked, mark.getMillis(), mark.getStateIndex());
       batch.put(Family.CHILDREN, key, marked);
+      changed.accept(mark.getParentId());
     }
   }
 

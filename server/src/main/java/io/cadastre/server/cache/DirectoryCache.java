@@ -33,6 +33,7 @@ public final class DirectoryCache implements AppliedListener {
   private final Cache<Key, DirectoryEntry> entries;
   private final InvalidationTable invalidations;
   private final DirectoryFacts facts;
+  private final FileRows files;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder refusals = new LongAdder();
@@ -46,6 +47,7 @@ public final class DirectoryCache implements AppliedListener {
 
   DirectoryCache(int maxEntries, InvalidationTable invalidations, DirectoryFacts facts) {
     this.facts = facts;
+    this.files = new FileRows(facts, maxEntries);
     this.invalidations = invalidations;
     // Evicts on the thread that inserts, so that the bound does not depend on another pool's load.
     this.entries = Caffeine.newBuilder().maximumSize(maxEntries).executor(Runnable::run).build();
@@ -103,6 +105,10 @@ public final class DirectoryCache implements AppliedListener {
   /** What is cached about directories by their ids. */
   public DirectoryFacts facts() {
     return facts;
+  }
+
+  public FileRows files() {
+    return files;
   }
 
   /** Number of entries, estimated. */

@@ -32,7 +32,8 @@ public final class DirectoryFacts {
     V read(AppliedView view, long directoryId);
   }
 
-  private static final class Entry {
+  /** Its identity stands for one unchanged state of one directory. */
+  static final class Entry {
     final long id;
     final long readIndex;
     // Null until first needed. Threads that race store equal values.
@@ -96,7 +97,7 @@ public final class DirectoryFacts {
   }
 
   /** The entry that this view may use: the cached one, or else a new, empty one. */
-  private Entry entry(long id, long viewIndex) {
+  Entry entry(long id, long viewIndex) {
     if (slots.length() == 0) {
       return new Entry(id, viewIndex);
     }

@@ -40,6 +40,11 @@ public final class PathResolver {
    *     PERMISSION_DENIED if the caller may not pass a directory
    */
   public Resolution resolve(AppliedView view, NamespacePath path, Caller caller) {
+    return resolve(view, path, caller, false);
+  }
+
+  private Resolution resolve(
+      AppliedView view, NamespacePath path, Caller caller, boolean cachedFiles) {
     List<DirectoryEntry> directories = new ArrayList<>(path.depth() + 1);
     if (path.isRoot()) {
       return new Resolution(
@@ -58,7 +63,9 @@ public final class PathResolver {
         return new Resolution(
             path,
             directories,
-            view.get(Family.CHILDREN, KeyLayout.child(directory.id(), path.component(last))));
+            cachedFiles
+                ? cache.files().get(view, directory.id(), path.name())
+                : view.get(Family.CHILDREN, KeyLayout.child(directory.id(), path.name())));
       }
       DirectoryEntry next = directory(view, directory.id(), path.component(i), path, i + 1);
       if (next == null) {
@@ -71,8 +78,21 @@ public final class PathResolver {
   /** As {@link #resolve}, but empty instead of NOT_A_DIRECTORY. */
   public Optional<Resolution> resolveUnlessBelowFile(
       AppliedView view, NamespacePath path, Caller caller) {
+    return unlessBelowFile(view, path, caller, false);
+  }
+
+  /**
+   * As {@link #resolveUnlessBelowFile}, for a freshness check: the row of a file that is read often
+   * comes from memory, and must not be changed.
+   */
+  public Optional<Resolution> resolveMounted(AppliedView view, NamespacePath path, Caller caller) {
+    return unlessBelowFile(view, path, caller, true);
+  }
+
+  private Optional<Resolution> unlessBelowFile(
+      AppliedView view, NamespacePath path, Caller caller, boolean cachedFiles) {
     try {
-      return Optional.of(resolve(view, path, caller));
+      return Optional.of(resolve(view, path, caller, cachedFiles));
     } catch (MetadataException e) {
       if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
         throw e;

@@ -19,8 +19,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,10 +40,12 @@ class DirectoryFactsTest {
   private static final int ENTRIES = 300;
   private static final int VIEWS = 3;
 
+  private final Map<Long, Set<String>> namesEverSeen = new HashMap<>();
+
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(ints = {7, 10_000})
+  @ValueSource(ints = {16, 10_000})
   void everyViewGetsWhatItsSnapshotHolds(int slots) throws Exception {
     DirectoryCache cache = new DirectoryCache(slots);
     assertThat(wrongFacts(cache)).isEmpty();
@@ -66,7 +72,7 @@ class DirectoryFactsTest {
           views.add(engine.view());
           List<AppliedView> shuffled = new ArrayList<>(views);
           Collections.shuffle(shuffled, random);
-          shuffled.forEach(view -> compare(cache.facts(), view, wrong));
+          shuffled.forEach(view -> compare(cache, view, wrong));
           if (views.size() == VIEWS) {
             views.remove().close();
           }
@@ -77,7 +83,8 @@ class DirectoryFactsTest {
     return wrong;
   }
 
-  private static void compare(DirectoryFacts facts, AppliedView view, List<String> wrong) {
+  private void compare(DirectoryCache cache, AppliedView view, List<String> wrong) {
+    DirectoryFacts facts = cache.facts();
     try (RowCursor rows = view.scan(Family.DIRECTORIES, new byte[0], null)) {
       for (; rows.valid(); rows.next()) {
         long id = KeyLayout.idOf(rows.key());
@@ -87,6 +94,22 @@ class DirectoryFactsTest {
         if (facts.logDirectory(view, id, DirectoryFactsTest::entries) != entries(view, id)) {
           wrong.add("entries of " + id + " at " + view.stateIndex());
         }
+        compareRows(cache.files(), view, id, wrong);
+      }
+    }
+  }
+
+  private void compareRows(FileRows files, AppliedView view, long id, List<String> wrong) {
+    Set<String> names = namesEverSeen.computeIfAbsent(id, unused -> new TreeSet<>());
+    try (RowCursor rows = view.children(id)) {
+      for (; rows.valid(); rows.next()) {
+        names.add(KeyLayout.nameOf(rows.key()));
+      }
+    }
+    for (String name : names) {
+      byte[] stored = view.get(Family.CHILDREN, KeyLayout.child(id, name));
+      if (!Arrays.equals(files.get(view, id, name), stored)) {
+        wrong.add("row of " + id + "/" + name + " at " + view.stateIndex());
       }
     }
   }

@@ -181,7 +181,7 @@ class FollowerReadsTest {
 
   @Test
   @Order(5)
-  void aFollowerReadsAFreshMountedPathWithOneLookup() throws Exception {
+  void aFollowerReadsAFreshMountedPathFromMemory() throws Exception {
     Files.writeString(Files.createDirectories(store.resolve("db/table/day")).resolve("part"), "1");
     String path = "/mount/db/table/day/part";
     client.getStatus(path);
@@ -190,7 +190,7 @@ class FollowerReadsTest {
         CallRequest.newBuilder().setGetStatus(GetStatus.newBuilder().setPath(path));
     for (CallRequest.Builder read : List.of(stat, exists(path))) {
       Runnable call = () -> assertThat(ask(follower, read).getError().getMessage()).isEmpty();
-      assertThat(Lookups.of(cluster.master(follower)::storeReads, call)).isEqualTo(1);
+      new Lookups(cluster.master(follower)::storeReads).assertAtMost(0, call);
     }
   }
 

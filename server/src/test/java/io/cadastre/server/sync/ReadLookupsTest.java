@@ -4,7 +4,6 @@ import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A read of a fresh path on a mount looks up the path's own row once, and nothing of its ancestors.
- * Counting the lookups makes a regression fail without any timing.
+ * A read of a fresh path on a mount looks up at most the path's own row, and nothing of its
+ * ancestors. Counting the lookups makes a regression fail without any timing.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadLookupsTest {
@@ -44,7 +44,10 @@ class ReadLookupsTest {
   private static final String DIRECTORY = "/db/table/day=1";
   private static final String FILE = DIRECTORY + "/part-0.parquet";
 
+  private static final int COLD_FILES = 20;
+
   private SyncFixture sync;
+  private Lookups lookups;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -53,11 +56,14 @@ class ReadLookupsTest {
       sync.store.write(top + FILE, 1);
     }
     sync.store.write("events/db/table/day=2/part-0.parquet", 1);
+    for (int i = 0; i < COLD_FILES; i++) {
+      sync.store.write("never" + DIRECTORY + "/cold-" + i, 1);
+    }
     sync.store.write("iceberg/db/table/metadata/README", 1);
     sync.start(MountOptions.DEFAULT.withWritable(true));
+    lookups = new Lookups(sync.master.raft().store()::viewReads);
     sync.client.setPolicy(HOURLY, Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
     sync.load("/m", ALL_AGAIN);
-    await().until(() -> sync.stat(HOURLY + DIRECTORY).getChildrenSyncedMillis() > 0);
   }
 
   @AfterAll
@@ -65,34 +71,36 @@ class ReadLookupsTest {
     sync.close();
   }
 
-  private long lookups(Runnable call) {
-    return Lookups.of(sync.master.raft().store()::viewReads, call);
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
+  void statAndExistsLookUpOnlyTheRowOfADirectory(String top) {
+    lookups.assertAtMost(0, () -> sync.stat(top + FILE));
+    lookups.assertAtMost(0, () -> sync.exists(top + FILE));
+    lookups.assertAtMost(1, () -> sync.stat(top + DIRECTORY));
+  }
+
+  @Test
+  void theFirstStatOfAFileTakesOneLookup() {
+    AtomicInteger next = new AtomicInteger();
+    String cold = NEVER_AGAIN + DIRECTORY + "/cold-";
+    sync.stat(NEVER_AGAIN + FILE);
+    assertThat(lookups.of(() -> sync.stat(cold + 0))).isPositive();
+    lookups.assertAtMost(1, () -> sync.stat(cold + next.incrementAndGet() % COLD_FILES));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {NEVER_AGAIN, HOURLY})
-  void statAndExistsTakeOneLookup(String top) {
-    assertThat(lookups(() -> sync.stat(top + FILE))).as("file").isEqualTo(1);
-    assertThat(lookups(() -> sync.stat(top + DIRECTORY))).as("directory").isEqualTo(1);
-    assertThat(lookups(() -> sync.exists(top + FILE))).as("exists").isEqualTo(1);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {NEVER_AGAIN, HOURLY})
-  void anAbsentPathTakesOneLookup(String top) {
+  void anAbsentPathTakesALookupOnlyIfItsParentIsAbsentToo(String top) {
     String absent = top + DIRECTORY + "/_SUCCESS";
-    assertThat(lookups(() -> sync.exists(absent))).isEqualTo(1);
-    assertThat(lookups(() -> sync.exists(absent + "/below/it"))).isEqualTo(1);
-    assertThat(lookups(() -> assertRefused(() -> sync.stat(absent), ErrorCode.NOT_FOUND)))
-        .isEqualTo(1);
+    lookups.assertAtMost(0, () -> sync.exists(absent));
+    lookups.assertAtMost(0, () -> assertRefused(() -> sync.stat(absent), ErrorCode.NOT_FOUND));
+    lookups.assertAtMost(1, () -> sync.exists(absent + "/below/it"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {NEVER_AGAIN, HOURLY})
-  void aListingTakesOneLookupMoreThanOutsideMounts(String top) {
-    sync.client.createDirectory("/" + NamespacePath.of(top).name());
-    long outside = lookups(() -> sync.names("/" + NamespacePath.of(top).name()));
-    assertThat(lookups(() -> sync.names(top + DIRECTORY))).isEqualTo(outside + 1);
+  void aListingTakesTwoLookupsAndItsScan(String top) {
+    lookups.assertAtMost(3, () -> sync.names(top + DIRECTORY));
   }
 
   /** The change is refused when it is planned, so that no write adds to the count. */
@@ -101,20 +109,18 @@ class ReadLookupsTest {
   void aMutationChecksItsPathAndItsParentWithOneLookupEach(String top) {
     String existing = "/existing-" + NamespacePath.of(top).name();
     sync.client.createDirectory(existing);
-    long outside = lookups(() -> createExisting(existing));
-    assertThat(lookups(() -> createExisting(top + DIRECTORY))).isEqualTo(outside + 2);
+    long outside = lookups.of(() -> createExisting(existing));
+    lookups.assertAtMost(outside + 2, () -> createExisting(top + DIRECTORY));
   }
 
   private void createExisting(String path) {
     assertRefused(() -> sync.client.createDirectory(path), ErrorCode.ALREADY_EXISTS);
   }
 
-  @Test
-  void theTableRuleTakesNoLookup() {
-    for (String path :
-        List.of(NEVER_AGAIN + FILE, NEVER_AGAIN + DIRECTORY, "/m/iceberg/db/table")) {
-      assertThat(lookups(() -> assertThat(syncsForEngine(path)).isFalse())).as(path).isEqualTo(1);
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {NEVER_AGAIN + DIRECTORY, "/m/iceberg/db/table"})
+  void theTableRuleAddsNoLookup(String directory) {
+    lookups.assertAtMost(1, () -> assertThat(syncsForEngine(directory)).isFalse());
   }
 
   @Test
@@ -151,11 +157,8 @@ class ReadLookupsTest {
                 List.of(
                     Records.invalidEntry(
                         busy, "new.parquet".getBytes(UTF_8), sync.master.stateIndex() + 1)));
-    assertThat(
-            Lookups.after(
-                event, sync.master.raft().store()::viewReads, () -> sync.stat("/m/events" + FILE)))
-        .isEqualTo(1);
-    assertThat(lookups(() -> sync.stat("/m/events/db/table/day=2/part-0.parquet"))).isEqualTo(1);
+    lookups.assertAtMost(0, event, () -> sync.stat("/m/events" + FILE));
+    lookups.assertAtMost(0, () -> sync.stat("/m/events/db/table/day=2/part-0.parquet"));
   }
 
   /** The freshness check resolves a path without permission checks, and the read reuses that. */

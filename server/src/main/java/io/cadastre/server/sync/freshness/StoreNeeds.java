@@ -54,7 +54,7 @@ public final class StoreNeeds {
     if (mount.isEmpty()) {
       return Optional.empty();
     }
-    Resolution target = resolver.resolveUnlessBelowFile(view, path, system).orElse(null);
+    Resolution target = resolver.resolveMounted(view, path, system).orElse(null);
     SyncOptions options =
         tables.options(
             view, mount.get().mount().path(), path, target, depth == SyncDepth.ALL, given);

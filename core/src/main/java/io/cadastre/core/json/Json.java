@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * A JSON object under construction, its members in the order they were put. Values: null, Boolean,
@@ -75,6 +76,17 @@ public final class Json {
     StringBuilder text = new StringBuilder(32 * members.size());
     appendObject(text, members);
     return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  void forEach(BiConsumer<String, Object> member) {
+    members.forEach(member);
+  }
+
+  /** Any value as JSON. */
+  static String text(Object value) {
+    StringBuilder text = new StringBuilder();
+    appendValue(text, value);
+    return text.toString();
   }
 
   /** A text as JSON has it, in quotes. */

@@ -17,6 +17,9 @@ final class JsonBytes {
 
   private static final int MAX_DIGITS = 20;
   private static final int UTC_BYTES = 26;
+  private static final byte[] COMMA = constant(",");
+  private static final byte[] COLON = constant(":");
+  private static final byte[] QUOTE = constant("\"");
 
   private byte[] bytes;
   private int size;
@@ -48,6 +51,30 @@ final class JsonBytes {
   void drain(OutputStream out) throws IOException {
     out.write(bytes, 0, size);
     size = 0;
+  }
+
+  /** Returns what is there, and begins anew. */
+  byte[] take() {
+    byte[] content = Arrays.copyOf(bytes, size);
+    size = 0;
+    return content;
+  }
+
+  /** A member that follows another one. */
+  void member(String name, Object value) {
+    raw(COMMA).string(name).raw(COLON);
+    if (value instanceof Long || value instanceof Integer) {
+      number(((Number) value).longValue());
+    } else if (value instanceof String text) {
+      string(text);
+    } else {
+      raw(constant(Json.text(value)));
+    }
+  }
+
+  private JsonBytes string(String text) {
+    byte[] utf8 = constant(text);
+    return raw(QUOTE).escaped(utf8, 0, utf8.length).raw(QUOTE);
   }
 
   private void ensure(int more) {

@@ -11,6 +11,7 @@ import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.json.EntryFields.Field;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,12 +61,30 @@ public final class StatusLines {
         int limit = in.pushLimit(length);
         read(in, page);
         in.popLimit(limit);
-        line(page);
+        out.raw(PATH);
+        path(page);
+        otherFields(page);
+        out.raw(END);
       } else {
         in.skipField(tag);
       }
     }
     out.drain(to);
+  }
+
+  /** The line of one status at this path, with the members of another object at its end. */
+  public byte[] line(FileStatus status, String path, Json more) {
+    byte[] bytes = status.toByteArray();
+    try {
+      read(CodedInputStream.newInstance(bytes), bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    byte[] utf8 = path.getBytes(StandardCharsets.UTF_8);
+    out.raw(PATH).escaped(utf8, 0, utf8.length);
+    otherFields(bytes);
+    more.forEach(out::member);
+    return out.raw(END).take();
   }
 
   private void read(CodedInputStream in, byte[] page) throws IOException {
@@ -117,14 +136,16 @@ public final class StatusLines {
     return kinds;
   }
 
-  private void line(byte[] page) {
-    out.raw(PATH);
+  private void path(byte[] page) {
     if (lengths[FileStatus.PATH_FIELD_NUMBER] > 0) {
       text(page, FileStatus.PATH_FIELD_NUMBER);
     } else {
       out.escaped(parent, 0, parent.length);
       text(page, FileStatus.NAME_FIELD_NUMBER);
     }
+  }
+
+  private void otherFields(byte[] page) {
     out.raw(QUOTE);
     int kind = (int) numbers[FileStatus.KIND_FIELD_NUMBER];
     if (begin(Field.TYPE)) {
@@ -159,7 +180,6 @@ public final class StatusLines {
     if (begin(Field.XATTRS)) {
       out.raw(xattrs.isEmpty() ? NO_XATTRS : constant(xattrArray()));
     }
-    out.raw(END);
   }
 
   private String xattrArray() {

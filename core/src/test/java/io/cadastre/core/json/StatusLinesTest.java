@@ -115,6 +115,21 @@ final class StatusLinesTest {
   }
 
   @Test
+  void theLineOfOneStatusIsItsJsonWithFurtherMembers() {
+    StatusLines lines = new StatusLines("/");
+    for (int i = 0; i < 500; i++) {
+      FileStatus status = status(i % 2 == 0);
+      String path = "/" + text();
+      Json more = Json.object().put("number", time()).put("text", text()).put("none", null);
+      Json expected = StatusJson.of(status, path);
+      more.forEach(expected::put);
+
+      assertThat(new String(lines.line(status, path, more), StandardCharsets.UTF_8))
+          .isEqualTo(expected + "\n");
+    }
+  }
+
+  @Test
   void timesAreWhatTheJdkFormats() {
     DateTimeFormatter iso =
         DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT);

@@ -113,7 +113,11 @@ final class ApiExchange {
 
   /** Sends the whole response. */
   void answer(int status, Json json) {
-    byte[] body = json.toLine();
+    answer(status, json.toLine());
+  }
+
+  /** Sends the whole response, which is JSON. */
+  void answer(int status, byte[] body) {
     setHeader("Content-Type", "application/json");
     if (status == HttpStatus.UNAUTHORIZED) {
       // RFC 9110, section 15.5.2, requires a challenge.

@@ -7,6 +7,7 @@ import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.server.http.transport.Exchange;
+import io.cadastre.server.http.transport.FixedHeaders;
 import io.cadastre.server.http.transport.HttpListener;
 import io.cadastre.server.http.transport.Limits;
 import io.cadastre.server.http.transport.Peer;
@@ -21,6 +22,12 @@ import java.util.Optional;
  * the web page, to {@link Pages}.
  */
 public final class HttpEndpoint implements AutoCloseable {
+  private static final FixedHeaders PROTECTION =
+      new FixedHeaders()
+          .with("Cache-Control", "no-store")
+          .with("Content-Security-Policy", WebPage.POLICY)
+          .with("X-Content-Type-Options", "nosniff");
+
   private final Workers workers;
   private final Pages pages;
   private final Api api;
@@ -106,12 +113,6 @@ public final class HttpEndpoint implements AutoCloseable {
     workers.close();
   }
 
-  private static void protect(Exchange exchange) {
-    exchange.setHeader("Cache-Control", "no-store");
-    exchange.setHeader("Content-Security-Policy", WebPage.POLICY);
-    exchange.setHeader("X-Content-Type-Options", "nosniff");
-  }
-
   /** The handler of one connection. */
   private final class Dispatcher implements HttpListener.Handler {
     private final Sender sender;
@@ -122,7 +123,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
     @Override
     public void handle(Exchange exchange) {
-      protect(exchange);
+      exchange.setFixedHeaders(PROTECTION);
       if (api != null && exchange.request().path().startsWith(Api.PREFIX)) {
         api.handle(exchange, sender);
       } else {
@@ -132,7 +133,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
     @Override
     public void reject(Exchange exchange, int status, String reason) {
-      protect(exchange);
+      exchange.setFixedHeaders(PROTECTION);
       ApiExchange response = new ApiExchange(exchange, workers, "");
       if (status == HttpStatus.of(ErrorCode.BUSY)) {
         response.fail(new MetadataException(ErrorCode.BUSY, reason));

@@ -34,6 +34,7 @@ final class Origins {
     }
     String host = withoutPort(asked).toLowerCase(Locale.ROOT);
     if (!host.equals("localhost")
+        && !host.equals("127.0.0.1")
         && !ADDRESS.matcher(host).matches()
         && hosts.get().stream().map(Origins::withoutPort).noneMatch(host::equalsIgnoreCase)) {
       throw new Refusal(

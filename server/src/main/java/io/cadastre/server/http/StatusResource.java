@@ -3,10 +3,15 @@ package io.cadastre.server.http;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.GetStatus;
-import io.cadastre.core.json.StatusJson;
+import io.cadastre.core.json.Json;
+import io.cadastre.core.json.StatusLines;
 
 /** All that is known of a path. */
 final class StatusResource implements Route.Resource {
+  /** One for each event loop. */
+  private static final ThreadLocal<StatusLines> LINES =
+      ThreadLocal.withInitial(() -> new StatusLines("/"));
+
   private final ApiCalls calls;
 
   StatusResource(ApiCalls calls) {
@@ -34,8 +39,7 @@ final class StatusResource implements Route.Resource {
       exchange.answerUnchanged();
       return;
     }
-    exchange.answer(
-        HttpStatus.OK,
-        ApiCalls.served(StatusJson.of(response.getStatus(), path), response.getServed()));
+    Json served = ApiCalls.served(Json.object(), response.getServed());
+    exchange.answer(HttpStatus.OK, LINES.get().line(response.getStatus(), path, served));
   }
 }

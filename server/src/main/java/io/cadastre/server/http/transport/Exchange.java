@@ -44,6 +44,11 @@ public final class Exchange {
     head.set(name, value);
   }
 
+  /** Adds headers that {@link #setHeader} cannot replace. */
+  public void setFixedHeaders(FixedHeaders headers) {
+    head.setFixed(headers);
+  }
+
   /** Whether the status is decided. */
   public boolean hasBegun() {
     return begun;

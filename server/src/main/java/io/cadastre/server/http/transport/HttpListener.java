@@ -13,6 +13,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,6 +40,13 @@ public final class HttpListener implements AutoCloseable {
   private static final int MAX_EVENT_LOOPS = 16;
   private static final long HANDSHAKE_SECONDS = 30;
   private static final long STOP_SECONDS = 10;
+
+  static {
+    // By default, Netty records a stack trace for one buffer in 128.
+    if (System.getProperty("io.netty.leakDetection.level") == null) {
+      ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    }
+  }
 
   /** Serves the requests of one connection. Called on its event loop, so it must never block. */
   public interface Handler {

@@ -14,13 +14,23 @@ final class ResponseHead {
   private static volatile Second latest = new Second(-1, "");
 
   /** Names and values in turn. */
-  private final List<String> headers = new ArrayList<>(24);
+  private final List<String> headers = new ArrayList<>(16);
 
-  /** Replaces a header of exactly this name. */
-  void set(String name, String value) {
+  private String fixed = "";
+
+  static void check(String name, String value) {
     if (value.indexOf('\r') >= 0 || value.indexOf('\n') >= 0) {
       throw new IllegalArgumentException("The header " + name + " contains a line break");
     }
+  }
+
+  void setFixed(FixedHeaders shared) {
+    fixed = shared.lines();
+  }
+
+  /** Replaces a header of exactly this name. */
+  void set(String name, String value) {
+    check(name, value);
     for (int i = 0; i < headers.size(); i += 2) {
       if (headers.get(i).equals(name)) {
         headers.set(i + 1, value);
@@ -35,7 +45,7 @@ final class ResponseHead {
     StringBuilder text = new StringBuilder(640);
     text.append("HTTP/1.1 ").append(status).append(' ');
     text.append(HttpResponseStatus.valueOf(status).reasonPhrase());
-    text.append("\r\nDate: ").append(date()).append("\r\n");
+    text.append("\r\nDate: ").append(date()).append("\r\n").append(fixed);
     for (int i = 0; i < headers.size(); i += 2) {
       text.append(headers.get(i)).append(": ").append(headers.get(i + 1)).append("\r\n");
     }

@@ -93,8 +93,8 @@ final class FileRoutes {
                  "childrenSynced":null,"changeIndex":1007,"xattrs":[]}
                 """,
             """
-                {"end":true,"entries":1,"truncated":true,"stateIndex":1042,"node":"m1","epoch":1,
-                 "ageMillis":0}
+                {"end":true,"entries":1,"truncated":true,"resumed":false,"stateIndex":1042,
+                 "node":"m1","epoch":1,"ageMillis":0}
                 """);
   }
 

@@ -67,7 +67,7 @@ final class FileSchemas {
           .has("end", BOOLEAN, "Always true.")
           .has("entries", INTEGER, "The number of entries in the response.")
           .has("truncated", BOOLEAN, "True if `limit` ended the listing before its last entry.")
-          .optional(
+          .has(
               "resumed",
               BOOLEAN,
               "True if the listing continued on a newer state (`allowNewerView`). `stateIndex` is"

@@ -189,8 +189,9 @@ final class ListResponse {
         Json.object()
             .put("end", true)
             .put("entries", listing.sent())
-            .put("truncated", listing.isTruncated());
-    return ApiCalls.served(resumed ? end.put("resumed", true) : end, served);
+            .put("truncated", listing.isTruncated())
+            .put("resumed", resumed);
+    return ApiCalls.served(end, served);
   }
 
   /** A client that has stopped reading cannot keep its view. */

@@ -15,7 +15,7 @@ public record User(String name, boolean operator) {
    */
   public static final User ADMINISTRATION = new User("", true);
 
-  /** All requests without a valid identity. They fail as soon as they run. */
+  /** All requests whose identity is invalid or not known yet. */
   public static final User UNIDENTIFIED = new User("", false);
 
   /** Submits tasks in this user's name. Only a {@link FairExecutor} makes use of the name. */

@@ -30,12 +30,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The load of greedy-caller. Its listings stop reading after their first bytes, and start again
- * whenever they are refused. Its busy connections send their next request as soon as the last one
- * is answered: one in a hundred counts a large directory, one in ten creates directories, and the
- * others stat. Over gRPC, their frames together exceed the master's limit of calls.
+ * whenever they are refused or disconnected. Its busy connections send their next request as soon
+ * as the last one is answered: one in a hundred counts a large directory, one in ten creates
+ * directories, and the others stat. Over gRPC, their frames together exceed the master's limit of
+ * calls.
  *
  * <p>Arguments: `grpc` or `http`, the client port, the HTTP port, the number of listings, and the
  * number of busy connections. Prints `running` when each busy connection has had a response. Runs
@@ -47,6 +49,7 @@ public final class GreedyUser {
   private static final Caller CALLER = Caller.newBuilder().setUser(NAME).build();
   private static final int FRAME_CALLS = 24;
   private static final int STALLED_BUFFER_BYTES = 64 << 10;
+  private static final long PROBE_NANOS = 500_000_000;
 
   private final int rpcPort;
   private final int httpPort;
@@ -54,7 +57,7 @@ public final class GreedyUser {
   private final LongAdder answered = new LongAdder();
   private final LongAdder refused = new LongAdder();
 
-  /** Keeps the garbage collector from closing the stalled connections. */
+  /** Keeps the garbage collector from closing the stalled gRPC connections. */
   private final Queue<Object> stalled = new ConcurrentLinkedQueue<>();
 
   private enum Work {
@@ -197,15 +200,26 @@ public final class GreedyUser {
 
   private void stallOverHttp() throws IOException {
     while (true) {
-      Socket socket = new Socket();
-      socket.setReceiveBufferSize(STALLED_BUFFER_BYTES);
-      socket.connect(new InetSocketAddress(HOST, httpPort));
-      send(socket, "GET /v1/list?path=" + ModestUser.LARGE, "");
-      if (isSuccess(reader(socket))) {
-        stalled.add(socket);
-        return;
+      try (Socket socket = new Socket()) {
+        socket.setReceiveBufferSize(STALLED_BUFFER_BYTES);
+        socket.connect(new InetSocketAddress(HOST, httpPort));
+        send(socket, "GET /v1/list?path=" + ModestUser.LARGE, "");
+        if (isSuccess(reader(socket))) {
+          awaitDisconnect(socket);
+        }
       }
-      socket.close();
+    }
+  }
+
+  /** Without reading, only a write reveals it. Servers ignore empty lines between requests. */
+  private static void awaitDisconnect(Socket socket) {
+    try {
+      while (true) {
+        LockSupport.parkNanos(PROBE_NANOS);
+        socket.getOutputStream().write(new byte[] {'\r', '\n'});
+      }
+    } catch (IOException expected) {
+      // The master disconnects readers that have stalled for too long.
     }
   }
 

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The other user of greedy-caller: makes one call at a time, and never retries.
@@ -31,6 +33,7 @@ public final class ModestUser {
   private static final int LARGE_ENTRIES = 30_000;
   private static final int SMALL_ENTRIES = 20;
   private static final int WARM_UP_ROUNDS = 50;
+  private static final int CONTROL_ATTEMPTS = 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private enum Call {
@@ -100,10 +103,14 @@ public final class ModestUser {
   }
 
   private void control() {
-    CompletableFuture<String> http = CompletableFuture.supplyAsync(() -> overHttp(Call.LIST));
+    System.out.println("grpc_refused " + isRefused(() -> overGrpc(Call.LIST)));
+    System.out.println("http_refused " + isRefused(() -> overHttp(Call.LIST)));
+  }
+
+  /** An attempt can get the view of a stalled listing that the master has just disconnected. */
+  private boolean isRefused(Supplier<String> listing) {
     String expected = "too many open listings for user '" + user + "'";
-    System.out.println("grpc_refused " + overGrpc(Call.LIST).contains(expected));
-    System.out.println("http_refused " + http.join().contains(expected));
+    return Stream.generate(listing).limit(CONTROL_ATTEMPTS).anyMatch(e -> e.contains(expected));
   }
 
   private void measure(String protocol, int rounds) {

@@ -45,7 +45,7 @@ class Endpoint:
     @contextmanager
     def request(self, target: str, body: Optional[bytes], headers: dict[str, str], timeout: float,
                 works: Optional[Callable[[], bool]] = None) -> Iterator[HTTPResponse]:
-        """Sends a GET, or a POST if there is a body. The connection is kept if the block reads the whole response and raises nothing.
+        """Sends a GET, or a POST if there is a body. The connection is kept if the block reads the whole response without error.
 
         If the master has closed an idle connection, the request is sent again on a new one; a change has an operation id for that.
         `works` is asked after each SILENCE_SECONDS without a response, and ends the wait if it returns False.

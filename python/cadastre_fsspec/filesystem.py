@@ -126,7 +126,8 @@ class CadastreFileSystem(AbstractFileSystem):
         """Takes the sizes from the listing. fsspec's own `du` requests the status of each file."""
         if maxdepth is not None and maxdepth < 1:
             return super().du(path, total, maxdepth, **kwargs)
-        sizes = {name: entry["size"] for name, entry in self._find(normalize(path), maxdepth, withdirs, NAME_FIELDS + ",size").items()}
+        found = self._find(normalize(path), maxdepth, withdirs, NAME_FIELDS + ",size")
+        sizes = {name: entry["size"] for name, entry in found.items()}
         return sum(sizes.values()) if total else sizes
 
     def store_files(self, pattern: PathLike) -> list[StoreFile]:

@@ -23,7 +23,7 @@ class Listing:
         return {"after": self.entries[-1]["path"]} if self.entries else {}  # Earlier releases know only this name of startAfter.
 
     def read(self, response: HTTPResponse) -> None:
-        """Adds the entries of a response. Raises Interrupted if the connection broke after some, and other errors if it added none."""
+        """Adds the entries of a response. Raises Interrupted if the connection broke after some, else the error itself."""
         lines: list[dict[str, Any]] = []
         broken = False
         try:

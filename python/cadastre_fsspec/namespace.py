@@ -53,7 +53,7 @@ class Namespace:
         return str(entry["type"]) if entry else ""
 
     def children(self, path: str, recursive: bool = False, fields: str = "") -> list[Entry]:
-        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, entries have all fields."""
+        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields."""
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
         headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {})
         listing = Listing(path)

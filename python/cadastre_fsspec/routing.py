@@ -13,8 +13,8 @@ MAX_AVOID_SECONDS = 300
 
 
 class Routing:
-    """Changes go to the leader first. Reads follow an order that each process draws at random, so a process needs connections to few
-    masters, and many processes use all. A master that has failed comes last for a while; then a single request tries it again."""
+    """Changes go to the leader first. Reads follow an order that each process draws at random, so a process needs connections to
+    few masters, and many processes use all. A master that has failed comes last for a while; then one request tries it again."""
 
     def __init__(self, masters: list[str]) -> None:
         self._masters = masters
@@ -66,7 +66,8 @@ class Routing:
         for master, parts in candidates.items():
             if parts.netloc == address:
                 return master
-        return next((master for master, parts in candidates.items() if _resolve(parts.hostname or "") & _resolve(host.strip("[]"))), None)
+        addresses = _resolve(host.strip("[]")) if candidates else set()
+        return next((master for master, parts in candidates.items() if _resolve(parts.hostname or "") & addresses), None)
 
 
 def _resolve(host: str) -> set[object]:

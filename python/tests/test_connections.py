@@ -129,12 +129,17 @@ def test_each_call_of_many_threads_is_one_request_on_a_kept_connection(serve: Se
 
     server = serve(respond, tls)
     tls_ca = str(CERTIFICATES / "ca.crt") if tls else ""
-    calls = [("info", "/t"), ("exists", "/absent"), ("ls", "/t"), ("find", "/t"), ("find", "/absent"), ("du", "/t"), ("rm_file", "/t")]
+    calls = [("info", "/t"), ("exists", "/absent"), ("ls", "/t"), ("find", "/t"), ("find", "/absent")]
+    calls += [("du", "/t"), ("rm_file", "/t")]
     CadastreFileSystem(server.address, tls_ca=tls_ca)
+
+    def call(method: str, path: str) -> None:
+        # As with fsspec.open, each thread gets a file system of its own.
+        getattr(CadastreFileSystem(server.address, tls_ca=tls_ca), method)(path)
+
     with ThreadPoolExecutor(threads) as pool:
         for method, path in calls:
-            # As with fsspec.open, each thread gets a file system of its own.
-            list(pool.map(lambda _: getattr(CadastreFileSystem(server.address, tls_ca=tls_ca), method)(path), range(threads)))
+            list(pool.map(call, [method] * threads, [path] * threads))
     assert (len(server.connections), len(server.requests)) == (threads, threads * len(calls))
 
 
@@ -185,6 +190,7 @@ def test_a_forked_process_uses_neither_the_connection_nor_the_lock_of_its_parent
 
 
 def test_every_change_goes_to_the_leader_that_the_last_response_named(serve: Serve) -> None:
+    leader: Server
     one, two = (serve(lambda request: response(files("/t"), header=f"Cadastre-Leader: {leader.address}\r\n")) for _ in range(2))
     fs = CadastreFileSystem([one.address, two.address])
     leader = two
@@ -245,7 +251,8 @@ def test_a_listing_resumes_after_its_last_entry(serve: Serve) -> None:
                  chunked(end(0))]
     server = serve(lambda request: responses.pop(0))
     assert CadastreFileSystem(server.address, timeout=0).ls("/t", detail=False) == ["/t/a", "/t/b", "/t/c", "/t/d"]
-    assert [parse_qs(urlsplit(request.target).query).get("after") for request in server.requests] == [None, ["/t/b"], ["/t/c"], ["/t/d"]]
+    positions = [parse_qs(urlsplit(request.target).query).get("after") for request in server.requests]
+    assert positions == [None, ["/t/b"], ["/t/c"], ["/t/d"]]
 
 
 def test_a_listing_of_names_requests_only_their_fields(serve: Serve) -> None:
@@ -256,7 +263,9 @@ def test_a_listing_of_names_requests_only_their_fields(serve: Serve) -> None:
     assert [request.headers["Cadastre-Fields"] for request in server.requests] == ["path,type,incomplete", None]
 
 
-def test_a_real_listing_can_break_off_after_every_entry(fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_real_listing_can_break_off_after_every_entry(
+    fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch
+) -> None:
     fill(fs, local, "a/x", "a/y/z", "a b", "a+%2F&ü/x", "a.b", "b")
     paths = [local.path, local.path + "/b"]
     whole = [[entry["name"] for entry in fs._namespace.children(path, recursive=True)] for path in paths]

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -38,7 +39,10 @@ public final class ListViews implements AutoCloseable {
   private final long lifeNanos;
   private final TimeSource time;
   private final Map<Long, Lease> leases = new HashMap<>();
-  private long nextId = 1;
+
+  /** Starts at random, so that a token from before a restart does not name another view. */
+  private long nextId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
+
   private long expired;
   private final LongAdder sent = new LongAdder();
 

@@ -65,6 +65,21 @@ class ListViewsTest {
   }
 
   @Test
+  void aTokenFromBeforeARestartDoesNotResumeAnotherListingsView() {
+    long idBeforeRestart = open(ALICE).id();
+    try (ListViews restarted =
+        new ListViews(new Admission.Settings(3, 10, 0), IDLE, LONG, time, new Metrics())) {
+      ListViews.Lease other = restarted.open(master.view(), restarted.admit(BOB, 0).getNow(null));
+      restarted.release(other, false);
+
+      Permit slot = restarted.admit(ALICE, 0).getNow(null);
+
+      assertThat(restarted.resume(idBeforeRestart, slot)).isEmpty();
+      assertThat(restarted.resume(other.id(), slot)).contains(other);
+    }
+  }
+
+  @Test
   @Tag("bad-input:share.stalled")
   void theLongestStalledListingOfTheGreediestUserGivesWay() {
     ListViews.Lease reading = open(ALICE);

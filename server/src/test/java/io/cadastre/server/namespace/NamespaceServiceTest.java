@@ -10,8 +10,10 @@ import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.transaction.PathResolver;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,7 @@ class NamespaceServiceTest {
     SyncPace pace = new SyncPace(0.25, () -> 1, time);
     SyncService sync =
         new SyncService(
-            null,
+            new PathResolver(new DirectoryCache(0)),
             null,
             configuration,
             null,

@@ -57,8 +57,8 @@ public final class GreedyUser {
   private final LongAdder answered = new LongAdder();
   private final LongAdder refused = new LongAdder();
 
-  /** Keeps the garbage collector from closing the stalled gRPC connections. */
-  private final Queue<Object> stalled = new ConcurrentLinkedQueue<>();
+  /** Keeps the garbage collector from dropping gRPC channels and stalled listings. */
+  private final Queue<Object> retained = new ConcurrentLinkedQueue<>();
 
   private enum Work {
     STAT,
@@ -135,7 +135,7 @@ public final class GreedyUser {
     do {
       pages = MetadataServiceGrpc.newBlockingStub(channel).list(request);
     } while (pages.next().hasError());
-    stalled.add(List.of(channel, pages));
+    retained.add(List.of(channel, pages));
   }
 
   /** One busy gRPC connection. After its first frame, it runs on the connection's event loop. */
@@ -151,7 +151,9 @@ public final class GreedyUser {
     }
 
     synchronized void open() {
-      requests = MetadataServiceGrpc.newStub(channel().build()).pipeline(this);
+      ManagedChannel channel = channel().build();
+      retained.add(channel);
+      requests = MetadataServiceGrpc.newStub(channel).pipeline(this);
       send();
     }
 

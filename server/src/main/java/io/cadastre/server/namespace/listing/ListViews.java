@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -33,16 +32,16 @@ public final class ListViews implements AutoCloseable {
   /** After this time without a page, a listing gives way to a user who holds fewer views. */
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** More than a master can open in that time. */
+  private static final long IDS_PER_MILLISECOND = 1 << 16;
+
   private final Admission slots;
   private final int max;
   private final long idleNanos;
   private final long lifeNanos;
   private final TimeSource time;
   private final Map<Long, Lease> leases = new HashMap<>();
-
-  /** Starts at random, so that a token from before a restart does not name another view. */
-  private long nextId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
-
+  private long nextId;
   private long expired;
   private final LongAdder sent = new LongAdder();
 
@@ -53,6 +52,8 @@ public final class ListViews implements AutoCloseable {
     this.idleNanos = idle.toNanos();
     this.lifeNanos = life.toNanos();
     this.time = time;
+    // A token from before a restart must not name a view of this process.
+    this.nextId = 1 + time.wallMillis() * IDS_PER_MILLISECOND;
   }
 
   /** A view on loan. Used by one listing at a time. */

@@ -19,19 +19,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
-import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
@@ -63,11 +55,6 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   /** The file that names what belongs to the store. */
   private static final String CURRENT = "CURRENT";
 
-  private static final int CACHE_SHARD_BITS = 2;
-
-  /** Filters and indexes take about a tenth of what the rows take, which are compressed. */
-  private static final int LARGE_STORE = 4;
-
   /** Longer than any reader should hold a view behind the end of its service. */
   private static final long VIEW_WAIT_NANOS = 5_000_000_000L;
 
@@ -81,21 +68,12 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
 
   private final Path directory;
   private final List<AutoCloseable> resources = new ArrayList<>();
-  private final StoreSettings settings;
+  private final RocksOptions rocksOptions;
   // The applier adds to it before it publishes a view that has rows of the family.
   private final Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
   private final RocksDB db;
   private final WriteOptions unsynced;
   private final ReadOptions newest;
-  private final Cache cache;
-  private final BloomFilter bloom;
-
-  /**
-   * Whether the filters and indexes of all files together outgrow the block cache. They are cut
-   * into small blocks then, of which a lookup needs one each; that costs a fifth of a lookup where
-   * they fit.
-   */
-  private final boolean large;
 
   final LongAdder viewReads = new LongAdder();
   private final Object views = new Object();
@@ -106,45 +84,22 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   private RocksInodeStore(
       Path directory, StoreSettings settings, boolean readOnly, long expectedBytes) {
     this.directory = directory;
-    this.settings = settings;
     try {
       if (!readOnly) {
         Files.createDirectories(directory);
       }
-      // Few parts: what does not fit into one is read again at each lookup, and the filter and the
-      // index of a large file take megabytes. Half is theirs before any row's. A clock cache, and
-      // hashed data blocks, make no difference that can be measured.
-      cache = keep(new LRUCache(settings.blockCacheBytes(), CACHE_SHARD_BITS, false, 0.5));
-      large =
-          Math.max(expectedBytes, fileBytes(directory)) > LARGE_STORE * settings.blockCacheBytes();
-      bloom = keep(new BloomFilter(10, false));
+      rocksOptions =
+          keep(new RocksOptions(settings, Math.max(expectedBytes, fileBytes(directory))));
       List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-      descriptors.add(
-          new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, keep(familyOptions(1 << 20))));
+      descriptors.add(rocksOptions.defaultFamily());
       List<Family> families = families(directory);
-      families.forEach(family -> descriptors.add(descriptor(family)));
-      DBOptions options =
-          keep(
-              new DBOptions()
-                  .setCreateIfMissing(!readOnly)
-                  .setCreateMissingColumnFamilies(!readOnly)
-                  .setParanoidChecks(true)
-                  .setMaxTotalWalSize(settings.maxWalBytes())
-                  // A start need not write, and then compact, what the logs hold already.
-                  .setAvoidFlushDuringRecovery(true)
-                  .setMaxBackgroundJobs(2)
-                  .setBytesPerSync(1 << 20)
-                  .setMaxOpenFiles(512)
-                  .setKeepLogFileNum(3)
-                  .setMaxLogFileSize(8 << 20)
-                  .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                  .setDumpMallocStats(false)
-                  .setStatsDumpPeriodSec(0));
+      families.forEach(family -> descriptors.add(rocksOptions.family(family)));
+      DBOptions database = rocksOptions.database(readOnly);
       List<ColumnFamilyHandle> opened = new ArrayList<>();
       db =
           readOnly
-              ? RocksDB.openReadOnly(options, directory.toString(), descriptors, opened)
-              : RocksDB.open(options, directory.toString(), descriptors, opened);
+              ? RocksDB.openReadOnly(database, directory.toString(), descriptors, opened)
+              : RocksDB.open(database, directory.toString(), descriptors, opened);
       for (int i = 0; i < opened.size(); i++) {
         resources.add(opened.get(i));
         if (i > 0) {
@@ -271,15 +226,6 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
         .toList();
   }
 
-  private ColumnFamilyDescriptor descriptor(Family family) {
-    long buffer =
-        family == Family.CHILDREN || family == Family.OPERATIONS
-            ? settings.writeBufferBytes()
-            : Math.max(1 << 20, settings.writeBufferBytes() / 8);
-    return new ColumnFamilyDescriptor(
-        KeyNames.utf8(family.storedName()), keep(familyOptions(buffer)));
-  }
-
   /** Makes the families of this format level that are missing; called by the applier. */
   public void provide(long formatLevel) {
     List<Family> missing = new ArrayList<>();
@@ -294,46 +240,13 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     try {
       // In one call: RocksDB writes and parses the options of all families after each.
       List<ColumnFamilyHandle> created =
-          db.createColumnFamilies(missing.stream().map(this::descriptor).toList());
+          db.createColumnFamilies(missing.stream().map(rocksOptions::family).toList());
       for (int i = 0; i < missing.size(); i++) {
         handles.put(missing.get(i), keep(created.get(i)));
       }
     } catch (RocksDBException e) {
       throw failed("Cannot add a column family to the inode store", e);
     }
-  }
-
-  private ColumnFamilyOptions familyOptions(long writeBuffer) {
-    BlockBasedTableConfig table =
-        new BlockBasedTableConfig()
-            .setBlockCache(cache)
-            .setBlockSize(8 << 10)
-            .setFilterPolicy(bloom)
-            .setFormatVersion(6)
-            .setCacheIndexAndFilterBlocks(true)
-            .setCacheIndexAndFilterBlocksWithHighPriority(true)
-            .setPinL0FilterAndIndexBlocksInCache(true);
-    if (large) {
-      table
-          .setIndexType(IndexType.kTwoLevelIndexSearch)
-          .setPartitionFilters(true)
-          .setMetadataBlockSize(32 << 10)
-          .setPinTopLevelIndexAndFilter(true);
-    }
-    return new ColumnFamilyOptions()
-        .setWriteBufferSize(writeBuffer)
-        .setMaxWriteBufferNumber(3)
-        // Most lookups of the applier are for rows that must not be there.
-        .setMemtablePrefixBloomSizeRatio(0.1)
-        .setMemtableWholeKeyFiltering(true)
-        .setLevelCompactionDynamicLevelBytes(true)
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
-        .setTableFormatConfig(table)
-        // As large as what is merged into it at once; RocksDB's defaults are for buffers of 64 MB.
-        .setMaxBytesForLevelBase(4 * writeBuffer)
-        .setTargetFileSizeBase(writeBuffer)
-        .setTargetFileSizeMultiplier(2);
   }
 
   private <T extends AutoCloseable> T keep(T resource) {
@@ -349,7 +262,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     failureHandler = handler;
   }
 
-  private StoreException failed(String what, RocksDBException cause) {
+  StoreException failed(String what, RocksDBException cause) {
     StoreException failure = new StoreException(what + ": " + cause.getMessage(), cause);
     failureHandler.accept(failure);
     return failure;
@@ -429,7 +342,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   RowCursor scan(Snapshot snapshot, Family family, byte[] from, byte[] to) {
     turnOffCounters();
     ColumnFamilyHandle handle = handles.get(family);
-    return handle == null ? new NoRows() : new RocksCursor(this, handle, snapshot, from, to);
+    return handle == null ? new NoRows() : new RocksCursor(this, db, handle, snapshot, from, to);
   }
 
   /** A snapshot for a view; {@link #release} gives it back. */
@@ -611,113 +524,5 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
       }
     }
     resources.clear();
-  }
-
-  /** Cursor over a family that the store does not have yet. */
-  private static final class NoRows implements RowCursor {
-    @Override
-    public boolean valid() {
-      return false;
-    }
-
-    @Override
-    public byte[] key() {
-      throw new IllegalStateException("the cursor is not positioned on a row");
-    }
-
-    @Override
-    public byte[] value() {
-      return key();
-    }
-
-    @Override
-    public void next() {}
-
-    @Override
-    public void seek(byte[] key) {}
-
-    @Override
-    public void close() {}
-  }
-
-  /** Cursor over RocksDB's iterator; owns its read options. */
-  private static final class RocksCursor implements RowCursor {
-    private final RocksInodeStore store;
-    private final ReadOptions options = new ReadOptions();
-    private final Slice upper;
-    private final RocksIterator iterator;
-
-    /** Saves a native call for each row. */
-    private boolean valid;
-
-    RocksCursor(
-        RocksInodeStore store,
-        ColumnFamilyHandle handle,
-        Snapshot snapshot,
-        byte[] from,
-        byte[] to) {
-      this.store = store;
-      if (snapshot != null) {
-        options.setSnapshot(snapshot);
-      }
-      upper = to == null ? null : new Slice(to);
-      // Whoever reads to the end of a family would push out what callers need.
-      options.setFillCache(to != null);
-      if (upper != null) {
-        options.setIterateUpperBound(upper);
-      }
-      // No fixed readahead: RocksDB reads ahead by itself once a scan turns out to be long, and a
-      // short listing would pay for it.
-      iterator = store.db.newIterator(handle, options);
-      iterator.seek(from);
-      check();
-    }
-
-    @Override
-    public boolean valid() {
-      return valid;
-    }
-
-    @Override
-    public byte[] key() {
-      return iterator.key();
-    }
-
-    @Override
-    public byte[] value() {
-      return iterator.value();
-    }
-
-    @Override
-    public void next() {
-      iterator.next();
-      check();
-    }
-
-    @Override
-    public void seek(byte[] key) {
-      iterator.seek(key);
-      check();
-    }
-
-    private void check() {
-      valid = iterator.isValid();
-      if (!valid) {
-        try {
-          iterator.status();
-        } catch (RocksDBException e) {
-          throw store.failed("Cannot scan the inode store", e);
-        }
-      }
-    }
-
-    @Override
-    public void close() {
-      iterator.close();
-      options.close();
-      if (upper != null) {
-        upper.close();
-      }
-    }
   }
 }

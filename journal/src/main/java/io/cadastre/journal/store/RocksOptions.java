@@ -1,0 +1,118 @@
+package io.cadastre.journal.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.RocksDB;
+
+/**
+ * Translates {@link StoreSettings} into RocksDB's options, and owns the native objects behind them.
+ * Close it after the database.
+ */
+final class RocksOptions implements AutoCloseable {
+  private static final int CACHE_SHARD_BITS = 2;
+
+  /** Filters and indexes take about a tenth of what the rows take, which are compressed. */
+  private static final int LARGE_STORE = 4;
+
+  private final List<AbstractNativeReference> owned = new ArrayList<>();
+  private final StoreSettings settings;
+  private final Cache cache;
+  private final BloomFilter bloom;
+
+  /** Whether the filters and indexes of all files together outgrow the block cache. */
+  private final boolean large;
+
+  RocksOptions(StoreSettings settings, long storeBytes) {
+    this.settings = settings;
+    cache = own(new LRUCache(settings.blockCacheBytes(), CACHE_SHARD_BITS, false, 0.5));
+    large = storeBytes > LARGE_STORE * settings.blockCacheBytes();
+    bloom = own(new BloomFilter(10, false));
+  }
+
+  DBOptions database(boolean readOnly) {
+    return own(new DBOptions())
+        .setCreateIfMissing(!readOnly)
+        .setCreateMissingColumnFamilies(!readOnly)
+        .setParanoidChecks(true)
+        .setMaxTotalWalSize(settings.maxWalBytes())
+        // A start need not write, and then compact, what the logs hold already.
+        .setAvoidFlushDuringRecovery(true)
+        .setMaxBackgroundJobs(2)
+        .setBytesPerSync(1 << 20)
+        .setMaxOpenFiles(512)
+        .setKeepLogFileNum(3)
+        .setMaxLogFileSize(8 << 20)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setDumpMallocStats(false)
+        .setStatsDumpPeriodSec(0);
+  }
+
+  /** The family that RocksDB requires. It stays empty. */
+  ColumnFamilyDescriptor defaultFamily() {
+    return new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions(1 << 20));
+  }
+
+  ColumnFamilyDescriptor family(Family family) {
+    long buffer =
+        family == Family.CHILDREN || family == Family.OPERATIONS
+            ? settings.writeBufferBytes()
+            : Math.max(1 << 20, settings.writeBufferBytes() / 8);
+    return new ColumnFamilyDescriptor(KeyNames.utf8(family.storedName()), familyOptions(buffer));
+  }
+
+  private ColumnFamilyOptions familyOptions(long writeBuffer) {
+    BlockBasedTableConfig table =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setBlockSize(8 << 10)
+            .setFilterPolicy(bloom)
+            .setFormatVersion(6)
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinL0FilterAndIndexBlocksInCache(true);
+    if (large) {
+      table
+          .setIndexType(IndexType.kTwoLevelIndexSearch)
+          .setPartitionFilters(true)
+          .setMetadataBlockSize(32 << 10)
+          .setPinTopLevelIndexAndFilter(true);
+    }
+    return own(new ColumnFamilyOptions())
+        .setWriteBufferSize(writeBuffer)
+        .setMaxWriteBufferNumber(3)
+        // Most lookups of the applier are for rows that must not be there.
+        .setMemtablePrefixBloomSizeRatio(0.1)
+        .setMemtableWholeKeyFiltering(true)
+        .setLevelCompactionDynamicLevelBytes(true)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+        .setTableFormatConfig(table)
+        // As large as what is merged into it at once; RocksDB's defaults are for buffers of 64 MB.
+        .setMaxBytesForLevelBase(4 * writeBuffer)
+        .setTargetFileSizeBase(writeBuffer)
+        .setTargetFileSizeMultiplier(2);
+  }
+
+  private <T extends AbstractNativeReference> T own(T object) {
+    owned.add(object);
+    return object;
+  }
+
+  @Override
+  public void close() {
+    for (int i = owned.size() - 1; i >= 0; i--) {
+      owned.get(i).close();
+    }
+  }
+}

@@ -421,6 +421,20 @@ public final class MetricNames {
           .help(
               "Sync marks and table layouts of mounted directories that were read from the inode"
                   + " store.");
+  public static final MetricName TOTALS_COMPLETE =
+      INODE_STORE
+          .gauge("cadastre.totals.complete")
+          .advice(
+              "While it is 0, `du` and `count` walk the tree. After an upgrade, check the format"
+                  + " level and the progress of the count in `cadastre report`.")
+          .help("1 if every directory has its totals, otherwise 0.");
+  public static final MetricName TOTALS_COUNTED =
+      INODE_STORE
+          .gauge("cadastre.totals.counted")
+          .unit("entries")
+          .help(
+              "Existing entries that the count after an upgrade has added to the directory totals;"
+                  + " 0 when no count is running.");
   public static final MetricName RECLAIMED_ENTRIES =
       INODE_STORE
           .meter("cadastre.reclaim.entries")

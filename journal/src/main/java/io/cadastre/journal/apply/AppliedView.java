@@ -3,12 +3,15 @@ package io.cadastre.journal.apply;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.token.TokenTable;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.StoreView;
+import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.journal.store.UncountedRows;
 
 /**
  * The namespace at one state index: rows, mount table, policies, tokens and counters of that
@@ -32,6 +35,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long changeCount;
   private final long changesFrom;
   private final long formatLevel;
+  private final UncountedRows uncounted;
+  private final long detachIndex;
   private final AnswerWindows answers;
 
   AppliedView(
@@ -58,6 +63,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.changeCount = state.changeCount;
     this.changesFrom = state.changesFrom;
     this.formatLevel = state.formatLevel;
+    this.uncounted = state.uncounted;
+    this.detachIndex = state.detachIndex;
     this.answers = answers;
   }
 
@@ -167,6 +174,52 @@ public final class AppliedView implements RowReader, AutoCloseable {
 
   public long formatLevel() {
     return formatLevel;
+  }
+
+  /**
+   * Whether {@link #totals} and {@link #incompleteFiles} are available: the cluster has reached
+   * format level 5, and has counted all older rows.
+   */
+  public boolean hasTotals() {
+    return formatLevel >= FormatVersion.TOTALS && uncounted.isEmpty();
+  }
+
+  /**
+   * The totals of everything below a directory, including nested mounts. Costs one lookup.
+   *
+   * @throws IllegalStateException unless {@link #hasTotals}
+   */
+  public TotalsRow totals(long directoryId) {
+    requireTotals();
+    return TotalsRow.decode(rows.get(Family.TOTALS, KeyLayout.id(directoryId)));
+  }
+
+  /**
+   * The incomplete files from this key on. A key is the file's key in `children`, and a value is
+   * its creation time ({@link KeyLayout#idOf}). Files in a deleted subtree may be listed until they
+   * are reclaimed. Close the cursor.
+   *
+   * @throws IllegalStateException unless {@link #hasTotals}
+   */
+  public RowCursor incompleteFiles(byte[] fromKey) {
+    requireTotals();
+    return rows.scan(Family.INCOMPLETE, fromKey, null);
+  }
+
+  private void requireTotals() {
+    if (!hasTotals()) {
+      throw new IllegalStateException("the totals are not complete at state index " + stateIndex);
+    }
+  }
+
+  /** The progress of the count that follows an upgrade to format level 5. */
+  public UncountedRows uncounted() {
+    return uncounted;
+  }
+
+  /** The state index of the last recursive delete since this master started; 0 if none. */
+  public long detachIndex() {
+    return detachIndex;
   }
 
   @Override

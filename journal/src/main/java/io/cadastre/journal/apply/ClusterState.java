@@ -5,6 +5,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.StateKeys;
 import io.cadastre.journal.store.StoreBatch;
+import io.cadastre.journal.store.UncountedRows;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -26,6 +27,12 @@ final class ClusterState {
   long invalidatedIndex;
   long changeCount;
   long changesFrom;
+
+  /** Stored by {@link RowCount} when it changes. */
+  UncountedRows uncounted;
+
+  /** State index of the last DetachSubtree that this process has applied. Not stored. */
+  long detachIndex;
 
   /** What the store says; a new store says term 0, index -1. */
   static ClusterState load(RowReader store) {
@@ -50,6 +57,7 @@ final class ClusterState {
     state.invalidatedIndex = number(store, StateKeys.INVALIDATED_INDEX);
     state.changeCount = number(store, StateKeys.CHANGE_COUNT);
     state.changesFrom = number(store, StateKeys.CHANGES_FROM);
+    state.uncounted = UncountedRows.of(store);
     return state;
   }
 

@@ -8,6 +8,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.CloseIntent;
+import io.cadastre.journal.record.proto.CountRows;
 import io.cadastre.journal.record.proto.CreateInode;
 import io.cadastre.journal.record.proto.CreateInodes;
 import io.cadastre.journal.record.proto.DeleteInode;
@@ -58,6 +59,7 @@ final class RecordApplier {
   private final ChangeLog storeChanges;
   private final PeerRows peers;
   private final PlaceMarks placeMarks;
+  private final DirectoryTotals totals;
   private final Map<Long, DirectoryDelta> deltas = new HashMap<>();
   private AppliedChanges changes = new AppliedChanges();
   private MountTable mounts;
@@ -76,6 +78,7 @@ final class RecordApplier {
     this.storeChanges = new ChangeLog(batch, state);
     this.peers = new PeerRows(batch, state);
     this.placeMarks = new PlaceMarks(batch, state, marks);
+    this.totals = new DirectoryTotals(batch, state);
   }
 
   /** What is pending for one directory. Its way up is settled before anything changes it. */
@@ -114,8 +117,8 @@ final class RecordApplier {
 
   /** Writes pending sums into the batch and hands out what has changed since the last call. */
   AppliedChanges finish() {
-    deltas.forEach(this::writeDelta);
-    deltas.clear();
+    settleAll();
+    totals.fold();
     AppliedChanges done = changes;
     changes = new AppliedChanges();
     return done;
@@ -164,7 +167,7 @@ final class RecordApplier {
         batch.put(Family.STATE, StateKeys.VERDICT, record.getStateVerdict().toByteArray());
         changes.verdict(record.getStateVerdict());
       }
-      case SET_FORMAT_LEVEL -> raiseFormat(record.getSetFormatLevel().getLevel());
+      case SET_FORMAT_LEVEL -> upgrade(record.getSetFormatLevel().getLevel());
       case RESERVE_INODE_IDS ->
           state.nextInodeId = Math.max(state.nextInodeId, record.getReserveInodeIds().getNext());
       case PUT_TASK -> putTask(record.getPutTask());
@@ -189,6 +192,7 @@ final class RecordApplier {
         batch.delete(Family.TOKENS, KeyLayout.token(record.getRemoveToken().getId()));
         changes.tokensChanged();
       }
+      case COUNT_ROWS -> countRows(record.getCountRows());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
@@ -233,6 +237,20 @@ final class RecordApplier {
         Family.EVENTS,
         KeyLayout.eventSource(source.getName()),
         source.toBuilder().setClusterMillis(state.clusterMillis).build().toByteArray());
+  }
+
+  private void countRows(CountRows limits) {
+    require(state.formatLevel >= FormatVersion.TOTALS, "CountRows is too new");
+    // The count reads the times and change indexes of directories.
+    settleAll();
+    new RowCount(batch, state, totals, limits).apply();
+  }
+
+  private void upgrade(int level) {
+    if (state.formatLevel < FormatVersion.TOTALS && level >= FormatVersion.TOTALS) {
+      RowCount.begin(batch, state);
+    }
+    raiseFormat(level);
   }
 
   private void raiseFormat(int level) {
@@ -302,6 +320,7 @@ final class RecordApplier {
     InodeRow.check(row);
     InodeRow.setChangeIndex(row, stateIndex);
     batch.put(Family.CHILDREN, key, row);
+    totals.added(key, row);
     long id = InodeRow.id(row);
     state.nextInodeId = Math.max(state.nextInodeId, id + 1);
     if (InodeRow.isDirectory(row)) {
@@ -326,6 +345,7 @@ final class RecordApplier {
     InodeRow.carryOver(row, old);
     InodeRow.setChangeIndex(row, stateIndex);
     batch.put(Family.CHILDREN, key, row);
+    totals.updated(key, old, row);
     if (InodeRow.isDirectory(row)) {
       changes.directoryEdge(update.getParentId(), name);
     } else {
@@ -338,6 +358,7 @@ final class RecordApplier {
     byte[] key = KeyLayout.child(delete.getParentId(), name);
     settle(delete.getId());
     byte[] row = existing(key, delete.getId(), "DeleteInode");
+    totals.unlinked(key, row);
     batch.delete(Family.CHILDREN, key);
     if (InodeRow.isDirectory(row)) {
       require(InodeRow.childCount(row) == 0, "DeleteInode of a directory with entries");
@@ -365,6 +386,8 @@ final class RecordApplier {
     InodeRow.setChangeIndex(row, stateIndex);
     batch.delete(Family.CHILDREN, from);
     batch.put(Family.CHILDREN, to, row);
+    totals.unlinked(from, moved);
+    totals.linked(to, row);
     removeFromDirectory(rename.getFromParentId(), rename.getParentMillis());
     addToDirectory(rename.getToParentId(), 1, rename.getParentMillis());
     if (InodeRow.isDirectory(row)) {
@@ -414,7 +437,9 @@ final class RecordApplier {
     byte[] row = existing(key, detach.getId(), "DetachSubtree");
     require(InodeRow.isDirectory(row), "DetachSubtree of a file");
     batch.delete(Family.CHILDREN, key);
+    totals.unlinked(key, row);
     markDetached(detach.getId());
+    state.detachIndex = stateIndex;
     removeFromDirectory(detach.getParentId(), detach.getParentMillis());
     changes.directoryEdge(detach.getParentId(), name);
   }
@@ -430,6 +455,7 @@ final class RecordApplier {
         toName.isEmpty()
             ? KeyLayout.afterChildren(reclaim.getId())
             : KeyLayout.child(reclaim.getId(), toName.toByteArray());
+    totals.fold();
     for (long id : reclaim.getDetachedIdsList()) {
       DirectoryRow directory = directory(id);
       require(
@@ -441,9 +467,12 @@ final class RecordApplier {
       deltas.remove(id);
       markDetached(id);
     }
-    batch.deleteRange(Family.CHILDREN, from, to);
     if (toName.isEmpty()) {
+      batch.deleteAll(Family.CHILDREN, from, to);
       batch.delete(Family.DETACHED, detachedKey);
+    } else {
+      // The leader splits only large directories.
+      batch.deleteRange(Family.CHILDREN, from, to);
     }
   }
 
@@ -457,6 +486,7 @@ final class RecordApplier {
     require(batch.get(Family.DIRECTORIES, key) != null, "a directory has no parent row");
     batch.delete(Family.DIRECTORIES, key);
     marks.forget(id);
+    totals.forget(id);
     changes.directory(id);
   }
 
@@ -522,6 +552,7 @@ final class RecordApplier {
     delta.childCount += children;
     delta.millis = Math.max(delta.millis, millis);
     delta.stateIndex = stateIndex;
+    totals.entriesChanged(id, millis);
   }
 
   private void removeFromDirectory(long id, long millis) {
@@ -535,6 +566,11 @@ final class RecordApplier {
     if (delta != null) {
       writeDelta(id, delta);
     }
+  }
+
+  private void settleAll() {
+    deltas.forEach(this::writeDelta);
+    deltas.clear();
   }
 
   private void writeDelta(long id, DirectoryDelta delta) {

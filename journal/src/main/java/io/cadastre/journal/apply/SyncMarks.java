@@ -170,7 +170,7 @@ final class SyncMarks {
     byte[] row = batch.get(Family.SYNC, key);
     if (row != null) {
       if (SyncRow.decode(row).names() > 0) {
-        batch.deleteRange(Family.STALE, KeyLayout.firstChild(id), KeyLayout.afterChildren(id));
+        batch.deleteAll(Family.STALE, KeyLayout.firstChild(id), KeyLayout.afterChildren(id));
       }
       batch.delete(Family.SYNC, key);
     }

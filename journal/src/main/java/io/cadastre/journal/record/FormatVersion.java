@@ -13,7 +13,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 4;
+  public static final int LEVEL = 5;
 
   /** The level from which on many inodes of a directory are created by one record. */
   public static final int CREATE_INODES = 2;
@@ -44,6 +44,9 @@ public final class FormatVersion {
 
   /** The level from which on there may be tokens for callers. */
   public static final int TOKENS = 4;
+
+  /** The level from which every directory has totals, and incomplete files are indexed. */
+  public static final int TOTALS = 5;
 
   private FormatVersion() {}
 }

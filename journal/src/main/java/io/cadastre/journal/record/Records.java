@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.CloseIntent;
+import io.cadastre.journal.record.proto.CountRows;
 import io.cadastre.journal.record.proto.CreateInode;
 import io.cadastre.journal.record.proto.CreateInodes;
 import io.cadastre.journal.record.proto.DeleteInode;
@@ -218,6 +219,13 @@ public final class Records {
                 .setId(directoryId)
                 .setMillis(millis)
                 .setStateIndex(stateIndex))
+        .build();
+  }
+
+  /** Adds up to this many existing rows, in up to this many directories, to the totals. */
+  public static JournalRecord countRows(int maxRows, int maxDirectories) {
+    return JournalRecord.newBuilder()
+        .setCountRows(CountRows.newBuilder().setMaxRows(maxRows).setMaxDirectories(maxDirectories))
         .build();
   }
 

@@ -16,6 +16,8 @@ public enum Family {
   PEERS("peers", 4),
   EVENTS("events", 4),
   TOKENS("tokens", 4),
+  TOTALS("totals", 5),
+  INCOMPLETE("incomplete", 5),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

@@ -28,6 +28,8 @@ import java.util.Arrays;
  * peers       cluster id, UTF-8            Peer
  * events      name of the source, UTF-8     PutEventSource
  * tokens      token id                     PutToken
+ * totals      directory id                 TotalsRow: sums and maxima over everything below
+ * incomplete  parent id, name              8 bytes: creation time of this incomplete file, UTC ms
  * state       fixed names, see StateKeys   positions and counters
  * </pre>
  */

@@ -290,8 +290,24 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
    * @param snapshot null for the newest state
    */
   byte[] firstKey(Snapshot snapshot, Family family, byte[] from, byte[] to) {
+    List<byte[]> keys = firstKeys(snapshot, family, from, to, 1);
+    if (keys == null) {
+      return null;
+    }
+    return keys.isEmpty() ? to : keys.get(0);
+  }
+
+  /** All keys in [from, to); null if there are more than `max`, or many removed rows among them. */
+  List<byte[]> fewKeys(Family family, byte[] from, byte[] to, int max) {
+    List<byte[]> keys = firstKeys(null, family, from, to, max + 1);
+    return keys == null || keys.size() > max ? null : keys;
+  }
+
+  /** Up to `count` keys in [from, to); null if too many removed rows lie before one of them. */
+  private List<byte[]> firstKeys(
+      Snapshot snapshot, Family family, byte[] from, byte[] to, int count) {
     if (!handles.containsKey(family)) {
-      return to;
+      return List.of();
     }
     try (ReadOptions options = new ReadOptions().setMaxSkippableInternalKeys(MAX_SKIPPED);
         Slice upper = new Slice(to)) {
@@ -300,12 +316,15 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
         options.setSnapshot(snapshot);
       }
       try (RocksIterator iterator = db.newIterator(handles.get(family), options)) {
-        iterator.seek(from);
-        if (iterator.isValid()) {
-          return iterator.key();
+        List<byte[]> keys = new ArrayList<>();
+        for (iterator.seek(from); iterator.isValid(); iterator.next()) {
+          keys.add(iterator.key());
+          if (keys.size() == count) {
+            return keys;
+          }
         }
         iterator.status();
-        return to;
+        return keys;
       }
     } catch (RocksDBException e) {
       if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {

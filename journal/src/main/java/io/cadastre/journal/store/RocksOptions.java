@@ -91,6 +91,8 @@ final class RocksOptions implements AutoCloseable {
     return own(new ColumnFamilyOptions())
         .setWriteBufferSize(writeBuffer)
         .setMaxWriteBufferNumber(3)
+        // The first read after a range delete sorts all range deletes of the memtable again.
+        .setMemtableMaxRangeDeletions(1_000)
         // Most lookups of the applier are for rows that must not be there.
         .setMemtablePrefixBloomSizeRatio(0.1)
         .setMemtableWholeKeyFiltering(true)

@@ -147,6 +147,16 @@ final class SortedRows {
     return before.keys[before.size - 1];
   }
 
+  /** The smallest key that is not below this one, or null. */
+  byte[] ceilingKey(byte[] key) {
+    Block block = blockOf(key);
+    int place = placeOf(block, key);
+    if (place < block.size) {
+      return block.keys[place];
+    }
+    return last + 1 < blocks.size() ? blocks.get(last + 1).first() : null;
+  }
+
   /** In ascending order of the keys; must not change this. */
   void forEach(BiConsumer<byte[], byte[]> action) {
     for (Block block : blocks) {

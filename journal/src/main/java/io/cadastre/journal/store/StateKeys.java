@@ -40,6 +40,9 @@ public final class StateKeys {
   /** 8 bytes: state index from which on `changes` has all changes; missing as that. */
   public static final byte[] CHANGES_FROM = key("changes-from");
 
+  /** {@link UncountedRows}; missing before format level 5, and once the totals are complete. */
+  public static final byte[] UNCOUNTED = key("uncounted");
+
   /** A serialised StateVerdict: the last one. */
   public static final byte[] VERDICT = key("verdict");
 

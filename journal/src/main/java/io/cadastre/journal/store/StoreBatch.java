@@ -2,8 +2,10 @@ package io.cadastre.journal.store;
 
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -19,6 +21,9 @@ import org.rocksdb.WriteBatch;
  */
 public final class StoreBatch {
   private static final int ROW_OVERHEAD = 16;
+
+  /** Up to this many rows, single deletes are cheaper than one range delete. */
+  private static final int MAX_SINGLE_DELETES = 100;
 
   /** Stands for a row that this batch has not touched. */
   private static final byte[] UNCHANGED = new byte[0];
@@ -102,6 +107,35 @@ public final class StoreBatch {
     return store.scan(family, new byte[0], null);
   }
 
+  /**
+   * Visits the rows from this key on in ascending order, with this batch's changes, until the
+   * visitor returns false. The visitor must not change this family or the arrays.
+   */
+  public void scan(Family family, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    SortedRows changes = rows.get(family);
+    byte[] changed = changes.ceilingKey(from);
+    try (RowCursor cursor = store.scan(family, from, null)) {
+      while (cursor.valid() || changed != null) {
+        byte[] key = cursor.valid() ? cursor.key() : null;
+        byte[] value;
+        if (changed == null || (key != null && Arrays.compareUnsigned(key, changed) < 0)) {
+          value = isInRange(family, key) ? null : cursor.value();
+          cursor.next();
+        } else {
+          if (Arrays.equals(key, changed)) {
+            cursor.next();
+          }
+          key = changed;
+          value = changes.get(key, null);
+          changed = changes.ceilingKey(KeyLayout.after(key));
+        }
+        if (value != null && !visitor.test(key, value)) {
+          return;
+        }
+      }
+    }
+  }
+
   public void put(Family family, byte[] key, byte[] value) {
     rows.get(family).put(key, value);
     bytes += key.length + value.length + ROW_OVERHEAD;
@@ -122,6 +156,20 @@ public final class StoreBatch {
     rows.get(family).removeRange(from, to);
     addRange(ranges.get(family), from, to);
     bytes += from.length + to.length + ROW_OVERHEAD;
+  }
+
+  /**
+   * Has the effect of {@link #deleteRange}, but removes a small number of rows one by one. After
+   * each range delete, RocksDB sorts all range deletes of the memtable again at the next read.
+   */
+  public void deleteAll(Family family, byte[] from, byte[] to) {
+    List<byte[]> keys = store.fewKeys(family, from, to, MAX_SINGLE_DELETES);
+    if (keys == null) {
+      deleteRange(family, from, to);
+    } else {
+      rows.get(family).removeRange(from, to);
+      keys.forEach(key -> delete(family, key));
+    }
   }
 
   private static void addRange(TreeMap<byte[], byte[]> ranges, byte[] from, byte[] to) {

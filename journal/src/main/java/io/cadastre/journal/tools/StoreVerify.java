@@ -35,6 +35,7 @@ final class StoreVerify {
   private final RowReader store;
   private final StoredState state;
   private final Findings findings;
+  private final TotalsVerify totals;
   private long files;
   private long directories;
   private long detachedEntries;
@@ -45,6 +46,7 @@ final class StoreVerify {
     this.store = store;
     this.state = state;
     this.findings = findings;
+    this.totals = new TotalsVerify(store, state, findings);
   }
 
   void verify() {
@@ -60,6 +62,7 @@ final class StoreVerify {
     verifyAll(Family.EVENTS, PutEventSource.parser());
     verifyAll(Family.TOKENS, PutToken.parser());
     verifyMarks();
+    totals.finish();
     if (largestId >= state.nextInodeId()) {
       findings.error(
           "Inode " + largestId + " exists, but the next id is " + state.nextInodeId(), ADVICE);
@@ -101,6 +104,7 @@ final class StoreVerify {
       return;
     }
     long entries = verifyEntries(id, false);
+    totals.directory(id);
     if (InodeRow.childCount(row) != entries) {
       findings.error(
           "Directory "
@@ -120,7 +124,12 @@ final class StoreVerify {
       for (; rows.valid(); rows.next()) {
         entries++;
         try {
-          verifyEntry(id, rows.key(), InodeRow.check(rows.value()));
+          byte[] key = rows.key();
+          byte[] row = InodeRow.check(rows.value());
+          verifyEntry(id, key, row);
+          if (!detached) {
+            totals.entry(key, row);
+          }
         } catch (MetadataException e) {
           findings.error("An entry of directory " + id + ": " + e.getMessage(), ADVICE);
         }

@@ -29,7 +29,8 @@ class GroupingTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void everyGroupingGivesTheSameState(long seed) throws Exception {
-    List<LogEntry> log = RandomJournal.log(seed, ENTRIES);
+    List<LogEntry> log =
+        seed % 2 == 0 ? RandomJournal.log(seed, ENTRIES) : RandomJournal.upgradedLog(seed, ENTRIES);
     List<String> oneByOne = apply("one", log, 1, 1, seed);
     assertThat(apply("all", log, 60, 60, seed)).isEqualTo(oneByOne);
     assertThat(apply("cuts-a", log, 1, 60, seed)).isEqualTo(oneByOne);
@@ -76,7 +77,7 @@ class GroupingTest {
 
   @Test
   void aRestartInTheMiddleGivesTheSameState() throws Exception {
-    List<LogEntry> log = RandomJournal.log(42, ENTRIES);
+    List<LogEntry> log = RandomJournal.upgradedLog(42, ENTRIES);
     List<String> expected = apply("straight", log, 1, 20, 42);
     Path stopped = directory.resolve("stopped");
     int from = 0;

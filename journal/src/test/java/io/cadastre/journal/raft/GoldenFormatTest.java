@@ -19,6 +19,7 @@ import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.journal.testing.RandomJournal;
 import io.cadastre.journal.testing.TestFiles;
+import io.cadastre.journal.testing.TotalsWalk;
 import io.cadastre.journal.tools.JournalStat;
 import io.cadastre.journal.tools.JournalVerify;
 import io.cadastre.journal.tools.VerifyReport;
@@ -68,7 +69,7 @@ class GoldenFormatTest {
   /** All that were landed: each level, and what came to it later. */
   static Stream<String> formats() {
     return Stream.of(
-        "1", "2", "3", "4", "4-entries", "4-changes", "4-peers", "4-events", "4-tokens");
+        "1", "2", "3", "4", "4-entries", "4-changes", "4-peers", "4-events", "4-tokens", "5");
   }
 
   private static int level(String format) {
@@ -226,11 +227,8 @@ class GoldenFormatTest {
             .with(s -> at(s, group, made.resolve("raft")))) {
       TestNode node = cluster.start("m1");
       await().atMost(TestCluster.PATIENCE).until(node::leads);
-      assertThat(cluster.write(RandomJournal.initOperation(group.toString())).get())
-          .isEqualTo("applied");
-      RandomJournal journal = new RandomJournal(1);
-      for (int i = 0; i < 200; i++) {
-        assertThat(cluster.write(journal.nextOperation()).get()).isEqualTo("applied");
+      for (PlannedOperation operation : upgradedHistory(group)) {
+        assertThat(cluster.write(operation).get()).isEqualTo("applied");
       }
       cluster.nextId(100_000);
       assertThat(cluster.write(many(300)).get()).isEqualTo("applied");
@@ -251,6 +249,27 @@ class GoldenFormatTest {
     }
     TestFiles.copy(made, target.resolve("storage"));
     Files.writeString(target.resolve("state-hash"), hash.hash() + " " + hash.rows() + "\n");
+  }
+
+  /** A history that starts at level 4, and ends while the totals are still being counted. */
+  private static List<PlannedOperation> upgradedHistory(UUID group) {
+    int before = FormatVersion.TOTALS - 1;
+    RandomJournal journal = new RandomJournal(1, before);
+    List<PlannedOperation> history = new ArrayList<>();
+    history.add(RandomJournal.initOperation(group.toString(), before));
+    Stream.generate(journal::nextOperation).limit(170).forEach(history::add);
+    history.add(journal.upgrade());
+    Stream.generate(journal::nextOperation).limit(30).forEach(history::add);
+    return history;
+  }
+
+  @ParameterizedTest
+  @MethodSource("formats")
+  void itGetsCorrectTotals(String format) throws Exception {
+    copy(format);
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS)) {
+      assertThat(TotalsWalk.differencesAfterUpgrade(store)).isEmpty();
+    }
   }
 
   /** Made of format-4-tokens by `quorum recover`; its log begins with the new life. */

@@ -123,6 +123,8 @@ class KeyLayoutTest {
             "intents",
             "detached",
             "tasks",
+            "totals",
+            "incomplete",
             "stale",
             "changes",
             "peers",

@@ -84,7 +84,12 @@ public final class RandomJournal {
     }
   }
 
+  private static final int[] DIRECTORY_MODES = {0755, 0755, 0777, 0700, 0705, 0055, 01777};
+
   private final Random random;
+  private final Random attributes;
+  private int formatLevel;
+  private boolean counts;
   private final Node root = new Node(InodeRow.ROOT_ID, true, null, "");
   private final List<Node> directories = new ArrayList<>(List.of(root));
   private final List<Node> files = new ArrayList<>();
@@ -108,18 +113,50 @@ public final class RandomJournal {
   private long millis = NOW;
 
   public RandomJournal(long seed) {
+    this(seed, FormatVersion.LEVEL);
+  }
+
+  /** For a cluster that starts at this format level, 4 or later; see {@link #upgrade}. */
+  public RandomJournal(long seed, int formatLevel) {
     this.random = new Random(seed);
+    this.attributes = new Random(~seed);
+    this.formatLevel = formatLevel;
+  }
+
+  /** Raises the format level. From here on, small steps of the count come between the records. */
+  public PlannedOperation upgrade() {
+    formatLevel = FormatVersion.LEVEL;
+    counts = true;
+    return PlannedOperation.newBuilder().addRecords(setFormatLevel()).build();
+  }
+
+  private JournalRecord setFormatLevel() {
+    return JournalRecord.newBuilder()
+        .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(formatLevel))
+        .build();
   }
 
   /** A log of a new cluster, with entries of Raft's own and fenced ones in between. */
   public static List<LogEntry> log(long seed, int entries) {
-    RandomJournal journal = new RandomJournal(seed);
+    return new RandomJournal(seed).entries(entries);
+  }
+
+  /** As above, of a cluster that is upgraded from format level 4 after a third of the entries. */
+  public static List<LogEntry> upgradedLog(long seed, int entries) {
+    return new RandomJournal(seed, FormatVersion.TOTALS - 1).entries(entries);
+  }
+
+  private List<LogEntry> entries(int count) {
     List<LogEntry> log = new ArrayList<>();
     log.add(new LogEntry(1, 0, null));
-    log.add(new LogEntry(1, 1, journal.entry(List.of(initOperation("random")), false)));
-    journal.index = 2;
-    while (log.size() < entries) {
-      log.add(journal.nextEntry());
+    log.add(new LogEntry(1, 1, entry(List.of(initOperation("random", formatLevel)), false)));
+    index = 2;
+    while (log.size() < count) {
+      if (formatLevel < FormatVersion.LEVEL && log.size() == count / 3) {
+        log.add(new LogEntry(term, index++, entry(List.of(upgrade()), false)));
+      } else {
+        log.add(nextEntry());
+      }
     }
     return log;
   }
@@ -157,6 +194,22 @@ public final class RandomJournal {
       body.addXattrs(Xattr.newBuilder().setName("user.k").setValue(ByteString.copyFromUtf8("v")));
     }
     return InodeRow.encode(millis, millis, body.build());
+  }
+
+  /** A row with any of the attributes that totals depend on; stores report any size and time. */
+  private byte[] anyRow(Node node, long rowMillis, String owner) {
+    InodeBody.Builder body =
+        InodeRow.body(row(node.id, node.directory, rowMillis, owner)).toBuilder();
+    if (node.directory) {
+      body.setMode(DIRECTORY_MODES[attributes.nextInt(DIRECTORY_MODES.length)]);
+    } else if (attributes.nextInt(10) == 0) {
+      body.setKind(InodeKind.SYMLINK).setLinkTarget("target");
+    } else {
+      body.setSize(attributes.nextInt(20) == 0 ? Long.MAX_VALUE : attributes.nextInt(1 << 20));
+      body.setIncomplete(attributes.nextInt(4) == 0);
+    }
+    long mtime = attributes.nextInt(5) == 0 ? attributes.nextLong(-NOW, 2 * NOW) : rowMillis;
+    return InodeRow.encode(mtime, rowMillis, body.build());
   }
 
   private LogEntry nextEntry() {
@@ -225,6 +278,10 @@ public final class RandomJournal {
     int records = random.nextInt(1, 4);
     for (int i = 0; i < records; i++) {
       plan().forEach(operation::addRecords);
+      if (counts && attributes.nextInt(6) == 0) {
+        operation.addRecords(
+            Records.countRows(attributes.nextInt(1, 16), attributes.nextInt(1, 6)));
+      }
     }
     return operation.build();
   }
@@ -263,11 +320,7 @@ public final class RandomJournal {
       case 93, 94 -> intent();
       case 95, 96 -> List.of(expire());
       case 97 -> List.of(reserve());
-      case 98 ->
-          List.of(
-              JournalRecord.newBuilder()
-                  .setSetFormatLevel(SetFormatLevel.newBuilder().setLevel(FormatVersion.LEVEL))
-                  .build());
+      case 98 -> List.of(setFormatLevel());
       default ->
           List.of(
               JournalRecord.newBuilder()
@@ -300,7 +353,7 @@ public final class RandomJournal {
     for (String name : names) {
       Node node = add(parent, name);
       ascending.add(name.getBytes(StandardCharsets.UTF_8));
-      rows.add(row(node.id, node.directory, millis, "o"));
+      rows.add(anyRow(node, millis, "o"));
     }
     return List.of(Records.create(parent.id, ascending, rows, parentMillis()));
   }
@@ -320,8 +373,7 @@ public final class RandomJournal {
       return List.of();
     }
     Node node = add(parent, name);
-    return List.of(
-        Records.create(parent.id, name, row(node.id, node.directory, millis, "o"), parentMillis()));
+    return List.of(Records.create(parent.id, name, anyRow(node, millis, "o"), parentMillis()));
   }
 
   private Node anyInode() {
@@ -332,7 +384,7 @@ public final class RandomJournal {
   private List<JournalRecord> update() {
     Node node = anyInode();
     long parent = node.parent == null ? InodeRow.ROOT_PARENT_ID : node.parent.id;
-    byte[] row = row(node.id, node.directory, millis - random.nextInt(1000), "u" + millis % 7);
+    byte[] row = anyRow(node, millis - random.nextInt(1000), "u" + millis % 7);
     return List.of(Records.update(parent, node.name, node.id, row));
   }
 
@@ -378,12 +430,7 @@ public final class RandomJournal {
     }
     RenameInode.Builder rename =
         Records.rename(
-                node.parent.id,
-                node.name,
-                target.id,
-                name,
-                node.id,
-                row(node.id, node.directory, millis, "r"))
+                node.parent.id, node.name, target.id, name, node.id, anyRow(node, millis, "r"))
             .setParentMillis(parentMillis());
     String from = node.path();
     List<String> moved = policiesUnder(from);

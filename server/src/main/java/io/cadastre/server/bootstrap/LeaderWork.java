@@ -3,6 +3,7 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.namespace.upkeep.ChangeTrimmer;
 import io.cadastre.server.namespace.upkeep.FormatRaiser;
@@ -11,6 +12,7 @@ import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
+import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
@@ -48,6 +50,7 @@ final class LeaderWork {
             configuration.get(ConfigKeys.RECLAIM_ENTRIES_PER_SECOND),
             syncs.pace()::givesWay,
             metrics),
+        new TotalsCounter(TimeSource.system()),
         new IncompleteFiles(
             changes.transactions(),
             ufs.access(),

@@ -82,6 +82,8 @@ final class MasterMetrics {
     leading(metrics, MetricNames.LOCKS_HELD, role, l -> l.locks().snapshot(0).locks());
     leading(metrics, MetricNames.INTENTS_OPEN, role, l -> l.intents().open());
     viewed(metrics, MetricNames.OPERATIONS_STORED, journal, AppliedView::operationCount);
+    viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
+    viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);
     viewed(
         metrics,

@@ -9,11 +9,13 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;
+import io.cadastre.journal.store.Family;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.checkpoint.CheckpointFetch;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.http.HealthSource;
 import io.cadastre.server.lock.LockSnapshot;
+import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.HealthWarning;
 import io.cadastre.server.quorum.MasterRole;
@@ -204,6 +206,11 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .build();
   }
 
+  /** RocksDB's estimate of the number of files and directories. */
+  private long entries() {
+    return journal.store().property(Family.CHILDREN, "rocksdb.estimate-num-keys");
+  }
+
   private String state() {
     String fetching = fetch.state();
     if (!fetching.isEmpty()) {
@@ -238,6 +245,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       add(report, "cluster", "state index", view.stateIndex());
       add(report, "cluster", "format level", view.formatLevel());
       add(report, "cluster", "format level that this master reads", formatLevel);
+      add(report, "cluster", "directory totals", TotalsCounter.state(view, entries()));
       add(report, "cluster", "mounts", view.mounts().all().size());
       add(report, "cluster", "policies", view.policies().all().size());
       add(report, "cluster", "next inode id", view.nextInodeId());

@@ -14,8 +14,14 @@ final class Journaling {
    * @throws io.cadastre.core.error.MetadataException if it was not applied
    */
   static void append(Leadership leadership, JournalRecord record) throws InterruptedException {
+    append(leadership, List.of(record));
+  }
+
+  /** As above, for records that are applied together. */
+  static void append(Leadership leadership, List<JournalRecord> records)
+      throws InterruptedException {
     try {
-      leadership.append(List.of(record)).get();
+      leadership.append(records).get();
     } catch (ExecutionException e) {
       throw MetadataExceptions.unwrap(e);
     }

@@ -1,35 +1,38 @@
 package io.cadastre.server.namespace.upkeep;
 
 import com.codahale.metrics.Meter;
-import com.google.protobuf.ByteString;
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.ReclaimDetached;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import java.util.function.BooleanSupplier;
 
 /**
- * Removes what lies below directories that were taken out of the namespace: a bounded stretch of
- * one directory per record, the directories in it becoming detached themselves, at a bounded rate,
- * and at a tenth of it while somebody needs the processors: nobody waits for this. Resumable: the
- * `detached` family says what is left.
+ * Removes the rows below recursively deleted directories, one {@link ReclaimStep} per commit.
+ * Nobody waits for this, so the rate is bounded, and drops to a tenth while callers need the
+ * processors. The `detached` family says what is left, so the next leader resumes the work.
+ *
+ * <p>Removed rows stay as tombstones until a compaction, and a scan must step over them. Each step
+ * therefore starts where the last one ended, and an idle reclaimer does not scan at all.
  */
 public final class Reclaimer implements LeaderTask {
-  private static final int STEP_ENTRIES = 2_000;
-  private static final int STEP_DIRECTORIES = 2_000;
   private static final long IDLE_MILLIS = 200;
   private static final int TIMES_SLOWER = 10;
+  private static final long UNKNOWN = -1;
 
   private final long entriesPerSecond;
   private final BooleanSupplier givesWay;
   private final Meter reclaimed;
+
+  /** The task's thread of the previous term may still be running, so each term has its own. */
+  private volatile Position position;
+
+  /**
+   * @param key the `children` key at which the next step starts
+   * @param emptyAtIndex a state index at which nothing was detached, or {@link #UNKNOWN}
+   */
+  private record Position(Leadership leadership, byte[] key, long emptyAtIndex) {}
 
   /**
    * @param entriesPerSecond at most
@@ -48,43 +51,30 @@ public final class Reclaimer implements LeaderTask {
 
   @Override
   public long runOnce(Leadership leadership) throws InterruptedException {
-    long entries = 0;
-    ReclaimDetached.Builder reclaim = ReclaimDetached.newBuilder();
+    Position from = position;
+    if (from == null || from.leadership() != leadership) {
+      from = new Position(leadership, ReclaimStep.START, UNKNOWN);
+    }
+    ReclaimStep step;
     try (AppliedView view = leadership.view()) {
-      byte[] first = firstDetached(view);
-      if (first == null) {
+      if (view.detachIndex() <= from.emptyAtIndex()) {
         return IDLE_MILLIS;
       }
-      long id = KeyLayout.idOf(first);
-      reclaim.setId(id);
-      try (RowCursor rows = view.children(id)) {
-        for (; rows.valid(); rows.next()) {
-          byte[] row = rows.value();
-          if (entries == STEP_ENTRIES || reclaim.getDetachedIdsCount() == STEP_DIRECTORIES) {
-            reclaim.setToName(ByteString.copyFrom(KeyLayout.nameBytesOf(rows.key())));
-            break;
-          }
-          if (InodeRow.isDirectory(row)) {
-            reclaim.addDetachedIds(InodeRow.id(row));
-          }
-          entries++;
-        }
+      step = ReclaimStep.plan(view, from.key());
+      if (step.records().isEmpty()) {
+        position = new Position(leadership, ReclaimStep.START, view.stateIndex());
+        return IDLE_MILLIS;
       }
     }
-    Journaling.append(leadership, JournalRecord.newBuilder().setReclaimDetached(reclaim).build());
-    reclaimed.mark(entries);
-    return pauseMillis(entries);
+    Journaling.append(leadership, step.records());
+    position = new Position(leadership, step.next(), UNKNOWN);
+    reclaimed.mark(step.entries());
+    return pauseMillis(step.entries());
   }
 
   /** How long nothing more is reclaimed after so many entries. */
   long pauseMillis(long entries) {
     long pause = Math.max(1, entries * 1_000 / entriesPerSecond);
     return givesWay.getAsBoolean() ? pause * TIMES_SLOWER : pause;
-  }
-
-  private static byte[] firstDetached(AppliedView view) {
-    try (RowCursor detached = view.scan(Family.DETACHED, new byte[0], null)) {
-      return detached.valid() ? detached.key() : null;
-    }
   }
 }

@@ -39,7 +39,7 @@ import org.apache.hadoop.util.Progressable;
  * The namespace of a Cadastre cluster as a Hadoop file system. Names and attributes come from the
  * cluster, bytes from the store's own file system with the engine's own credentials. Listings give
  * all that planning a query needs, so the store is asked nothing. The cluster is the one of {@code
- * fs.cadastre.masters}; paths name no host. For many threads.
+ * fs.cadastre.masters}, unless the path names another ({@link NamedClusters}). For many threads.
  */
 public final class CadastreFileSystem extends FileSystem {
   private static final String SCHEME = "cadastre";
@@ -56,21 +56,16 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
     super.initialize(name, configuration);
-    if (name.getScheme().equals(SCHEME) && name.getAuthority() != null) {
-      throw new IOException(
-          "Expected cadastre:///path, got "
-              + name
-              + ": a path has no host; set the masters in "
-              + Settings.MASTERS);
-    }
+    boolean named = name.getScheme().equals(SCHEME) && name.getAuthority() != null;
+    Configuration settings = named ? NamedClusters.settingsOf(name, configuration) : configuration;
     setConf(configuration);
     String authority = name.getAuthority() == null ? "" : name.getAuthority();
     uri = URI.create(name.getScheme() + "://" + authority + "/");
     root = new Path(uri);
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
-    cluster = new Cluster(configuration, user);
+    cluster = new Cluster(settings, user);
     stores = new Stores(configuration, user);
-    reads = new Reads(cluster, stores, configuration);
+    reads = new Reads(cluster, stores, settings);
     writes = new Writes(cluster, stores);
     workingDirectory = getHomeDirectory();
     trashRoots = new TrashRoots(this, cluster, user.getShortUserName());

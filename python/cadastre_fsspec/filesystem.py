@@ -123,7 +123,9 @@ class CadastreFileSystem(AbstractFileSystem):
         return entries
 
     def du(self, path: PathLike, total: bool = True, maxdepth: Optional[int] = None, withdirs: bool = False, **kwargs: Any) -> Any:
-        """Takes the sizes from the listing. fsspec's own `du` requests the status of each file."""
+        """Uses the directory's totals, or else a listing. fsspec's own `du` requests the status of each file."""
+        if total and maxdepth is None:
+            return self._namespace.total_bytes(normalize(path))
         if maxdepth is not None and maxdepth < 1:
             return super().du(path, total, maxdepth, **kwargs)
         found = self._find(normalize(path), maxdepth, withdirs, NAME_FIELDS + ",size")

@@ -10,6 +10,7 @@ from .masters import Masters
 
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
+_ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
 
 
 class Namespace:
@@ -25,6 +26,15 @@ class Namespace:
 
     def status(self, path: str) -> Entry:
         return _entry(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
+
+    def total_bytes(self, path: str) -> int:
+        """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
+        try:
+            return int(self._masters.get("count", {"path": path, **self._query}, self._read_headers, json.load)["bytes"])
+        except OSError as error:
+            if code_of(error) in _ABSENT:
+                return 0
+            raise
 
     def refresh(self, path: str) -> Optional[Entry]:
         """Makes the cluster compare a path with its store. Returns the new status, or None if the file is gone."""
@@ -43,7 +53,7 @@ class Namespace:
         try:
             return self.status(path)
         except OSError as error:
-            if code_of(error) in ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH"):
+            if code_of(error) in _ABSENT:
                 return None
             raise
 

@@ -280,6 +280,12 @@ def test_a_real_listing_can_break_off_after_every_entry(
     assert [len(names) for names in whole] == [9, 1]
 
 
+def test_du_of_a_whole_subtree_lists_nothing(fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(fs, local, "a/x", "bb")
+    monkeypatch.delattr(listing, "_blocks")
+    assert [fs.du(local.path + name) for name in ("", "/a", "/absent", "/bb/below")] == [5, 3, 0, 0]
+
+
 def test_du_adds_the_listed_sizes(fs: CadastreFileSystem, local: Place) -> None:
     fill(fs, local, "a/x", "bb")
     assert (fs.du(local.path), fs.du(local.path, maxdepth=1), fs.du(local.path + "/bb")) == (5, 2, 2)

@@ -6,16 +6,18 @@ import { ago, command, count, h, quoted, size, visible } from './elements.js';
 const PAGE = 200;
 const KINDS = { directory: '\u25b8', symlink: '\u21aa', file: '' };
 
-function to(path, more = {}) {
-  return `#/browse?${new URLSearchParams({ path, ...more })}`;
+/** The address of a path in a view. */
+export function link(view, path, more = {}) {
+  return `#/${view}?${new URLSearchParams({ path, ...more })}`;
 }
 
-function crumbs(path) {
+/** A path with a link to each of its ancestors in a view. */
+export function crumbs(view, path) {
   const names = path.split('/').filter(Boolean);
   return h('nav', { class: 'crumbs', 'aria-label': 'Path' },
-    h('a', { href: to('/') }, '/'),
+    h('a', { href: link(view, '/') }, '/'),
     names.map((name, i) => [i > 0 && h('span', { class: 'soft' }, '/'),
-      i === names.length - 1 ? h('span', { class: 'name' }, visible(name)) : h('a', { class: 'name', href: to(`/${names.slice(0, i + 1).join('/')}`) }, visible(name))]));
+      i === names.length - 1 ? h('span', { class: 'name' }, visible(name)) : h('a', { class: 'name', href: link(view, `/${names.slice(0, i + 1).join('/')}`) }, visible(name))]));
 }
 
 /** Goes to a path, or to the first name that begins so. */
@@ -25,7 +27,7 @@ function finder(path, from) {
     const form = new FormData(event.currentTarget);
     const wanted = String(form.get('path')).trim() || '/';
     const begins = String(form.get('from')).trim();
-    location.hash = to(wanted, wanted === path && begins ? { from: begins } : {});
+    location.hash = link('browse', wanted, wanted === path && begins ? { from: begins } : {});
   };
   return h('form', { class: 'find', submit: go },
     h('label', {}, 'Path', h('input', { name: 'path', value: path, spellcheck: 'false', autocomplete: 'off' })),
@@ -65,7 +67,7 @@ function details(status) {
 function row(entry) {
   const name = entry.path.slice(entry.path.lastIndexOf('/') + 1);
   return h('tr', {},
-    h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: to(entry.path) }, visible(name)),
+    h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: link('browse', entry.path) }, visible(name)),
       entry.mountPoint && [' ', h('span', { class: 'tag strong' }, 'mount')], entry.incomplete && [' ', h('span', { class: 'tag' }, 'incomplete')]),
     h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, `${count(entry.childCount)} ${entry.childCount === 1 ? 'entry' : 'entries'}`) : size(entry.size)),
     h('td', { class: 'number' }, ago(entry.modifiedMillis, '')),
@@ -107,7 +109,8 @@ export async function browse(main, { path = '/', from }, isShown) {
   const status = await get('/v1/status', { path });
   const below = status.type === 'directory' ? await entries(path, from) : details(status);
   if (isShown()) {
-    main.replaceChildren(h('section', { class: 'card' }, crumbs(path), synced(status), finder(path, from)), below);
+    main.replaceChildren(h('section', { class: 'card' }, crumbs('browse', path), synced(status),
+      status.type === 'directory' && h('p', { class: 'small' }, h('a', { href: link('sizes', path) }, 'Show sizes')), finder(path, from)), below);
   }
   return false;
 }

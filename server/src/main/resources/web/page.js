@@ -4,9 +4,10 @@ import { Refused, get, identity, isToken, setIdentity } from './api.js';
 import { browse } from './browse.js';
 import { loads, mounts, overview } from './cluster.js';
 import { h, show, visible } from './elements.js';
+import { sizes } from './sizes.js';
 
 const PERIOD_MILLIS = 1500;
-const VIEWS = { '': overview, browse, mounts, loads };
+const VIEWS = { '': overview, browse, sizes, mounts, loads };
 
 const main = document.getElementById('main');
 const lost = document.getElementById('lost');

@@ -176,6 +176,39 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void duCountsOnlyDirectoriesThatAreListedWithoutTotals() {
+    master.pages.add(
+        ListPage.newBuilder()
+            .addEntries(directory("d").toBuilder().setTotals(CountResult.newBuilder().setBytes(9)))
+            .addEntries(directory("e"))
+            .addEntries(directory("empty").toBuilder().setTotals(CountResult.getDefaultInstance()))
+            .setLast(true)
+            .build());
+    answer(CallResponse.newBuilder().setCount(CountResult.newBuilder().setBytes(5)));
+
+    assertThat(cli.run("fs", "du", "/a").lines())
+        .containsExactly("9              /a/d", "5              /a/e", "0              /a/empty");
+    assertThat(master.lists.remove().getTotals()).isTrue();
+  }
+
+  @Test
+  void findSendsItsLowerBoundAndFiltersWhatTheMasterDidNotSkip() {
+    master.pages.add(
+        ListPage.newBuilder()
+            .addEntries(directory("timeless").toBuilder().clearMtimeMillis().setPath("/a/timeless"))
+            .addEntries(file("old", 1).toBuilder().setMtimeMillis(4_999_000).setPath("/a/old"))
+            .addEntries(file("new", 1).toBuilder().setMtimeMillis(5_000_000).setPath("/a/new"))
+            .setLast(true)
+            .build());
+
+    assertThat(cli.run("fs", "find", "/a", "--newer", "@5000").lines()).containsExactly("/a/new");
+    assertThat(master.lists.remove().getSkipOlderThanMillis()).isEqualTo(5_000_000);
+    assertThat(cli.run("fs", "find", "/a", "--mtime=+30").lines())
+        .containsExactly("/a/old", "/a/new");
+    assertThat(master.lists.remove().hasSkipOlderThanMillis()).isFalse();
+  }
+
+  @Test
   void duLeavesOutWhatHasGoneSinceItWasListed() {
     master.pages.add(
         ListPage.newBuilder()

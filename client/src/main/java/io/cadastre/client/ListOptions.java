@@ -1,6 +1,7 @@
 package io.cadastre.client;
 
 import com.google.protobuf.ByteString;
+import java.util.OptionalLong;
 
 /**
  * How a directory is listed.
@@ -14,6 +15,11 @@ import com.google.protobuf.ByteString;
  *     entry on a newer view, instead of failing with VIEW_EXPIRED. No entry is repeated, and none
  *     that exists throughout is lost, but the pages no longer show one state: see {@link
  *     Page#newerView}
+ * @param totals sync the whole subtree if it is due, and return what {@link MetadataClient#count}
+ *     would in {@code FileStatus.getTotals()} of directories. Call {@code count} for a directory
+ *     without {@code hasTotals()}: the master leaves out totals that would need a walk
+ * @param skipOlderThanMillis the master may leave out entries that were modified before this time.
+ *     It skips the directories that hold nothing newer, so the caller must still filter
  */
 public record ListOptions(
     ReadOptions read,
@@ -21,7 +27,9 @@ public record ListOptions(
     int pageEntries,
     long limit,
     ByteString resumeToken,
-    boolean allowNewerView) {
+    boolean allowNewerView,
+    boolean totals,
+    OptionalLong skipOlderThanMillis) {
   public static final ListOptions DEFAULT =
       new ListOptions(ReadOptions.DEFAULT, false, 0, 0, ByteString.EMPTY, false);
 
@@ -30,27 +38,104 @@ public record ListOptions(
     Checks.require(limit >= 0, "limit", "0 (no limit) or more expected");
   }
 
+  /** A listing of all entries, without totals. */
+  public ListOptions(
+      ReadOptions read,
+      boolean recursive,
+      int pageEntries,
+      long limit,
+      ByteString resumeToken,
+      boolean allowNewerView) {
+    this(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        false,
+        OptionalLong.empty());
+  }
+
   public ListOptions withRead(ReadOptions newRead) {
-    return new ListOptions(newRead, recursive, pageEntries, limit, resumeToken, allowNewerView);
+    return new ListOptions(
+        newRead,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis);
   }
 
   public ListOptions withRecursive(boolean newRecursive) {
-    return new ListOptions(read, newRecursive, pageEntries, limit, resumeToken, allowNewerView);
+    return new ListOptions(
+        read,
+        newRecursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis);
   }
 
   public ListOptions withPageEntries(int newPageEntries) {
-    return new ListOptions(read, recursive, newPageEntries, limit, resumeToken, allowNewerView);
+    return new ListOptions(
+        read,
+        recursive,
+        newPageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis);
   }
 
   public ListOptions withLimit(long newLimit) {
-    return new ListOptions(read, recursive, pageEntries, newLimit, resumeToken, allowNewerView);
+    return new ListOptions(
+        read,
+        recursive,
+        pageEntries,
+        newLimit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis);
   }
 
   public ListOptions withResumeToken(ByteString newToken) {
-    return new ListOptions(read, recursive, pageEntries, limit, newToken, allowNewerView);
+    return new ListOptions(
+        read, recursive, pageEntries, limit, newToken, allowNewerView, totals, skipOlderThanMillis);
   }
 
   public ListOptions withAllowNewerView(boolean newAllow) {
-    return new ListOptions(read, recursive, pageEntries, limit, resumeToken, newAllow);
+    return new ListOptions(
+        read, recursive, pageEntries, limit, resumeToken, newAllow, totals, skipOlderThanMillis);
+  }
+
+  public ListOptions withTotals(boolean newTotals) {
+    return new ListOptions(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        newTotals,
+        skipOlderThanMillis);
+  }
+
+  public ListOptions withSkipOlderThanMillis(long millis) {
+    return new ListOptions(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        OptionalLong.of(millis));
   }
 }

@@ -138,7 +138,9 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
             .setResumeToken(token)
             .setAllowNewerView(options.allowNewerView())
             .setTimeoutMillis((int) Math.min(call.timeout().toMillis(), Integer.MAX_VALUE))
+            .setTotals(options.totals())
             .setClusterId(engine.settings().clusterId());
+    options.skipOlderThanMillis().ifPresent(request::setSkipOlderThanMillis);
     if (options.read().readLevel() == ReadLevel.SESSION) {
       SeenIndex.State seen = engine.seen().get();
       request.setSessionEpoch(seen.epoch()).setSessionIndex(seen.index());

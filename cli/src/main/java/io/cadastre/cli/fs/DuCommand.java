@@ -8,6 +8,7 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -27,9 +28,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "du",
     description =
-        "Show the total size in bytes of each entry of a directory, including its" + " subtree.")
+        "Show the total size in bytes of each entry of a directory, including its subtree.")
 final class DuCommand extends EachPathCommand {
-  /** Directories counted at once. */
+  /** The maximum number of concurrent counts, for directories that are listed without totals. */
   private static final int WINDOW = 64;
 
   @Mixin private SumOptions sums;
@@ -52,7 +53,7 @@ final class DuCommand extends EachPathCommand {
     }
     new Listing(client, path, staleness)
         .forEachPage(
-            ListOptions.DEFAULT.withRead(options),
+            ListOptions.DEFAULT.withRead(options).withTotals(true),
             entries -> {
               for (int i = 0; i < entries.size(); i += WINDOW) {
                 printEntries(
@@ -66,14 +67,15 @@ final class DuCommand extends EachPathCommand {
   private void printEntries(MetadataClient client, ReadOptions options, List<Entry> entries) {
     Map<String, CompletableFuture<Answer<CountResult>>> counts = new HashMap<>();
     for (Entry entry : entries) {
-      if (entry.status().getKind() == InodeKind.DIRECTORY) {
+      if (entry.status().getKind() == InodeKind.DIRECTORY && !entry.status().hasTotals()) {
         counts.put(entry.path(), client.async().count(entry.path(), options));
       }
     }
     for (Entry entry : entries) {
       CompletableFuture<Answer<CountResult>> count = counts.get(entry.path());
       if (count == null) {
-        print(entry.status().getSize(), entry.path());
+        FileStatus status = entry.status();
+        print(status.hasTotals() ? status.getTotals().getBytes() : status.getSize(), entry.path());
       } else {
         answer(count).ifPresent(answer -> print(bytes(answer), entry.path()));
       }

@@ -13,8 +13,14 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Stack;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 @Command(name = "find", description = "Print the paths in a subtree that match all conditions.")
@@ -62,6 +68,26 @@ final class FindCommand extends EachPathCommand {
   private String newer;
 
   @Option(
+      names = {"--size", "-size"},
+      paramLabel = "[+-]N[UNIT]",
+      parameterConsumer = SignedArgument.class,
+      description =
+          "More than (+N), less than (-N) or exactly N units, as in find(1): the size is rounded"
+              + " up to the unit. Units: c (bytes), w (2 bytes), b (512 bytes, the default), k, M,"
+              + " G. May be repeated.")
+  private List<String> sizeTests = new ArrayList<>();
+
+  @Option(
+      names = {"--mtime", "-mtime"},
+      paramLabel = "[+-]N",
+      parameterConsumer = SignedArgument.class,
+      description =
+          "Modified more than (+N), less than (-N) or exactly N days ago, as in find(1): the age"
+              + " is rounded down to whole days. Never matches a directory without a modification"
+              + " time. May be repeated.")
+  private List<String> ageTests = new ArrayList<>();
+
+  @Option(
       names = {"-0", "-print0"},
       description = "End each path with a NUL byte instead of a newline, for xargs -0.")
   private boolean zero;
@@ -70,7 +96,16 @@ final class FindCommand extends EachPathCommand {
 
   private Glob anyCase;
   private long above;
-  private long since;
+  private FindRange sizes;
+  private FindRange times;
+
+  /** Takes the next argument even if it looks like an option, as {@code -0} does. */
+  static final class SignedArgument implements IParameterConsumer {
+    @Override
+    public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+      option.<List<String>>getValue().add(arguments.isEmpty() ? "" : arguments.pop());
+    }
+  }
 
   @Override
   protected void check() {
@@ -81,7 +116,12 @@ final class FindCommand extends EachPathCommand {
       throw MetadataException.invalid("--type", "got '" + type + "'; expected f, d or l");
     }
     above = larger == null ? -1 : SizeText.parse(larger, "--larger");
-    since = newer == null ? Long.MIN_VALUE : since(System.currentTimeMillis());
+    sizes = sizeTests.stream().map(FindRange::ofSize).reduce(FindRange.ALL, FindRange::and);
+    long now = System.currentTimeMillis();
+    times =
+        ageTests.stream()
+            .map(text -> FindRange.ofAge(text, now))
+            .reduce(newer == null ? FindRange.ALL : FindRange.atLeast(since(now)), FindRange::and);
     if (depth < 1) {
       throw MetadataException.invalid("--maxdepth", "expected 1 or more");
     }
@@ -111,11 +151,13 @@ final class FindCommand extends EachPathCommand {
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
     int deepest = depth == Integer.MAX_VALUE ? depth : path.depth() + depth;
+    ListOptions options =
+        ListOptions.DEFAULT
+            .withRead(read.options(address().configuration()))
+            .withRecursive(depth > 1);
     new Listing(client, path, new Staleness(output()))
         .forEachPage(
-            ListOptions.DEFAULT
-                .withRead(read.options(address().configuration()))
-                .withRecursive(depth > 1),
+            times.min() == Long.MIN_VALUE ? options : options.withSkipOlderThanMillis(times.min()),
             entries -> {
               entries.stream()
                   .filter(entry -> depthOf(entry) <= deepest && matches(entry))
@@ -144,7 +186,9 @@ final class FindCommand extends EachPathCommand {
         && (anyCase == null || anyCase.matches(last))
         && (type == null || type.charAt(0) == (letter == '-' ? 'f' : letter))
         && entry.status().getSize() > above
-        && entry.status().getMtimeMillis() >= since;
+        && sizes.contains(entry.status().getSize())
+        && (ageTests.isEmpty() || entry.status().hasMtimeMillis())
+        && times.contains(entry.status().getMtimeMillis());
   }
 
   private void print(Entry entry) {

@@ -103,7 +103,18 @@ final class FileRoutes {
             "/v1/count",
             "Counts the files, directories and bytes that are loaded below a path, like"
                 + " `fs count`.",
-            ReadFields.after(Field.PATH),
+            ReadFields.after(
+                Field.PATH,
+                optional(
+                    "largest",
+                    Field.Type.NUMBER,
+                    "Also returns this many of the directory's entries, those with the most bytes."
+                        + " At most 1000."),
+                optional(
+                    "skipUnreadable",
+                    Field.Type.FLAG,
+                    "Leaves out the contents of directories below the path that the caller may not"
+                        + " list, instead of failing.")),
             new CountResource(calls))
         .returns(FileSchemas.COUNT)
         .example(

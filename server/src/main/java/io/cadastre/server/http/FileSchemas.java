@@ -73,13 +73,31 @@ final class FileSchemas {
               "True if the listing continued on a newer state (`allowNewerView`). `stateIndex` is"
                   + " then that of its start.");
 
-  static final Schema COUNT =
-      Schema.object("Count", "The totals of a subtree.")
-          .including(CommonSchemas.READ_INFO)
-          .has("path", STRING, "The requested path.")
+  private static final Schema TOTALS =
+      Schema.object("Totals", "The totals of a file, or of a directory with its subtree.")
+          .has("path", STRING, "The absolute path.")
           .has("directories", INTEGER, "The number of directories, including the path itself.")
           .has("files", INTEGER, "The number of files and symbolic links.")
-          .has("bytes", INTEGER, "The total size of the files.");
+          .has("bytes", INTEGER, "The total size of the files.")
+          .optional(
+              "unreadable",
+              INTEGER,
+              "With `skipUnreadable`: the number of directories whose contents are left out.");
+
+  private static final Schema ENTRY_TOTALS =
+      Schema.object("EntryTotals", "The totals of one entry of a directory.")
+          .including(TOTALS)
+          .has("type", STRING, "`file`, `directory` or `symlink`.");
+
+  static final Schema COUNT =
+      Schema.object("Count", "The totals of a subtree.")
+          .including(TOTALS)
+          .including(CommonSchemas.READ_INFO)
+          .optional("entries", INTEGER, "With `largest`: the number of the directory's entries.")
+          .optional(
+              "largest",
+              Type.of(ENTRY_TOTALS).array(),
+              "With `largest`: the entries with the most bytes, largest first.");
 
   static final Schema WRITTEN =
       Schema.object("Written", "The inode that was created or completed.")

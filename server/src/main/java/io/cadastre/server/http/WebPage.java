@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -18,28 +19,22 @@ final class WebPage {
       "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
 
   private static final String HTML = "index.html";
-  private static final Map<String, String> FILES =
-      Map.of(
+  private static final List<String> FILES =
+      List.of(
           HTML,
-          "text/html",
           "page.css",
-          "text/css",
           "icon.svg",
-          "image/svg+xml",
           "page.js",
-          "text/javascript",
           "api.js",
-          "text/javascript",
           "browse.js",
-          "text/javascript",
           "cares.js",
-          "text/javascript",
           "charts.js",
-          "text/javascript",
           "cluster.js",
-          "text/javascript",
           "elements.js",
-          "text/javascript");
+          "sizes.js");
+  private static final Map<String, String> TYPE_BY_EXTENSION =
+      Map.of(
+          "html", "text/html", "css", "text/css", "svg", "image/svg+xml", "js", "text/javascript");
 
   private WebPage() {}
 
@@ -47,7 +42,8 @@ final class WebPage {
   static Map<String, Supplier<HttpAnswer>> routes() {
     Map<String, Supplier<HttpAnswer>> routes = new TreeMap<>();
     FILES.forEach(
-        (name, type) -> {
+        name -> {
+          String type = TYPE_BY_EXTENSION.get(name.substring(name.lastIndexOf('.') + 1));
           HttpAnswer answer = new HttpAnswer(HttpStatus.OK, type + "; charset=utf-8", read(name));
           routes.put(name.equals(HTML) ? "/" : "/" + name, () -> answer);
         });

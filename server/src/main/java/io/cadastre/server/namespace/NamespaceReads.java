@@ -2,18 +2,21 @@ package io.cadastre.server.namespace;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
-import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.Listing;
+import io.cadastre.server.namespace.listing.ReadableTotals;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.ReadPass;
 import io.cadastre.server.replica.Recency;
@@ -87,20 +90,44 @@ public final class NamespaceReads {
             CallResponse.newBuilder().setExists(exists(view, pass, path, call.caller())));
   }
 
-  /** Walks, and so on a thread for scans, whichever thread tells that it may. */
+  /** Answers like a stat if one lookup is enough, and else walks on a thread for scans. */
   CompletableFuture<CallResponse.Builder> count(Call call) {
-    NamespacePath path = NamespacePath.of(call.request().getCount().getPath());
-    SyncOptions options = call.request().getCount().getSync();
-    ReadNeed need = need(call, path, SyncDepth.ALL, options);
+    Count request = call.request().getCount();
+    LargestEntries.checkLimit(Integer.toUnsignedLong(request.getLargest()));
+    ReadNeed need =
+        need(call, NamespacePath.of(request.getPath()), SyncDepth.ALL, request.getSync());
     return replica
         .ready(need, leaderships::require)
-        .thenApplyAsync(
+        .thenCompose(
             pass ->
-                readNow(
-                    need,
-                    pass,
-                    (view, unused) -> CallResponse.newBuilder().setCount(count(view, path, call))),
-            call.caller().share().on(scans));
+                countByLookup(need, pass, call)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> countByWalk(need, pass, call)));
+  }
+
+  private Optional<CallResponse.Builder> countByLookup(ReadNeed need, ReadPass pass, Call call) {
+    if (call.request().getCount().getLargest() > 0) {
+      return Optional.empty();
+    }
+    try (AppliedView view = replica.view(need.recency())) {
+      return new ReadableTotals(view, call.caller())
+          .count(inode(view, pass, need.path(), call.caller()))
+          .map(count -> CallResponse.newBuilder().setCount(count).setServed(served(view, pass)));
+    }
+  }
+
+  private CompletableFuture<CallResponse.Builder> countByWalk(
+      ReadNeed need, ReadPass pass, Call call) {
+    Caller caller = call.caller();
+    Reader walk =
+        (view, unused) -> {
+          InodeBody top = inode(view, pass, need.path(), caller);
+          SubtreeCounter counter =
+              new SubtreeCounter(
+                  view, call.request().getCount(), top, caller, call.deadlineNanos());
+          return CallResponse.newBuilder().setCount(counter.count());
+        };
+    return CompletableFuture.supplyAsync(() -> readNow(need, pass, walk), caller.share().on(scans));
   }
 
   CompletableFuture<CallResponse.Builder> mounts(Call call) {
@@ -134,7 +161,12 @@ public final class NamespaceReads {
 
   /** Opens a listing; close it. Called on a thread of the scan pool. */
   CompletableFuture<Listing> list(
-      ListRequest request, Caller caller, long arrivalNanos, long deadlineNanos) {
+      ListRequest wanted, Caller caller, long arrivalNanos, long deadlineNanos) {
+    // Until the totals are complete the client counts each directory, which syncs the subtree.
+    ListRequest request =
+        wanted.getTotals() && !replica.hasTotals()
+            ? wanted.toBuilder().clearTotals().build()
+            : wanted;
     NamespacePath path = NamespacePath.of(request.getPath());
     Recency recency = Recency.of(request);
     // A listing that goes on was compared with the store when it began.
@@ -144,14 +176,14 @@ public final class NamespaceReads {
                 recency,
                 caller.share(),
                 path,
-                request.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
+                request.getRecursive() || request.getTotals() ? SyncDepth.ALL : SyncDepth.CHILDREN,
                 request.getSync(),
                 arrivalNanos,
                 deadlineNanos)
             : ReadNeed.ofState(recency, arrivalNanos, deadlineNanos);
     CompletableFuture<ReadPass> ready = replica.ready(need, leaderships::require);
     Executor turns = caller.share().on(scans);
-    if (need.depth() == SyncDepth.ALL && need.sync().getFreshTables()) {
+    if (request.getRecursive() && need.depth() == SyncDepth.ALL && need.sync().getFreshTables()) {
       ready = ready.thenComposeAsync(pass -> withTablesBelow(need, pass, caller), turns);
     }
     // Only now, so that a listing that waits for a store holds no slot.
@@ -272,8 +304,11 @@ public final class NamespaceReads {
     return state;
   }
 
-  private CountResult count(AppliedView view, NamespacePath path, Call call) {
-    byte[] row = resolver.resolve(view, path, call.caller()).existing();
-    return new SubtreeCounter(view, path, call.caller(), call.deadlineNanos()).count(row);
+  private InodeBody inode(AppliedView view, ReadPass pass, NamespacePath path, Caller caller) {
+    return InodeRow.body(
+        checked(view, pass, caller)
+            .map(PathState::target)
+            .orElseGet(() -> resolver.resolve(view, path, caller))
+            .existing());
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace;
 
+import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -12,92 +13,132 @@ import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.namespace.listing.ReadableTotals;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Permissions;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
- * Counts what lies below a path in one view, if the caller may list all of it. Runs on a thread
- * that may be busy for a while.
+ * Counts a subtree in one view. It uses the totals of each directory that has {@link
+ * ReadableTotals}, and reads the entries of the others. Runs on a thread that may be busy for a
+ * while.
  */
 final class SubtreeCounter {
-  private static final int CHECK_EVERY = 4096;
+  private static final int ROWS_PER_DEADLINE_CHECK = 4096;
 
   private final AppliedView view;
-  private final NamespacePath top;
+  private final Count request;
   private final Caller caller;
+  private final ReadableTotals totals;
+  private final InodeBody top;
   private final long deadlineNanos;
+  private long rows;
 
   /**
+   * @param top the inode at the request's path
    * @param deadlineNanos when to give up with DEADLINE_EXCEEDED
    */
-  SubtreeCounter(AppliedView view, NamespacePath top, Caller caller, long deadlineNanos) {
+  SubtreeCounter(
+      AppliedView view, Count request, InodeBody top, Caller caller, long deadlineNanos) {
     this.view = view;
+    this.request = request;
     this.top = top;
     this.caller = caller;
+    this.totals = new ReadableTotals(view, caller);
     this.deadlineNanos = deadlineNanos;
   }
 
   /**
-   * @param row of the top
    * @throws MetadataException PERMISSION_DENIED with the first directory that the caller may not
    *     list, as for a recursive listing
    */
-  CountResult count(byte[] row) {
-    long files = 0;
-    long directories = 0;
-    long bytes = 0;
-    InodeBody body = InodeRow.body(row);
-    if (body.getKind() != InodeKind.DIRECTORY) {
-      return CountResult.newBuilder().setFiles(1).setBytes(body.getSize()).build();
+  CountResult count() {
+    if (top.getKind() != InodeKind.DIRECTORY) {
+      return count(top);
     }
+    checkListable(top);
+    return request.getLargest() == 0 ? count(top) : countWithLargest();
+  }
+
+  private CountResult countWithLargest() {
+    CountResult.Builder sum = CountResult.newBuilder().setDirectories(1);
+    LargestEntries largest = new LargestEntries(request.getLargest());
+    try (RowCursor entries = view.children(top.getId())) {
+      for (; entries.valid(); entries.next()) {
+        InodeBody entry = read(entries);
+        CountResult count = count(entry);
+        add(sum, count).setEntries(sum.getEntries() + 1);
+        largest.offer(entries.key(), entry.getKind(), count);
+      }
+    }
+    return sum.addAllLargest(largest.sorted()).build();
+  }
+
+  private CountResult count(InodeBody inode) {
+    CountResult.Builder sum = CountResult.newBuilder();
     ArrayDeque<Long> pending = new ArrayDeque<>();
-    enter(body, body.getId(), pending);
-    long seen = 0;
+    visit(inode, sum, pending);
     while (!pending.isEmpty()) {
-      long id = pending.removeLast();
-      directories++;
-      try (RowCursor entries = view.children(id)) {
+      try (RowCursor entries = view.children(pending.removeLast())) {
         for (; entries.valid(); entries.next()) {
-          InodeBody entry = InodeRow.body(entries.value());
-          if (entry.getKind() == InodeKind.DIRECTORY) {
-            enter(entry, body.getId(), pending);
-          } else {
-            files++;
-            bytes += entry.getSize();
-          }
-          if (++seen % CHECK_EVERY == 0 && System.nanoTime() - deadlineNanos >= 0) {
-            throw new MetadataException(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "The subtree is too large to count before the deadline; use a longer timeout");
-          }
+          visit(read(entries), sum, pending);
         }
       }
     }
-    return CountResult.newBuilder()
-        .setFiles(files)
-        .setDirectories(directories)
-        .setBytes(bytes)
-        .build();
+    return sum.build();
   }
 
-  private void enter(InodeBody directory, long topId, ArrayDeque<Long> pending) {
-    int wanted = Permissions.READ | Permissions.EXECUTE;
-    String owner = directory.getOwner();
-    String group = directory.getGroup();
-    if (!Permissions.allows(caller, owner, group, directory.getMode(), wanted)) {
-      NamespacePath path = path(directory.getId(), topId);
-      Permissions.check(caller, path, owner, group, directory.getMode(), wanted);
+  /** Adds an inode with its subtree, or adds only the directory and queues its entries. */
+  private void visit(InodeBody inode, CountResult.Builder sum, ArrayDeque<Long> pending) {
+    Optional<CountResult> known = totals.count(inode);
+    if (known.isPresent()) {
+      add(sum, known.get());
+      return;
     }
-    pending.add(directory.getId());
+    sum.setDirectories(sum.getDirectories() + 1);
+    if (request.getSkipUnreadable() && !totals.mayList(inode)) {
+      sum.setUnreadable(sum.getUnreadable() + 1);
+    } else {
+      checkListable(inode);
+      pending.add(inode.getId());
+    }
   }
 
-  /** The way up is walked only for a refusal: nothing but ids is kept of what is to be counted. */
-  private NamespacePath path(long id, long topId) {
-    if (id == topId) {
-      return top;
+  private static CountResult.Builder add(CountResult.Builder sum, CountResult part) {
+    return sum.setFiles(sum.getFiles() + part.getFiles())
+        .setDirectories(sum.getDirectories() + part.getDirectories())
+        .setBytes(sum.getBytes() + part.getBytes())
+        .setUnreadable(sum.getUnreadable() + part.getUnreadable());
+  }
+
+  private InodeBody read(RowCursor entries) {
+    if (++rows % ROWS_PER_DEADLINE_CHECK == 0 && System.nanoTime() - deadlineNanos >= 0) {
+      throw new MetadataException(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "The subtree is too large to count before the deadline; use a longer timeout");
+    }
+    return InodeRow.body(entries.value());
+  }
+
+  private void checkListable(InodeBody directory) {
+    if (!totals.mayList(directory)) {
+      Permissions.check(
+          caller,
+          path(directory.getId()),
+          directory.getOwner(),
+          directory.getGroup(),
+          directory.getMode(),
+          ReadableTotals.LIST);
+    }
+  }
+
+  /** The walk keeps only ids, so a refusal has to look up the path. */
+  private NamespacePath path(long id) {
+    if (id == top.getId()) {
+      return NamespacePath.of(request.getPath());
     }
     DirectoryRow up = DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(id)));
-    return path(up.parentId(), topId).child(KeyLayout.text(up.name()));
+    return path(up.parentId()).child(KeyLayout.text(up.name()));
   }
 }

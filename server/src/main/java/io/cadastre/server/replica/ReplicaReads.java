@@ -82,6 +82,13 @@ public final class ReplicaReads {
     }
   }
 
+  /** Whether this master's directories have totals yet. */
+  public boolean hasTotals() {
+    try (AppliedView view = engine.view()) {
+      return view.hasTotals();
+    }
+  }
+
   /**
    * Waits for all reads of a frame together, so that each finds its pass when it is looked at.
    *

@@ -122,6 +122,14 @@ class BadOptionsTest extends RunningMaster {
   }
 
   @Test
+  @Tag("bad-input:option.find.range")
+  void aSizeOrAgeThatFindDoesNotAccept() {
+    shell.run("fs", "find", "/", "-size", "+1MB").refuses(2, "-size", "'+1MB'", "k, M or G");
+    shell.run("fs", "find", "/", "-mtime", "2h").refuses(2, "-mtime", "'2h'", "--newer");
+    shell.run("fs", "find", "/", "-mtime").refuses(2, "-mtime", "number of days");
+  }
+
+  @Test
   @Tag("bad-input:option.choice")
   void aChoiceThatIsNone() {
     shell

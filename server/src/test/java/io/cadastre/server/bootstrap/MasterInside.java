@@ -39,9 +39,11 @@ public final class MasterInside {
       Failpoints failpoints,
       LongSupplier diskSpace,
       TimeSource time,
-      Optional<InMemoryGroup> log) {
+      Optional<InMemoryGroup> log,
+      int formatLevel) {
     MasterParts parts =
         MasterParts.DEFAULT
+            .withFormatLevel(formatLevel)
             .withClusterTime(time)
             .withJournals(log.<Journals>map(InMemoryJournals::new).orElse(Journals.RATIS));
     return new MasterServer(configuration, fatal, stores, failpoints, diskSpace, parts);

@@ -3,6 +3,7 @@ package io.cadastre.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MetadataClient;
@@ -68,6 +69,23 @@ class WebPageTest {
         .isEqualTo(List.of("cadastre report", "cadastre report"));
   }
 
+  private static void checkTheChartOfSizes(Chromium browser) {
+    String rows =
+        "[...document.querySelectorAll('.sizes tbody tr')].map(row => row.cells[0].textContent + ' '"
+            + " + row.querySelector('rect').getAttribute('width') + ' ' + row.cells[2].textContent)";
+    browser.click("header a", "Sizes");
+    browser.click(".sizes a", "data/");
+    browser.waitFor("document.querySelector('.sizes a')?.textContent === 'in/'");
+    assertThat(browser.value(rows))
+        .isEqualTo(List.of("in/ 100% 4.0 KB", "private/ no access 0% 0 B"));
+    browser.value("location.hash = '#/sizes?path=/data/in&bars=1'");
+    browser.waitFor("document.querySelector('.sizes .others') !== null");
+    assertThat(browser.value(rows))
+        .isEqualTo(List.of(MARKUP + " 100% 2.0 KB", "2 other entries 100% 2.0 KB"));
+    assertThat(browser.value("document.querySelectorAll('main img').length + (window.ran ?? 0)"))
+        .isEqualTo(0L);
+  }
+
   @Test
   void thePageNamesOnlyWarningCodesThatExist() throws IOException {
     String script = Files.readString(Path.of("src/main/resources/web/cares.js"));
@@ -91,7 +109,10 @@ class WebPageTest {
         client.createDirectory("/data/in", DirectoryOptions.DEFAULT.withParents(true));
         for (String name : List.of(MARKUP, "x".repeat(255), "a\u202eb")) {
           client.createFile("/data/in/" + name, FileOptions.DEFAULT.withComplete(true));
+          long size = name.equals(MARKUP) ? 2048 : 1024;
+          client.setAttributes("/data/in/" + name, AttributeChanges.NONE.size(size));
         }
+        client.createDirectory("/data/private", DirectoryOptions.DEFAULT.withMode(0700));
       }
       // Who leads may change on a busy machine.
       String port = cluster.place(SERVED).replaceFirst(".*:", "");
@@ -126,6 +147,8 @@ class WebPageTest {
 
         assertThat(browser.value("document.getElementById('who').textContent"))
             .isEqualTo("Signed in as ann");
+
+        checkTheChartOfSizes(browser);
 
         browser.click("header a", "Overview");
         browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");

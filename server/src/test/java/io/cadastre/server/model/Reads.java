@@ -131,7 +131,7 @@ final class Reads {
       }
       case COUNT -> {
         CountResult count = world.client.count(path, options).value();
-        return () -> counted(step, count);
+        return () -> counted(step, found(step), count);
       }
       default -> {
         boolean recursive = step.question() == Question.TREE;
@@ -141,8 +141,8 @@ final class Reads {
     }
   }
 
-  private void counted(Step.Read step, CountResult count) {
-    long[] counts = found(step).count();
+  private void counted(Step.Read step, Inode wanted, CountResult count) {
+    long[] counts = wanted.count();
     invariants.check(
         Invariant.ANSWERS,
         count.getFiles() == counts[0]
@@ -166,6 +166,12 @@ final class Reads {
     }
     comparison.isExactly(
         "listing of " + step.path(), Comparison.expected(step.path(), wanted, recursive), found);
+    found.forEach(
+        (path, entry) -> {
+          if (entry.hasTotals()) {
+            counted(step, namespace.find(path), entry.getTotals());
+          }
+        });
   }
 
   /** Entries by path, from all pages. */
@@ -174,7 +180,12 @@ final class Reads {
     return list(
         path,
         recursive,
-        ListOptions.DEFAULT.withRecursive(recursive).withRead(read).withPageEntries(pageEntries));
+        // Totals would make a listing that is not recursive sync more than the model does.
+        ListOptions.DEFAULT
+            .withRecursive(recursive)
+            .withTotals(recursive)
+            .withRead(read)
+            .withPageEntries(pageEntries));
   }
 
   private Map<String, FileStatus> list(String path, boolean recursive, ListOptions options) {

@@ -12,6 +12,7 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.bootstrap.MasterInside;
 import io.cadastre.server.bootstrap.MasterServer;
@@ -53,6 +54,7 @@ public final class TestMaster implements AutoCloseable {
   private LongSupplier diskSpace = () -> Long.MAX_VALUE;
   private Failpoints failpoints = Failpoints.NONE;
   private TimeSource clusterTime = TimeSource.system();
+  private int formatLevel = FormatVersion.LEVEL;
   private Optional<InMemoryGroup> log = Optional.empty();
   private MasterServer server;
   private MetadataClient client;
@@ -131,6 +133,12 @@ public final class TestMaster implements AutoCloseable {
     return this;
   }
 
+  /** Behaves like a release that knows no higher format level, from the next start on. */
+  public TestMaster withFormatLevel(int level) {
+    formatLevel = level;
+    return this;
+  }
+
   /** With its HTTP port, from the next start on. */
   public TestMaster withHttp() {
     return with("cadastre.master.http.enabled", "true");
@@ -164,7 +172,8 @@ public final class TestMaster implements AutoCloseable {
             failpoints,
             diskSpace,
             clusterTime,
-            log);
+            log,
+            formatLevel);
     server.start();
     return this;
   }

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The entries of a directory in key order, with `recursive` each directory followed at once by what
@@ -25,6 +26,7 @@ public final class DirectoryWalk implements AutoCloseable {
   private final NamespacePath top;
   private final boolean recursive;
   private final Caller caller;
+  private final LongPredicate skipped;
   private final Deque<Level> levels = new ArrayDeque<>();
   private boolean fresh = true;
 
@@ -40,6 +42,7 @@ public final class DirectoryWalk implements AutoCloseable {
 
   /**
    * @param after last entry that was seen, relative to the top; empty to begin
+   * @param skipped the ids of directories whose contents may be left out
    */
   DirectoryWalk(
       AppliedView view,
@@ -47,8 +50,10 @@ public final class DirectoryWalk implements AutoCloseable {
       long directoryId,
       boolean recursive,
       Caller caller,
-      String after) {
-    this(view, top, directoryId, recursive, caller, after, true);
+      String after,
+      LongPredicate skipped) {
+    this(view, top, recursive, caller, skipped);
+    begin(directoryId, after, true);
   }
 
   /**
@@ -63,22 +68,29 @@ public final class DirectoryWalk implements AutoCloseable {
       Caller caller,
       String after,
       boolean enters) {
+    this(view, top, recursive, caller, id -> false);
+    begin(directoryId, after, enters);
+  }
+
+  private DirectoryWalk(
+      AppliedView view,
+      NamespacePath top,
+      boolean recursive,
+      Caller caller,
+      LongPredicate skipped) {
     this.view = view;
     this.top = top;
     this.recursive = recursive;
     this.caller = caller;
+    this.skipped = skipped;
+  }
+
+  private void begin(long directoryId, String after, boolean enters) {
     if (after.isEmpty()) {
       push(directoryId, "", null);
     } else {
       seekAfter(directoryId, after, enters);
     }
-  }
-
-  private DirectoryWalk(AppliedView view, NamespacePath top, Caller caller) {
-    this.view = view;
-    this.top = top;
-    this.recursive = false;
-    this.caller = caller;
   }
 
   /**
@@ -88,7 +100,7 @@ public final class DirectoryWalk implements AutoCloseable {
    */
   static DirectoryWalk ofFile(
       AppliedView view, NamespacePath file, long parentId, Caller caller, String after) {
-    DirectoryWalk walk = new DirectoryWalk(view, file.parent(), caller);
+    DirectoryWalk walk = new DirectoryWalk(view, file.parent(), false, caller, id -> false);
     byte[] key = KeyLayout.child(parentId, file.name());
     byte[] end = KeyLayout.after(key);
     walk.push("", after.isEmpty() ? key : end, end);
@@ -96,10 +108,12 @@ public final class DirectoryWalk implements AutoCloseable {
   }
 
   private void push(long directoryId, String prefix, byte[] from) {
-    push(
-        prefix,
-        from == null ? KeyLayout.firstChild(directoryId) : from,
-        KeyLayout.afterChildren(directoryId));
+    if (!skipped.test(directoryId)) {
+      push(
+          prefix,
+          from == null ? KeyLayout.firstChild(directoryId) : from,
+          KeyLayout.afterChildren(directoryId));
+    }
   }
 
   private void push(String prefix, byte[] from, byte[] end) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.LongPredicate;
 
 /**
  * Opens listings of directories, and of files as themselves. Thread-safe; called on threads that
@@ -129,30 +129,35 @@ public final class ListService {
       Permissions.check(
           caller, path, body.getOwner(), body.getGroup(), body.getMode(), Permissions.READ);
     }
+    // Totals are as fresh as a count only after the sync of a listing that began with them.
+    boolean totals =
+        request.getTotals() && (request.getResumeToken().isEmpty() || token.getTotals());
     ListToken.Builder next =
         ListToken.newBuilder()
             .setNode(node)
             .setViewId(lease.id())
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
+            .setTotals(totals)
             .setSent(token.getSent());
-    Supplier<DirectoryWalk> walks =
+    Function<LongPredicate, DirectoryWalk> walks =
         directory
-            ? () ->
+            ? skipped ->
                 new DirectoryWalk(
                     lease.view(),
                     path,
                     InodeRow.id(resolution.row()),
                     request.getRecursive(),
                     caller,
-                    token.getAfter())
-            : () ->
+                    token.getAfter(),
+                    skipped)
+            : skipped ->
                 DirectoryWalk.ofFile(
                     lease.view(), path, resolution.parentId(), caller, token.getAfter());
     return new Listing(
         views,
         lease,
-        new Listing.Listed(resolution.row(), walks, !request.getRecursive() || caller.superuser()),
+        new Listing.Listed(resolution.row(), walks, new ReadableTotals(lease.view(), caller)),
         request,
         next,
         served.toBuilder()

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
@@ -11,7 +12,10 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
-import java.util.function.Supplier;
+import io.cadastre.journal.store.TotalsRow;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * One listing: pages of one view, in key order. Used by one thread at a time; close it, which gives
@@ -33,6 +37,7 @@ public final class Listing implements AutoCloseable {
   private final int pageEntries;
   private final long limit;
   private final boolean anyMounts;
+  private final boolean withTotals;
   private final PageWriter writer = new PageWriter();
   private boolean started;
   private boolean complete;
@@ -44,10 +49,9 @@ public final class Listing implements AutoCloseable {
    * What is listed.
    *
    * @param row of the directory or file itself
-   * @param walks begins to go through the entries
-   * @param readable whether it is known that the caller may see all of them
+   * @param walks starts a walk over the entries, given the directories that it may skip
    */
-  record Listed(byte[] row, Supplier<DirectoryWalk> walks, boolean readable) {}
+  record Listed(byte[] row, Function<LongPredicate, DirectoryWalk> walks, ReadableTotals totals) {}
 
   Listing(
       ListViews views,
@@ -62,8 +66,10 @@ public final class Listing implements AutoCloseable {
     this.views = views;
     this.lease = lease;
     this.listed = listed;
-    this.walk = listed.walks().get();
     this.request = request;
+    this.walk = listed.walks().apply(this::holdsOnlyOlderEntries);
+    // A count of an entry must be able to pass through the directory.
+    this.withTotals = token.getTotals() && listed.totals().mayList(InodeRow.body(listed.row()));
     this.token = token;
     this.served = served;
     this.path = path;
@@ -99,7 +105,8 @@ public final class Listing implements AutoCloseable {
         prefix = walk.prefix();
         pathPrefix = PageWriter.utf8((path.isRoot() ? "/" : path + "/") + prefix);
       }
-      writer.add(key, walk.row(), pathPrefix, isMountPoint(key));
+      byte[] row = walk.row();
+      writer.add(key, row, pathPrefix, isMountPoint(key), totalsOf(row));
       lastPrefix = walk.prefix();
       lastKey = key;
     }
@@ -120,17 +127,42 @@ public final class Listing implements AutoCloseable {
     return writer.finish(served, resume, complete, newerView);
   }
 
+  /** Null for an entry that is listed without totals. */
+  private CountResult totalsOf(byte[] row) {
+    return withTotals && InodeRow.isDirectory(row)
+        ? listed.totals().count(InodeRow.body(row)).orElse(null)
+        : null;
+  }
+
+  private boolean holdsOnlyOlderEntries(long directoryId) {
+    return request.hasSkipOlderThanMillis()
+        && skippable(directoryId)
+            .filter(totals -> totals.maxMtimeMillis() < request.getSkipOlderThanMillis())
+            .isPresent();
+  }
+
+  /** The totals of a directory, unless skipping its contents could hide a refusal. */
+  private Optional<TotalsRow> skippable(long directoryId) {
+    if (request.getRecursive()) {
+      return listed.totals().below(directoryId);
+    }
+    return view().hasTotals() ? Optional.of(view().totals(directoryId)) : Optional.empty();
+  }
+
   /**
-   * Whether an entry has changed, come or gone since this state; when it was compared with its
-   * store does not count. Goes through the entries until it finds one that has, and hands none out.
-   * If nothing has changed the listing is over.
+   * Whether an entry was changed, added or removed since this state; a sync that found no
+   * difference is not a change. Reads entries up to the first changed one, and skips each directory
+   * whose totals show no change. If nothing has changed, the listing is complete.
    */
   public boolean hasChangedSince(long stateIndex) {
     // An entry that has come or gone has changed its directory.
     boolean changed = InodeRow.changeIndex(listed.row()) > stateIndex;
     boolean nothingNewer = lease.view().stateIndex() <= stateIndex;
-    if (!changed && !(nothingNewer && listed.readable())) {
-      try (DirectoryWalk entries = listed.walks().get()) {
+    boolean readable = !request.getRecursive() || listed.totals().caller().superuser();
+    if (!changed && !(nothingNewer && readable)) {
+      LongPredicate unchanged =
+          id -> skippable(id).filter(totals -> totals.changeIndex() <= stateIndex).isPresent();
+      try (DirectoryWalk entries = listed.walks().apply(unchanged)) {
         while (!changed && entries.next()) {
           changed = InodeRow.changeIndex(entries.row()) > stateIndex;
         }

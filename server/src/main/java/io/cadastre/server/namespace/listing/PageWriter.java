@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.listing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
+import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ServedAt;
@@ -38,8 +39,9 @@ final class PageWriter {
    *
    * @param key of the `children` family
    * @param pathPrefix what goes before the name to make the full path; null to leave the path out
+   * @param totals null to leave them out
    */
-  void add(byte[] key, byte[] row, byte[] pathPrefix, boolean mountPoint) {
+  void add(byte[] key, byte[] row, byte[] pathPrefix, boolean mountPoint, CountResult totals) {
     InodeRow.check(row);
     int nameLength = key.length - NAME_OFFSET;
     int bodyLength = row.length - InodeRow.HEAD_BYTES;
@@ -63,7 +65,10 @@ final class PageWriter {
             + number(FileStatus.SYNCED_MILLIS_FIELD_NUMBER, synced)
             + (mountPoint
                 ? CodedOutputStream.computeBoolSize(FileStatus.MOUNT_POINT_FIELD_NUMBER, true)
-                : 0);
+                : 0)
+            + (totals == null
+                ? 0
+                : bytesField(FileStatus.TOTALS_FIELD_NUMBER, totals.getSerializedSize()));
     int total =
         CodedOutputStream.computeTagSize(ListPage.ENTRIES_FIELD_NUMBER)
             + CodedOutputStream.computeUInt32SizeNoTag(length)
@@ -92,6 +97,9 @@ final class PageWriter {
       writeNumber(out, FileStatus.SYNCED_MILLIS_FIELD_NUMBER, synced);
       if (mountPoint) {
         out.writeBool(FileStatus.MOUNT_POINT_FIELD_NUMBER, true);
+      }
+      if (totals != null) {
+        out.writeMessage(FileStatus.TOTALS_FIELD_NUMBER, totals);
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {

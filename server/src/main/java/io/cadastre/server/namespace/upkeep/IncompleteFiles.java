@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for files that were created and not completed within their time, and ends them by ordinary
- * locked operations. Goes through all rows once per interval, a small piece at a time and each from
- * a view of its own, at a bounded rate.
+ * Finds files that were not completed within their TTL, and ends them by ordinary locked
+ * operations. Once per interval it reads the index of incomplete files, or all rows while the view
+ * has no totals. It reads in small pieces, each from its own view, at a bounded rate.
  */
 public final class IncompleteFiles implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(IncompleteFiles.class);
@@ -95,12 +95,19 @@ public final class IncompleteFiles implements LeaderTask {
   /** Looks at one piece; returns where the next one begins, or null at the end. */
   private static byte[] scan(AppliedView view, byte[] from, long oldest, List<Expired> expired) {
     int rows = 0;
-    try (RowCursor cursor = view.scan(Family.CHILDREN, from, null)) {
+    // Both have the same keys, so a round can continue in the index once that is complete.
+    boolean indexed = view.hasTotals();
+    try (RowCursor cursor =
+        indexed ? view.incompleteFiles(from) : view.scan(Family.CHILDREN, from, null)) {
       for (; cursor.valid(); cursor.next()) {
         if (rows++ == PIECE_ROWS || expired.size() == PIECE_FILES) {
           return cursor.key();
         }
-        InodeBody body = InodeRow.body(cursor.value());
+        byte[] row = indexed ? view.get(Family.CHILDREN, cursor.key()) : cursor.value();
+        if (row == null) {
+          continue;
+        }
+        InodeBody body = InodeRow.body(row);
         if (body.getKind() == InodeKind.FILE
             && body.getIncomplete()
             && body.getCreatedMillis() <= oldest) {

@@ -5,6 +5,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
@@ -12,16 +13,23 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Walks over entries below a directory: counts them, looks for incomplete files. */
+/**
+ * Counts the entries below a directory, and checks for incomplete files. Each answer comes from the
+ * directory's totals, or from a walk while the view has none.
+ */
 public final class EntryCounter {
   private EntryCounter() {}
 
-  /** Entries below a directory, itself not counted; stops at the limit. */
+  /** Entries below a directory, itself not counted; at most the limit. A file has none. */
   public static long below(AppliedView view, long directoryId, long limit) {
-    return below(view, directoryId, limit, Set.of());
+    if (!view.hasTotals()) {
+      return walk(view, directoryId, limit, Set.of());
+    }
+    TotalsRow totals = view.totals(directoryId);
+    return Math.min(limit, totals.files() + totals.directories());
   }
 
-  private static long below(AppliedView view, long directoryId, long limit, Set<Long> without) {
+  private static long walk(AppliedView view, long directoryId, long limit, Set<Long> without) {
     long count = 0;
     ArrayDeque<Long> pending = new ArrayDeque<>();
     pending.add(directoryId);
@@ -42,8 +50,11 @@ public final class EntryCounter {
     return count;
   }
 
-  /** Directories below a directory, itself counted; 0 if it takes more than so many rows. */
+  /** Directories below a directory, itself counted; 0 if a walk needs more than so many rows. */
   public static long directories(AppliedView view, long directoryId, long mostRows) {
+    if (view.hasTotals()) {
+      return 1 + view.totals(directoryId).directories();
+    }
     long rows = 0;
     long count = 0;
     ArrayDeque<Long> pending = new ArrayDeque<>();
@@ -78,6 +89,9 @@ public final class EntryCounter {
   }
 
   private static boolean holdsIncomplete(AppliedView view, long directoryId) {
+    if (view.hasTotals()) {
+      return view.totals(directoryId).incompleteFiles() > 0;
+    }
     ArrayDeque<Long> pending = new ArrayDeque<>();
     pending.add(directoryId);
     while (!pending.isEmpty()) {
@@ -106,10 +120,22 @@ public final class EntryCounter {
     Set<Long> nested = new HashSet<>();
     for (MountPoint below : view.mounts().mountsBelow(mountPath)) {
       Resolution point = resolver.resolve(view, below.path(), caller);
-      if (point.isDirectory()) {
+      if (point.isDirectory() && isDirectlyIn(view, below.path(), mountPath)) {
         nested.add(point.id());
       }
     }
-    return below(view, mount.id(), Long.MAX_VALUE, nested);
+    if (!view.hasTotals()) {
+      return walk(view, mount.id(), Long.MAX_VALUE, nested);
+    }
+    return below(view, mount.id(), Long.MAX_VALUE)
+        - nested.stream().mapToLong(id -> 1 + below(view, id, Long.MAX_VALUE)).sum();
+  }
+
+  /** The totals of a nested mount include the mounts inside it, which must not count twice. */
+  private static boolean isDirectlyIn(AppliedView view, NamespacePath inner, NamespacePath outer) {
+    return view.mounts()
+        .resolve(inner.parent())
+        .filter(parent -> parent.mount().path().equals(outer))
+        .isPresent();
   }
 }

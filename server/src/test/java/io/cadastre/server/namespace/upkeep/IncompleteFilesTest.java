@@ -9,6 +9,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -18,18 +19,44 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that nobody completes: one outside mounts, and three on a mount, one for each answer. */
 class IncompleteFilesTest {
   private static final ReadOptions KNOWN = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
 
   @Test
-  void expireByWhatTheStoreSays(@TempDir Path directory) {
+  void aRoundDoesNotReadCompleteFiles(@TempDir Path directory) throws InterruptedException {
+    String name = "incomplete-" + UUID.randomUUID();
+    MemoryStore store = MemoryStore.named(name);
+    // More than one piece of a round.
+    for (int i = 0; i < 5_100; i++) {
+      store.write("f" + i, 1);
+    }
+    try (TestMaster master = TestMaster.in(directory).withInMemoryJournal().start()) {
+      master.client().mount("/data", store.uri(), MountOptions.DEFAULT);
+      master.client().count("/data");
+      master.client().createFile("/young");
+      long day = Duration.ofDays(1).toMillis();
+
+      assertThat(new IncompleteFiles(null, null, day, day, 0).runOnce(master.leadership()))
+          .as("the pause after one piece")
+          .isEqualTo(day);
+    } finally {
+      MemoryStore.forget(name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {FormatVersion.TOTALS - 1, FormatVersion.TOTALS})
+  void expireByWhatTheStoreSays(int level, @TempDir Path directory) {
     String name = "incomplete-" + UUID.randomUUID();
     MemoryStore store = MemoryStore.named(name);
     try (TestMaster master =
         TestMaster.in(directory)
             .withInMemoryJournal()
+            .withFormatLevel(level)
             .with("cadastre.master.file.incomplete.ttl", "1s")
             .with("cadastre.master.file.incomplete.scan.interval", "1s")
             .with("cadastre.user.file.metadata.load.type", "NEVER")

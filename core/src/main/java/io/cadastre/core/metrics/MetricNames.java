@@ -376,6 +376,12 @@ public final class MetricNames {
           .unit("bytes")
           .advice("If it keeps rising, the disk is too slow for the write load.")
           .help("Data that waits for compaction.");
+  public static final MetricName STORE_LEVEL0_FILES =
+      INODE_STORE
+          .gauge("cadastre.store.level0.files")
+          .unit("files")
+          .advice("Loads slow down at 12, all writes slow down at 24, and writes stop at 48.")
+          .help("Files in level 0 that wait for compaction, in the column family with the most.");
   public static final MetricName STORE_WRITE_STALLED =
       INODE_STORE
           .gauge("cadastre.store.write.stalled")
@@ -498,6 +504,13 @@ public final class MetricNames {
           .help("Sync marks that wait for the journal.");
   public static final MetricName SYNC_THREADS_BUSY =
       SYNC.gauge("cadastre.sync.threads.busy", "kind").unit("threads").help("Busy sync threads.");
+  public static final MetricName BACK_PRESSURE =
+      SYNC.gauge("cadastre.back.pressure", "cause")
+          .unit("0 or 1")
+          .advice("If it is 1 for most of a load, the cause limits the rate of that load.")
+          .help(
+              "1 while loads and other background writes slow down, because the cause is behind:"
+                  + " `compaction`, `follower` or `archive`.");
   public static final MetricName SYNC_REST =
       SYNC.gauge("cadastre.sync.rest")
           .unit("factor")

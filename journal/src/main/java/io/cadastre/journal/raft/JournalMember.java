@@ -91,6 +91,9 @@ public interface JournalMember extends Journal, AutoCloseable {
   /** Every member; the leader adds the replication progress of each. */
   List<MemberInfo> members();
 
+  /** On the leader: the other voters, and the masters that are being added. Otherwise empty. */
+  List<FollowerProgress> followers();
+
   /**
    * On the leader: changes the members, and waits until the change is in force.
    *

@@ -267,10 +267,10 @@ public final class JournalWriter implements AutoCloseable {
   }
 
   /**
-   * Callers wait for an entry, hold its locks, and nothing tells what becomes of it. Ratis deposes
-   * a leader that a majority does not answer, but not one that is answered and does not get on (a
-   * log appender that it has restarted no longer counts for the commit, in Ratis 3.3.0). The next
-   * leader starts afresh, be it this one.
+   * Callers wait for an entry and hold its locks. Ratis deposes a leader that a majority does not
+   * respond to, but not one that gets responses and commits nothing (in Ratis 3.3.0, a restarted
+   * log appender no longer counts for the commit). A new term repairs that. It does not repair a
+   * delay that the next leader would share, so the journal decides.
    */
   private void giveUpIfStuck() {
     long now = System.nanoTime();
@@ -281,7 +281,16 @@ public final class JournalWriter implements AutoCloseable {
       // down wants too.
       lock.unlock();
       try {
-        journal.stepDown("an entry was not applied within " + stuckNanos / 1_000_000 + " ms");
+        String overdue = "an entry was not applied within " + stuckNanos / 1_000_000 + " ms";
+        journal
+            .reasonToStepDown()
+            .ifPresentOrElse(
+                reason -> journal.stepDown(overdue + ", and " + reason),
+                () ->
+                    LOG.warn(
+                        "Writes are slow: {}. This master remains the leader, because no other"
+                            + " voter is better off. Check the disks",
+                        overdue));
       } finally {
         lock.lock();
       }

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -29,6 +30,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 final class PeerExchange implements AutoCloseable {
   private static final long SAVE_MILLIS = 1_000;
+  private static final long STORE_SAMPLE_MILLIS = 250;
 
   private final String self;
   private final boolean durable;
@@ -38,7 +40,14 @@ final class PeerExchange implements AutoCloseable {
   private final HistoryGuard history;
   private final ProgressWatch progress;
   private final Map<String, MemberCondition> followers = new ConcurrentHashMap<>();
+  private final Map<String, Report> reports = new ConcurrentHashMap<>();
   private final ScheduledExecutorService saver;
+
+  /** Sampled in the background, so that no Raft message waits for a lock of RocksDB. */
+  private volatile boolean storeBehind;
+
+  /** What a follower last reported about itself. */
+  private record Report(long appliedIndex, boolean storeBehind) {}
 
   /**
    * @throws MetadataException CORRUPT if this member has halted on a conflicting history before
@@ -66,7 +75,16 @@ final class PeerExchange implements AutoCloseable {
             });
   }
 
-  void start() {
+  /**
+   * @param isStoreBehind whether this member's inode store is behind with its background work
+   */
+  void start(BooleanSupplier isStoreBehind) {
+    var unusedSampler =
+        saver.scheduleWithFixedDelay(
+            () -> storeBehind = isStoreBehind.getAsBoolean(),
+            0,
+            STORE_SAMPLE_MILLIS,
+            TimeUnit.MILLISECONDS);
     var unused =
         saver.scheduleWithFixedDelay(
             positions::save, SAVE_MILLIS, SAVE_MILLIS, TimeUnit.MILLISECONDS);
@@ -82,6 +100,7 @@ final class PeerExchange implements AutoCloseable {
                 .setRaftId(self)
                 .setTerm(own.getTerm())
                 .setIndex(own.getIndex()))
+        .setStoreBehind(storeBehind)
         .setCondition(
             switch (condition()) {
               case HEALTHY -> PeerState.Condition.CONDITION_HEALTHY;
@@ -138,10 +157,20 @@ final class PeerExchange implements AutoCloseable {
 
   /** On the leader: takes in a follower's reply to an append. */
   void heardFollower(String follower, PeerState state) {
+    // The sender adds its current position last.
+    MemberPosition own = null;
     for (MemberPosition position : state.getPositionsList()) {
       if (!position.getRaftId().equals(self)) {
         positions.add(position);
       }
+      if (position.getRaftId().equals(follower)) {
+        own = position;
+      }
+    }
+    if (own == null) {
+      reports.remove(follower);
+    } else {
+      reports.put(follower, new Report(own.getIndex(), state.getStoreBehind()));
     }
     followers.put(
         follower,
@@ -187,6 +216,17 @@ final class PeerExchange implements AutoCloseable {
   /** On the leader: what a follower reported last. */
   MemberCondition conditionOf(String raftId) {
     return followers.getOrDefault(raftId, MemberCondition.HEALTHY);
+  }
+
+  /** On the leader: how far a follower is. */
+  FollowerProgress progressOf(LeaseClock.Contact contact) {
+    Report report = reports.get(contact.raftId());
+    return new FollowerProgress(
+        contact.raftId(),
+        report == null ? contact.matchIndex() : report.appliedIndex(),
+        report != null,
+        report != null && report.storeBehind(),
+        contact.lastContactMillis());
   }
 
   boolean isLeaderSilent() {

@@ -229,7 +229,7 @@ public final class RaftJournal implements JournalMember {
     }
     trigger.start();
     connections.start();
-    peers.start();
+    peers.start(() -> store.backlog().isHigh());
     EarlyElection.ifSoleVoter(division, membership());
   }
 
@@ -460,6 +460,36 @@ public final class RaftJournal implements JournalMember {
               contact == null ? MemberCondition.HEALTHY : peers.conditionOf(member.raftId())));
     }
     return infos;
+  }
+
+  @Override
+  public List<FollowerProgress> followers() {
+    if (roles.leadingTerm() == 0) {
+      return List.of();
+    }
+    Set<String> readers = new HashSet<>();
+    for (Membership.Member member : membership().all()) {
+      if (!member.voter()) {
+        readers.add(member.raftId());
+      }
+    }
+    return lease.contacts().stream()
+        .filter(contact -> !readers.contains(contact.raftId()))
+        .map(peers::progressOf)
+        .toList();
+  }
+
+  @Override
+  public Optional<String> reasonToStepDown() {
+    long committed = division == null ? -1 : division.getRaftLog().getLastCommittedIndex();
+    if (committed <= appliedRaftIndex()) {
+      return Optional.of("it is not committed");
+    }
+    boolean storeBehind = store.backlog().isHigh();
+    return followers().stream()
+        .filter(follower -> follower.isBetterOff(appliedRaftIndex(), storeBehind))
+        .findFirst()
+        .map(follower -> Membership.nameOf(follower.raftId()) + " is ready to apply it");
   }
 
   @Override

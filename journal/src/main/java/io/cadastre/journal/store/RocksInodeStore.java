@@ -463,12 +463,18 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
     try {
       ColumnFamilyHandle handle = handles.get(family);
-      return handle == null ? 0 : db.getLongProperty(handle, name);
+      // As text, because getLongProperty does not know the number of files in a level.
+      return handle == null ? 0 : Long.parseUnsignedLong(db.getProperty(handle, name));
     } catch (RocksDBException e) {
       return 0;
     } finally {
       released();
     }
+  }
+
+  /** The flushes and compactions that are outstanding now. */
+  public CompactionBacklog backlog() {
+    return CompactionBacklog.of(this);
   }
 
   /** How many rows there are, about. */

@@ -20,6 +20,15 @@ import org.rocksdb.RocksDB;
  * Close it after the database.
  */
 final class RocksOptions implements AutoCloseable {
+  /** RocksDB delays writes when a family has this many files in level 0. */
+  static final int SLOWDOWN_FILES = 24;
+
+  /** It also delays them when compactions have this many bytes to rewrite. */
+  static final long SLOWDOWN_PENDING_BYTES = 64L << 30;
+
+  /** It stops them when this many write buffers of a family are full. */
+  static final int WRITE_BUFFERS = 3;
+
   private static final int CACHE_SHARD_BITS = 2;
 
   /** Filters and indexes take about a tenth of what the rows take, which are compressed. */
@@ -90,9 +99,12 @@ final class RocksOptions implements AutoCloseable {
     }
     return own(new ColumnFamilyOptions())
         .setWriteBufferSize(writeBuffer)
-        .setMaxWriteBufferNumber(3)
         // The first read after a range delete sorts all range deletes of the memtable again.
         .setMemtableMaxRangeDeletions(1_000)
+        .setMaxWriteBufferNumber(WRITE_BUFFERS)
+        .setLevel0SlowdownWritesTrigger(SLOWDOWN_FILES)
+        .setLevel0StopWritesTrigger(2 * SLOWDOWN_FILES)
+        .setSoftPendingCompactionBytesLimit(SLOWDOWN_PENDING_BYTES)
         // Most lookups of the applier are for rows that must not be there.
         .setMemtablePrefixBloomSizeRatio(0.1)
         .setMemtableWholeKeyFiltering(true)

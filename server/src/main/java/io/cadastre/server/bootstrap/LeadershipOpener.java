@@ -23,6 +23,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.lock.LockMetrics;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockSettings;
@@ -53,6 +54,7 @@ final class LeadershipOpener {
   private final MasterExecutors executors;
   private final String clusterId;
   private final Runnable admission;
+  private final BackPressure backPressure;
   private final JournalMetrics journalMetrics;
   private final MasterParts parts;
   private final LockMetrics lockMetrics;
@@ -67,6 +69,7 @@ final class LeadershipOpener {
       String clusterId,
       Metrics metrics,
       Runnable admission,
+      BackPressure backPressure,
       MasterParts parts) {
     this.journal = journal;
     this.parts = parts;
@@ -74,6 +77,7 @@ final class LeadershipOpener {
     this.executors = executors;
     this.clusterId = clusterId;
     this.admission = admission;
+    this.backPressure = backPressure;
     var entries = metrics.meter(MetricNames.JOURNAL_ENTRIES);
     var operations = metrics.meter(MetricNames.JOURNAL_OPERATIONS);
     var batch = metrics.histogram(MetricNames.JOURNAL_BATCH_OPERATIONS);
@@ -168,8 +172,8 @@ final class LeadershipOpener {
             writer,
             clock,
             new InodeIdAllocator(nextInodeId),
-            new OperationTable(
-                configuration.get(ConfigKeys.OPERATIONS_LIFE).toMillis(), admission));
+            new OperationTable(configuration.get(ConfigKeys.OPERATIONS_LIFE).toMillis(), admission),
+            backPressure);
     if (!initialised) {
       initialise(leadership);
     }

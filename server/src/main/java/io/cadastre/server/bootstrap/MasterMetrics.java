@@ -147,16 +147,9 @@ final class MasterMetrics {
         () -> store.property(Family.CHILDREN, "rocksdb.block-cache-usage"));
     metrics.gauge(
         MetricNames.STORE_READER_BYTES, () -> sum(store, "rocksdb.estimate-table-readers-mem"));
-    metrics.gauge(
-        MetricNames.STORE_PENDING_COMPACTION_BYTES,
-        () -> sum(store, "rocksdb.estimate-pending-compaction-bytes"));
-    metrics.gauge(
-        MetricNames.STORE_WRITE_STALLED,
-        () ->
-            sum(store, "rocksdb.is-write-stopped") + sum(store, "rocksdb.actual-delayed-write-rate")
-                    > 0
-                ? 1
-                : 0);
+    metrics.gauge(MetricNames.STORE_PENDING_COMPACTION_BYTES, () -> store.backlog().pendingBytes());
+    metrics.gauge(MetricNames.STORE_LEVEL0_FILES, () -> store.backlog().levelZeroFiles());
+    metrics.gauge(MetricNames.STORE_WRITE_STALLED, () -> store.backlog().stalled() ? 1 : 0);
     for (Family family : Family.values()) {
       metrics.gauge(
           MetricNames.STORE_ROWS,

@@ -17,6 +17,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.admission.Limit;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
@@ -36,6 +37,7 @@ import io.cadastre.server.namespace.listing.ListViews;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.quorum.Dialer;
 import io.cadastre.server.quorum.DiskWatch;
+import io.cadastre.server.quorum.FollowerLag;
 import io.cadastre.server.quorum.HealthWarning;
 import io.cadastre.server.quorum.MasterHosts;
 import io.cadastre.server.quorum.MasterRole;
@@ -84,6 +86,7 @@ public final class MasterServer implements AutoCloseable {
   private final MemberInfos others;
   private final MasterStatus status;
   private final Metrics metrics = new Metrics();
+  private final BackPressure backPressure = new BackPressure(TimeSource.system(), metrics);
   private final HostPort rpcAddress;
   private final InetSocketAddress httpAddress;
   private final boolean httpEnabled;
@@ -242,6 +245,11 @@ public final class MasterServer implements AutoCloseable {
   }
 
   private void wire(Configuration configuration, MasterParts parts, List<LeaderTask> work) {
+    FollowerLag lag = new FollowerLag();
+    backPressure.watch(BackPressure.Cause.COMPACTION, () -> journal.store().backlog().isHigh());
+    backPressure.watch(
+        BackPressure.Cause.FOLLOWER,
+        () -> lag.isBehind(journal.appliedRaftIndex(), journal.followers(), System.nanoTime()));
     role.wire(
         new LeadershipOpener(
                 journal,
@@ -250,6 +258,7 @@ public final class MasterServer implements AutoCloseable {
                 storage.clusterId(),
                 metrics,
                 disk::checkWrite,
+                backPressure,
                 parts)
             ::open,
         work,
@@ -550,6 +559,11 @@ public final class MasterServer implements AutoCloseable {
   /** How it is; for tests that look at it from inside. */
   Health health() {
     return status.health();
+  }
+
+  /** The gate of background writes; for tests that close it. */
+  BackPressure backPressure() {
+    return backPressure;
   }
 
   /** What it measures; for tests that look at it from inside. */

@@ -364,7 +364,7 @@ public final class SyncService {
     SyncProgress progress = new SyncProgress();
     boolean refresh = need.refresh();
     boolean invalidOnly = need.scope() == StoreNeed.Scope.INVALID;
-    SyncContext context = runs.context(leadership, progress, How.changing(refresh, deadlineNanos));
+    SyncContext context = runs.context(leadership, progress, How.accessing(refresh, deadlineNanos));
     boolean eachListed =
         depth == SyncDepth.ALL ? isEachListed(leadership, path, refresh, options) : !invalidOnly;
     FreshDirectories fresh =

@@ -7,6 +7,7 @@ import io.cadastre.journal.raft.Journal;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.lock.LockTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ public final class Leadership implements AutoCloseable {
   private final ClusterClock clock;
   private final InodeIdAllocator ids;
   private final OperationTable operations;
+  private final BackPressure backPressure;
   private final InFlightOperations inFlight = new InFlightOperations();
   private final OpenIntents intents = new OpenIntents();
   private volatile boolean closed;
@@ -35,7 +37,9 @@ public final class Leadership implements AutoCloseable {
       JournalWriter writer,
       ClusterClock clock,
       InodeIdAllocator ids,
-      OperationTable operations) {
+      OperationTable operations,
+      BackPressure backPressure) {
+    this.backPressure = backPressure;
     this.journal = journal;
     this.term = term;
     this.locks = locks;
@@ -123,6 +127,14 @@ public final class Leadership implements AutoCloseable {
       applied.completeExceptionally(e);
     }
     return applied;
+  }
+
+  /**
+   * Waits while {@link BackPressure} holds background writes back, but not beyond this term. Call
+   * it before each batch of such writes, without any path lock.
+   */
+  public void awaitCapacity() throws InterruptedException {
+    backPressure.await(this::isClosed);
   }
 
   /** Whether this term still leads, and nobody else can at this moment. */

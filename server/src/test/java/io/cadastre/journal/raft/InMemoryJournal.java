@@ -287,4 +287,25 @@ final class InMemoryJournal implements JournalMember {
 
   @Override
   public void archived(long index) {}
+
+  @Override
+  public List<FollowerProgress> followers() {
+    return lease.contacts().stream()
+        .filter(contact -> leadingTerm() != 0)
+        .map(
+            contact ->
+                new FollowerProgress(
+                    contact.raftId(),
+                    contact.matchIndex(),
+                    false,
+                    false,
+                    contact.lastContactMillis()))
+        .toList();
+  }
+
+  /** Small stores never wait for a compaction. */
+  @Override
+  public Optional<String> reasonToStepDown() {
+    return Optional.of("it is overdue");
+  }
 }

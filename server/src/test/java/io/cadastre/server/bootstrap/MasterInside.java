@@ -13,6 +13,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
@@ -121,5 +122,10 @@ public final class MasterInside {
           }
         });
     applied.orTimeout(10, TimeUnit.SECONDS).join();
+  }
+
+  /** The gate of its background writes. */
+  public static BackPressure backPressure(MasterServer master) {
+    return master.backPressure();
   }
 }

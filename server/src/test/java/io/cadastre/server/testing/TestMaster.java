@@ -14,6 +14,7 @@ import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.bootstrap.MasterInside;
 import io.cadastre.server.bootstrap.MasterServer;
 import io.cadastre.server.replica.ReplicaReads;
@@ -304,5 +305,9 @@ public final class TestMaster implements AutoCloseable {
       client.close();
     }
     kill();
+  }
+
+  public BackPressure backPressure() {
+    return MasterInside.backPressure(server);
   }
 }

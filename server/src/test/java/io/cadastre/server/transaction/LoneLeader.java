@@ -9,6 +9,7 @@ import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.TimeSource;
@@ -26,6 +27,7 @@ import io.cadastre.journal.record.proto.InitCluster;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
+import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockSettings;
@@ -91,7 +93,8 @@ final class LoneLeader implements AutoCloseable {
                 JournalMetrics.NONE),
             clock,
             new InodeIdAllocator(InodeRow.ROOT_ID + 1),
-            new OperationTable(TimeUnit.HOURS.toMillis(1), () -> {}));
+            new OperationTable(TimeUnit.HOURS.toMillis(1), () -> {}),
+            new BackPressure(TimeSource.system(), new Metrics()));
     JournalRecord init =
         JournalRecord.newBuilder()
             .setInitCluster(

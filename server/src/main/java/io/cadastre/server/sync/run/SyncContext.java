@@ -51,6 +51,8 @@ public record SyncContext(
    * @param dryRun whether differences are only reported
    * @param overrideGuard whether deletes go through although the guard would hold them back
    * @param knownOnly whether a dry run stays out of directories that only the store has
+   * @param onAccess whether a read or a mutation waits for the run, which exempts it from back
+   *     pressure
    * @param deadlineNanos when whoever asked for the run stops waiting; bounds each request to the
    *     store
    */
@@ -59,24 +61,30 @@ public record SyncContext(
       boolean dryRun,
       boolean overrideGuard,
       boolean knownOnly,
+      boolean onAccess,
       long deadlineNanos) {
 
     /** Changes what differs, as far as the guard allows. */
     public static How changing(boolean refresh, long deadlineNanos) {
-      return new How(refresh, false, false, false, deadlineNanos);
+      return new How(refresh, false, false, false, false, deadlineNanos);
+    }
+
+    /** As {@link #changing}, for a read or a mutation that waits. */
+    public static How accessing(boolean refresh, long deadlineNanos) {
+      return new How(refresh, false, false, false, true, deadlineNanos);
     }
 
     /** Reports what differs in the directories that the namespace has. */
     public static How auditing(long deadlineNanos) {
-      return new How(true, true, false, true, deadlineNanos);
+      return new How(true, true, false, true, false, deadlineNanos);
     }
 
     public How withDryRun(boolean newDryRun) {
-      return new How(refresh, newDryRun, overrideGuard, knownOnly, deadlineNanos);
+      return new How(refresh, newDryRun, overrideGuard, knownOnly, onAccess, deadlineNanos);
     }
 
     public How withOverrideGuard(boolean newOverrideGuard) {
-      return new How(refresh, dryRun, newOverrideGuard, knownOnly, deadlineNanos);
+      return new How(refresh, dryRun, newOverrideGuard, knownOnly, onAccess, deadlineNanos);
     }
   }
 

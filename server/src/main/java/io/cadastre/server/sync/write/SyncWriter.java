@@ -185,6 +185,9 @@ public final class SyncWriter {
     if (batch.isEmpty()) {
       return;
     }
+    if (!context.how().onAccess()) {
+      context.leadership().awaitCapacity();
+    }
     List<Pending> taken = List.copyOf(batch);
     batch.clear();
     Deque<Locked> locked = new ArrayDeque<>();

@@ -1,14 +1,16 @@
 (ns td.rolling-restart
   "The proofs that nobody who calls notices a rolling restart, a hand-over of leadership, or an upgrade."
   (:require [clojure.java.io :as io]
+            [clojure.string :as str]
             [td.checker :as checker]
             [td.cluster :as cluster]
             [td.core :as core]
             [td.history :as history]
+            [td.namespace-client :as nc]
             [td.proof :as proof]
             [td.workload :as workload])
   (:import (io.cadastre.client MetadataClient)
-           (io.cadastre.core.api.proto ReportLine)
+           (io.cadastre.core.api.proto CountResult ReportLine)
            (io.cadastre.core.error ErrorCode ErrorCode$Fault)
            (io.cadastre.journal.record FormatVersion)))
 
@@ -33,19 +35,20 @@
 
 (defn- planned
   "A test of so many hand-overs, then so many rolls, under 16 writers."
-  [options name {:keys [transfers rolls rate] :or {transfers 0 rate 400}}]
+  [options name {:keys [transfers rolls rate pause-s checkers] :or {transfers 0 rate 400 pause-s 2}}]
   (proof/test-map options name (workload/mixed)
                   {:concurrency 16
                    :rate rate
                    :java-options cluster/restarted-java-options
                    :faults (concat (proof/load-for 10)
-                                   (mapcat (fn [f] [(proof/fault f) (proof/load-for 2)])
+                                   (mapcat (fn [f] [(proof/fault f) (proof/load-for pause-s)])
                                            (concat (repeat transfers :transfer) (repeat rolls :roll)))
                                    [proof/stop-load])
-                   :checkers {:gaps (checker/write-gaps #{:roll :transfer})
-                              :calls no-call-failed
-                              :rolls (all-each-time 3)
-                              :faults (checker/faults-happened {:roll rolls :transfer transfers})}}))
+                   :checkers (assoc checkers
+                                    :gaps (checker/write-gaps #{:roll :transfer})
+                                    :calls no-call-failed
+                                    :rolls (all-each-time 3)
+                                    :faults (checker/faults-happened {:roll rolls :transfer transfers}))}))
 
 (defn- proven [title test]
   (let [{:keys [calls rolls gaps stalls] :as results} (core/run-test! (proof/replicas-too test))]
@@ -70,21 +73,57 @@
     (proven (str transfers " hand-overs of leadership and a roll, under 16 writers")
             (planned options "hand-over" {:transfers transfers :rolls 1 :rate proof/gentle-rate}))))
 
-(defn- format-level [{:keys [^MetadataClient admin masters]}]
-  (some (fn [^ReportLine line] (when (= "format level" (.getKey line)) (parse-long (.getValue line))))
+(defn- reported [{:keys [^MetadataClient admin masters]} key]
+  (some (fn [^ReportLine line] (when (= key (.getKey line)) (.getValue line)))
         (.getLinesList (.report (.admin admin) ^String (first masters)))))
+
+(defn- format-level [test] (parse-long (reported test "format level")))
+
+(def ^:private raise-s
+  "The leader checks every 10 s whether it can raise the format level. The load continues for longer, so that it also runs
+  while the existing entries are counted."
+  12)
+
+(defn- compare-totals
+  "Compares the count of every directory with a recursive listing. The namespace must be at rest."
+  [{:keys [^MetadataClient admin]}]
+  (let [entries (:answer (nc/invoke-with admin {:f :list :value {:path "/" :recursive? true}}))
+        directories (cons "/" (for [[path {:keys [kind]}] entries :when (= :dir kind)] path))
+        wrong (for [^String directory directories
+                    :let [prefix (if (= "/" directory) directory (str directory "/"))
+                          below (for [[path status] entries :when (str/starts-with? path prefix)] status)
+                          kinds (frequencies (map :kind below))
+                          listed [(:file kinds 0) (inc (:dir kinds 0)) (reduce + (keep :size below))]
+                          ^CountResult totals (.value (.count admin directory))
+                          counted [(.getFiles totals) (.getDirectories totals) (.getBytes totals)]]
+                    :when (not= listed counted)]
+                {:path directory :listed listed :counted counted})]
+    {:valid? (and (boolean (seq entries)) (empty? wrong))
+     :directories (count directories)
+     :wrong (count wrong)
+     :first (vec (take 5 wrong))}))
+
+(defn- await-upgrade [test]
+  (cluster/await-true "this checkout's format level" cluster/hang-s #(= FormatVersion/LEVEL (format-level test)))
+  (cluster/await-true "complete directory totals" cluster/hang-s #(= "complete" (reported test "directory totals")))
+  (cluster/await-level (:admin test) (cluster/started (:cluster test)) cluster/hang-s)
+  {:totals (compare-totals test)})
 
 (defn upgrade
   "The release may have a lower format level than this checkout, or the same."
   [{:keys [release] :as options}]
   (assert release "--release DIR is needed; `scripts/check upgrade` builds the releases")
-  (let [first-level (promise)]
-    (-> (proven "A cluster of an earlier release rolls to this one under 16 writers"
-                (-> (planned options (str "upgrade-" (.getName (io/file release))) {:rolls 1 :rate proof/gentle-rate})
-                    (assoc-in [:cluster :first-class-path] (str (.getAbsolutePath (io/file release)) "/lib/*"))
-                    (assoc :before #(deliver first-level (format-level %))
-                           :after (fn [test]
-                                    (cluster/await-true "this checkout's format level" cluster/hang-s
-                                                        #(= FormatVersion/LEVEL (format-level test)))
-                                    {}))))
-        (update :lines concat (proof/rows "format level of the release; of this checkout" (str @first-level "; " FormatVersion/LEVEL))))))
+  (let [first-level (promise)
+        plan {:rolls 1
+              :rate proof/gentle-rate
+              :pause-s raise-s
+              :checkers {:totals (fn [test _] (:totals test {:valid? :unknown}))}}
+        result (proven "A cluster of an earlier release rolls to this one under 16 writers"
+                       (-> (planned options (str "upgrade-" (.getName (io/file release))) plan)
+                           (assoc-in [:cluster :first-class-path] (str (.getAbsolutePath (io/file release)) "/lib/*"))
+                           (assoc :before #(deliver first-level (format-level %))
+                                  :after await-upgrade)))
+        totals (get-in result [:results :totals])]
+    (update result :lines concat
+            (proof/rows "format level of the release; of this checkout" (str @first-level "; " FormatVersion/LEVEL)
+                        "directories; those whose totals differ from a listing" (str (:directories totals) "; " (:wrong totals))))))

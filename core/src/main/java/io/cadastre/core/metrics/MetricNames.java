@@ -430,6 +430,7 @@ public final class MetricNames {
   public static final MetricName TOTALS_COMPLETE =
       INODE_STORE
           .gauge("cadastre.totals.complete")
+          .unit("0 or 1")
           .advice(
               "While it is 0, `du` and `count` walk the tree. After an upgrade, check the format"
                   + " level and the progress of the count in `cadastre report`.")

@@ -8,6 +8,9 @@ import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.UncountedRows;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.Map;
 
 /**
  * The rows of the `state` family in memory: the applier's own copy, written back with each batch.
@@ -33,6 +36,9 @@ final class ClusterState {
 
   /** State index of the last DetachSubtree that this process has applied. Not stored. */
   long detachIndex;
+
+  /** The last value that was saved under each of the {@link StateKeys}. */
+  private final Map<byte[], byte[]> saved = new IdentityHashMap<>();
 
   /** What the store says; a new store says term 0, index -1. */
   static ClusterState load(RowReader store) {
@@ -66,26 +72,32 @@ final class ClusterState {
     return value == null ? 0 : KeyLayout.idOf(value);
   }
 
-  /** Puts everything into the batch. */
+  /** Puts what has changed since the last call into the batch; the first call puts everything. */
   void save(StoreBatch batch) {
-    batch.put(
-        Family.STATE,
+    put(
+        batch,
         StateKeys.APPLIED,
         ByteBuffer.allocate(16).putLong(appliedTerm).putLong(appliedIndex).array());
-    batch.put(Family.STATE, StateKeys.NEXT_INODE_ID, KeyLayout.id(nextInodeId));
-    batch.put(Family.STATE, StateKeys.CLUSTER_MILLIS, KeyLayout.id(clusterMillis));
-    batch.put(Family.STATE, StateKeys.OPERATION_COUNT, KeyLayout.id(operationCount));
+    put(batch, StateKeys.NEXT_INODE_ID, KeyLayout.id(nextInodeId));
+    put(batch, StateKeys.CLUSTER_MILLIS, KeyLayout.id(clusterMillis));
+    put(batch, StateKeys.OPERATION_COUNT, KeyLayout.id(operationCount));
     if (invalidatedIndex > 0) {
-      batch.put(Family.STATE, StateKeys.INVALIDATED_INDEX, KeyLayout.id(invalidatedIndex));
+      put(batch, StateKeys.INVALIDATED_INDEX, KeyLayout.id(invalidatedIndex));
     }
     if (changesFrom > 0) {
-      batch.put(Family.STATE, StateKeys.CHANGE_COUNT, KeyLayout.id(changeCount));
-      batch.put(Family.STATE, StateKeys.CHANGES_FROM, KeyLayout.id(changesFrom));
+      put(batch, StateKeys.CHANGE_COUNT, KeyLayout.id(changeCount));
+      put(batch, StateKeys.CHANGES_FROM, KeyLayout.id(changesFrom));
     }
-    batch.put(Family.STATE, StateKeys.FORMAT_LEVEL, KeyLayout.id(formatLevel));
-    batch.put(Family.STATE, StateKeys.RECOVERY_EPOCH, KeyLayout.id(recoveryEpoch));
-    batch.put(Family.STATE, StateKeys.INDEX_BASE, KeyLayout.id(indexBase));
-    batch.put(Family.STATE, StateKeys.CLUSTER_ID, clusterId.getBytes(StandardCharsets.UTF_8));
+    put(batch, StateKeys.FORMAT_LEVEL, KeyLayout.id(formatLevel));
+    put(batch, StateKeys.RECOVERY_EPOCH, KeyLayout.id(recoveryEpoch));
+    put(batch, StateKeys.INDEX_BASE, KeyLayout.id(indexBase));
+    put(batch, StateKeys.CLUSTER_ID, clusterId.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void put(StoreBatch batch, byte[] key, byte[] value) {
+    if (!Arrays.equals(saved.put(key, value), value)) {
+      batch.put(Family.STATE, key, value);
+    }
   }
 
   long stateIndex() {

@@ -17,7 +17,12 @@ final class RowMemory {
 
   private record Key(byte[] bytes, int hash) {
     static Key of(byte[] bytes) {
-      return new Key(bytes, Arrays.hashCode(bytes));
+      // Arrays.hashCode gives many 8-byte ids the same hash, because its multiplier is below 256.
+      int hash = 0;
+      for (byte next : bytes) {
+        hash = (hash + next) * 0x9e3779b1;
+      }
+      return new Key(bytes, hash);
     }
 
     @Override

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.error.MetadataException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -106,7 +108,11 @@ class StoreBatchTest {
           }
           case 6, 7 -> {
             byte[] to = key(random);
-            batch.deleteRange(Family.CHILDREN, key, to);
+            if (random.nextBoolean() || Arrays.compareUnsigned(key, to) >= 0) {
+              batch.deleteRange(Family.CHILDREN, key, to);
+            } else {
+              batch.deleteAll(Family.CHILDREN, key, to);
+            }
             if (Arrays.compareUnsigned(key, to) < 0) {
               model.subMap(key, true, to, false).clear();
             }
@@ -116,6 +122,7 @@ class StoreBatchTest {
               batch.commit();
             }
             asksInOrder(batch, model, random);
+            scans(batch, model, key);
           }
           default ->
               assertThat(
@@ -140,6 +147,34 @@ class StoreBatchTest {
         }
       }
       assertThat(rows).as("seed %d", seed).isEqualTo(model.size());
+    }
+  }
+
+  private static void scans(StoreBatch batch, TreeMap<byte[], byte[]> model, byte[] from) {
+    List<byte[]> found = new ArrayList<>();
+    batch.scan(Family.CHILDREN, from, (key, value) -> found.add(key) && found.add(value));
+    List<byte[]> expected = new ArrayList<>();
+    model.tailMap(from).forEach((key, value) -> expected.addAll(List.of(key, value)));
+    assertThat(found).containsExactlyElementsOf(expected);
+  }
+
+  @Test
+  void deleteAllRemovesFewRowsOneByOneAndManyAsARange() {
+    StoreBatch batch = new StoreBatch(store);
+    for (int parent = 100; parent <= 101; parent++) {
+      for (int i = 0; i < parent; i++) {
+        batch.put(Family.CHILDREN, KeyLayout.child(parent, "f" + i), KeyLayout.id(i));
+      }
+    }
+    batch.commit();
+    batch.deleteAll(Family.CHILDREN, KeyLayout.firstChild(101), KeyLayout.afterChildren(101));
+    long range = batch.bytes();
+    assertThat(range).isBetween(1L, 100L);
+    batch.deleteAll(Family.CHILDREN, KeyLayout.firstChild(100), KeyLayout.afterChildren(100));
+    assertThat(batch.bytes() - range).isGreaterThan(100L * Long.BYTES);
+    batch.commit();
+    try (RowCursor rows = store.scan(Family.CHILDREN, new byte[0], null)) {
+      assertThat(rows.valid()).isFalse();
     }
   }
 

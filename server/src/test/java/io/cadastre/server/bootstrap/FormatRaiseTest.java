@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.testing.TotalsWalk;
+import io.cadastre.server.namespace.upkeep.TotalsCounter;
 import io.cadastre.server.quorum.Dialer;
 import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
@@ -76,11 +79,27 @@ class FormatRaiseTest {
   }
 
   @Test
+  void theExistingEntriesAreCountedAfterTheRaise() {
+    InProcessMaster master = start(Map.of());
+    try {
+      await().atMost(PATIENCE).until(() -> master.look(AppliedView::hasTotals).orElseThrow());
+      assertThat(master.look(TotalsWalk::differences)).contains(List.of());
+      assertThat(master.look(view -> view.totals(InodeRow.ROOT_ID).files()).orElseThrow())
+          .isPositive();
+      assertThat(master.look(view -> TotalsCounter.state(view, 0))).contains("complete");
+    } finally {
+      master.kill();
+    }
+  }
+
+  @Test
   void itStaysWhereAnUpgradeMayHaveToBeUndone() {
     InProcessMaster master = start(Map.of(ConfigKeys.JOURNAL_FORMAT_RAISE.name(), "false"));
     try {
       // The leader's tasks run as soon as it leads; in the other test that takes some milliseconds.
       await().during(Duration.ofSeconds(1)).atMost(PATIENCE).until(() -> level(master) == 1);
+      assertThat(master.look(view -> TotalsCounter.state(view, 0)))
+          .contains("not available before format level 5");
     } finally {
       master.kill();
     }

@@ -61,8 +61,13 @@ public final class InProcessMaster {
 
   /** As above, with its Raft log in memory. */
   public static InProcessMaster start(
-      Map<String, String> settings, FatalHandler fatal, PlantedBug bug, InMemoryGroup log) {
-    return start(settings, fatal, bug.parts().withJournals(new InMemoryJournals(log)));
+      Map<String, String> settings,
+      FatalHandler fatal,
+      PlantedBug bug,
+      InMemoryGroup log,
+      int formatLevel) {
+    MasterParts parts = bug.parts().withJournals(new InMemoryJournals(log));
+    return start(settings, fatal, parts.withFormatLevel(formatLevel));
   }
 
   private static InProcessMaster start(

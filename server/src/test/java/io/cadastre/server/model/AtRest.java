@@ -3,12 +3,15 @@ package io.cadastre.server.model;
 import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.testing.TotalsWalk;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.testing.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Looks at everything between two steps. Used by the run's thread. */
 final class AtRest {
@@ -37,6 +40,7 @@ final class AtRest {
   void check() {
     faults.heal();
     checkReplicas();
+    checkTotals();
     checkStores();
     checkNothingLeft();
     world.readMarks();
@@ -62,6 +66,23 @@ final class AtRest {
           Invariant.REPLICAS, System.nanoTime() - giveUp < 0, "no answer: " + verdict);
       world.checkHalted();
     }
+  }
+
+  /** The replicas are equal, so one of them is enough. */
+  private void checkTotals() {
+    world
+        .cluster
+        .askLeader(master -> master.look(AtRest::wrongTotals).flatMap(wrong -> wrong))
+        .ifPresent(
+            wrong -> {
+              world.history.note("   totals compared");
+              world.invariants.check(Invariant.TOTALS, wrong.isEmpty(), wrong.toString());
+            });
+  }
+
+  /** Empty until a cluster that began at an earlier format level has its totals. */
+  private static Optional<List<String>> wrongTotals(AppliedView view) {
+    return view.hasTotals() ? Optional.of(TotalsWalk.differences(view)) : Optional.empty();
   }
 
   private void checkStores() {

@@ -19,6 +19,7 @@ final class Invariants {
     ANSWERS("An operation is answered as the plain namespace answers it."),
     LISTINGS("A listing shows what the plain namespace has, with the same attributes."),
     CHILD_COUNTS("A directory counts as many entries as it has."),
+    TOTALS("The totals of every directory equal a walk of its subtree."),
     IDS("An inode keeps its id for life, and no id is given to a second one."),
     CHANGE_INDEX(
         "The change index of an inode grows with each of its changes, to the state index of that"

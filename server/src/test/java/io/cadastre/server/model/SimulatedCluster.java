@@ -5,6 +5,7 @@ import io.cadastre.core.config.ReadFrom;
 import io.cadastre.journal.raft.InMemoryGroup;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.raft.storage.StorageDirectory;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.simulation.network.Network;
@@ -70,7 +71,11 @@ final class SimulatedCluster implements AutoCloseable {
   private final Member[] members = new Member[SIZE];
   private final List<String> halted = new ArrayList<>();
 
-  SimulatedCluster(Scheduler scheduler, Network network, Path directory, PlantedBug bug) {
+  /**
+   * @param firstFormatLevel what the masters support until they are restarted
+   */
+  SimulatedCluster(
+      Scheduler scheduler, Network network, Path directory, PlantedBug bug, int firstFormatLevel) {
     this.scheduler = scheduler;
     this.network = network;
     this.log = new InMemoryGroup(network);
@@ -79,7 +84,9 @@ final class SimulatedCluster implements AutoCloseable {
     for (int member = 0; member < SIZE; member++) {
       NodeIdentity.format(storage(member), name(member), CLUSTER_ID, CLUSTER_ID, false, false);
     }
-    startAll();
+    for (int member = 0; member < SIZE; member++) {
+      start(member, firstFormatLevel);
+    }
   }
 
   static String name(int member) {
@@ -129,12 +136,12 @@ final class SimulatedCluster implements AutoCloseable {
   void startAll() {
     for (int member = 0; member < SIZE; member++) {
       if (!isUp(member)) {
-        start(member);
+        start(member, FormatVersion.LEVEL);
       }
     }
   }
 
-  private void start(int member) {
+  private void start(int member, int formatLevel) {
     Machine machine =
         scheduler.addMachine(
             name(member),
@@ -149,7 +156,8 @@ final class SimulatedCluster implements AutoCloseable {
                     settings(member),
                     (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
                     planted,
-                    log));
+                    log,
+                    formatLevel));
     members[member] = new Member(machine, master);
   }
 

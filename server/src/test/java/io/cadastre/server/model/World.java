@@ -8,6 +8,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.bootstrap.InProcessMaster;
@@ -31,6 +32,9 @@ import java.util.concurrent.locks.LockSupport;
  * of a run share. Used by the run's thread.
  */
 final class World implements AutoCloseable {
+  /** These runs begin at the previous format level, and each restart upgrades a master. */
+  private static final int UPGRADE_EVERY_SEEDS = 4;
+
   /** Longer than any call waits. */
   static final long PATIENCE_NANOS = SimulatedCluster.TIMEOUT.toNanos() + SECONDS.toNanos(30);
 
@@ -73,7 +77,10 @@ final class World implements AutoCloseable {
       stores.put(store, MemoryStore.named(name).clock(() -> store.nowMillis));
     }
     stores.values().forEach(storeFaults::reset);
-    this.cluster = new SimulatedCluster(scheduler, network, directory, bug);
+    boolean upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
+    this.cluster =
+        new SimulatedCluster(
+            scheduler, network, directory, bug, FormatVersion.LEVEL - (upgrades ? 1 : 0));
     this.client =
         cluster.client(ReadFrom.values()[scheduler.random().nextInt(ReadFrom.values().length)]);
     Machine elsewhere = scheduler.addMachine("observers", 1, 0);

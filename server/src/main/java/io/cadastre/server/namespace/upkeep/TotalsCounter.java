@@ -88,7 +88,7 @@ public final class TotalsCounter implements LeaderTask {
   }
 
   /** The count takes at most half of the applier's time, and a quarter while callers need it. */
-  static long pauseMillis(long stepMillis, boolean busy) {
+  private static long pauseMillis(long stepMillis, boolean busy) {
     return Math.min(MAX_PAUSE_MILLIS, Math.max(1, stepMillis) * (busy ? BUSY_PAUSES : 1));
   }
 

@@ -175,6 +175,18 @@ class ReclaimerTest {
   }
 
   @Test
+  void aSecondDeleteWakesAnIdleReclaimer() throws Exception {
+    client = master.start().client();
+    client.createFile("/beside/file", COMPLETE);
+    before = rows();
+    for (int round = 0; round < 2; round++) {
+      client.createFile("/tree/d/f", COMPLETE);
+      client.delete("/tree", RECURSIVE);
+      allGoes();
+    }
+  }
+
+  @Test
   void isTenTimesSlowerWhileItGivesWay() {
     AtomicBoolean givesWay = new AtomicBoolean();
     Reclaimer reclaimer = new Reclaimer(100_000, givesWay::get, new Metrics());

@@ -85,13 +85,14 @@ function care(list) {
 function running(load) {
   const seconds = Math.max(1, load.elapsedMillis / 1000);
   const expected = load.expectedDirectories > load.directories ? load.expectedDirectories : undefined;
-  const left = expected && load.directories * 100 > expected ? (load.elapsedMillis * (expected - load.directories)) / load.directories : undefined;
+  const known = typeof load.percent === 'number';
   return h('div', { class: 'load' },
     h('div', { class: 'row' }, h('a', { class: 'name', href: `#/browse?${new URLSearchParams({ path: load.path })}`, 'data-key': `load${load.path}` }, visible(load.path)),
       h('span', { class: 'soft small' }, load.state === 'RUNNING' ? `${short(load.files / seconds)} files/s` : load.state.toLowerCase())),
-    h('progress', expected ? { max: expected, value: load.directories, 'aria-label': `Load of ${load.path}` } : { 'aria-label': `Load of ${load.path}` }),
-    h('div', { class: 'soft small' }, `${count(load.directories)}${expected ? ` of ${count(expected)}` : ''} directories, ${count(load.files)} files`,
-      load.failed > 0 && h('span', { class: 'bad' }, `, ${count(load.failed)} failed`), left && `, about ${span(left)} left`));
+    h('progress', known ? { max: 100, value: load.percent, 'aria-label': `Load of ${load.path}` } : { 'aria-label': `Load of ${load.path}` }),
+    h('div', { class: 'soft small' }, known && `${load.percent}%: `, `${count(load.directories)}${expected ? ` of ${count(expected)}` : ''} directories, ${count(load.files)} files`,
+      load.failed > 0 && h('span', { class: 'bad' }, `, ${count(load.failed)} failed`), load.remainingMillis > 0 && `, about ${span(load.remainingMillis)} left`),
+    load.retryReason && h('div', { class: 'bad small' }, 'Retrying: ', visible(load.retryReason)));
 }
 
 function activeLoads(all) {

@@ -109,7 +109,7 @@ final class SyncCommandsTest {
     assertThat(cli.run("fs", "load-metadata", "-R", "/a").err()).isEmpty();
     assertThat(cli.run("fs", "load-metadata", "-R", "--progress", "/a").err())
         .isEqualTo(
-            "30 of 120 directories, 2,000 files, 2,000 files/s, 31 store requests,"
+            "25%: 30 of 120 directories, 2,000 files, 2,000 files/s, 31 store requests,"
                 + " 7 directories waiting, about 3.0 s left\n");
   }
 
@@ -139,18 +139,18 @@ final class SyncCommandsTest {
     assertThat(result.lines())
         .containsExactly(
             "Running and queued loads:",
-            "  ID  STATE    PATH  OPTIONS  BY        BEGAN             DIRECTORIES  FILES  FAILED",
-            "  3   RUNNING  /a    -R -F    bob       2026-11-21 22:03  30 of 1,200  2,000  0",
-            "  4   WAITING  /a    -R       bob       2026-11-21 22:03  0            0      0",
-            "  -   RUNNING  /s    -R -F    schedule  2026-11-21 22:03  0            0      0",
+            "  ID  STATE    PATH  OPTIONS  BY        BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
+            "  3   RUNNING  /a    -R -F    bob       2026-11-21 22:03  30 of 1,200  2,000  0       2%, 39.0 s left",
+            "  4   WAITING  /a    -R       bob       2026-11-21 22:03  0            0      0       -",
+            "  -   RUNNING  /s    -R -F    schedule  2026-11-21 22:03  0            0      0       -",
             "Mounts with blocked deletions:",
             "  /a  GUARDED: too many",
             "Schedules:",
             "  PATH  EVERY      COMPARED          NEXT  RESULT  SET BY",
             "  /s    2 h 0 min  2026-11-21 22:03  now   -       policy /s",
             "Finished loads:",
-            "  ID  STATE    PATH  OPTIONS  BY   BEGAN             DIRECTORIES  FILES  FAILED",
-            "  2   GUARDED  /a    -R -F    bob  2026-11-21 22:03  30           2,000  0");
+            "  ID  STATE    PATH  OPTIONS  BY   BEGAN             DIRECTORIES  FILES  FAILED  PROGRESS",
+            "  2   GUARDED  /a    -R -F    bob  2026-11-21 22:03  30           2,000  0       -");
     assertThat(master.onlyCall().getListTasks().getEndedMax()).isEqualTo(10);
 
     master.calls.clear();
@@ -159,7 +159,11 @@ final class SyncCommandsTest {
     assertThat(json).hasSize(6);
     assertThat(json.get(0))
         .startsWith("{\"type\":\"load\",\"taskId\":3,\"origin\":\"task\",\"state\":\"RUNNING\"")
-        .contains("\"expectedDirectories\":1200", "\"ended\":null", "\"failures\":[]");
+        .contains(
+            "\"expectedDirectories\":1200",
+            "\"percent\":2,\"remainingMillis\":39000",
+            "\"ended\":null",
+            "\"failures\":[]");
     assertThat(json.get(4)).contains("\"type\":\"suspect\"", "\"condition\":\"GUARDED: too many\"");
     assertThat(json.get(5)).contains("\"type\":\"schedule\"", "\"intervalMillis\":7200000");
   }

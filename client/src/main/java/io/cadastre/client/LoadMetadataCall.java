@@ -3,6 +3,7 @@ package io.cadastre.client;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadMetadataRequest;
+import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -19,13 +20,26 @@ final class LoadMetadataCall {
 
   private static final int PREFETCH = 4;
 
+  /** How often a load that broke off before it became a task is sent again. */
+  private static final int MAX_RESTARTS = 3;
+
+  private static final Duration POLL_PERIOD = Duration.ofMillis(250);
+
+  private final MetadataClient client;
   private final CallEngine engine;
   private final CallSettings call;
   private final LoadMetadataRequest request;
   private final RetryPolicy backoff;
   private boolean begun;
+  private long taskId;
 
-  LoadMetadataCall(CallEngine engine, CallSettings call, String path, LoadOptions options) {
+  LoadMetadataCall(
+      MetadataClient client,
+      CallEngine engine,
+      CallSettings call,
+      String path,
+      LoadOptions options) {
+    this.client = client;
     this.engine = engine;
     this.call = call;
     this.backoff =
@@ -43,6 +57,27 @@ final class LoadMetadataCall {
   }
 
   LoadMetadataProgress run(Consumer<LoadMetadataProgress> progress) {
+    for (int restarts = 0; ; restarts++) {
+      begun = false;
+      try {
+        return send(progress);
+      } catch (MetadataException e) {
+        if (!begun || e.advice().retry() != RetryAdvice.Retry.ELSEWHERE) {
+          throw e;
+        }
+        // A second dry run would report its differences again.
+        boolean mayContinue = call.retries() && call.pin() == null && !request.getDryRun();
+        if (mayContinue && taskId != 0) {
+          return awaitTask(progress);
+        }
+        if (!mayContinue || restarts == MAX_RESTARTS) {
+          throw brokeOff(e);
+        }
+      }
+    }
+  }
+
+  private LoadMetadataProgress send(Consumer<LoadMetadataProgress> progress) {
     long end = System.nanoTime() + call.timeout().toNanos();
     for (int attempt = 1; ; attempt++) {
       try (LeaderStream<LoadMetadataRequest, LoadMetadataProgress> stream =
@@ -55,7 +90,7 @@ final class LoadMetadataCall {
           boolean again = stream.failed(e, attempt) && !begun;
           long pause = backoff.backoff(attempt, 1);
           if (!again || System.nanoTime() + pause - end >= 0) {
-            throw begun ? brokeOff(e) : e;
+            throw e;
           }
           LeaderStream.pause(pause);
         }
@@ -76,6 +111,7 @@ final class LoadMetadataCall {
       boolean refused = message.hasError() && !message.getFinished();
       if (!refused) {
         begun = true;
+        taskId = message.getTaskId();
         engine.saw(message.getServed(), call);
         progress.accept(message);
       }
@@ -88,13 +124,51 @@ final class LoadMetadataCall {
     }
   }
 
-  /** What was loaded stays; a second run meets fresh directories and skips them. */
-  private static MetadataException brokeOff(MetadataException error) {
-    return error.advice().retry() == RetryAdvice.Retry.ELSEWHERE
-        ? new MetadataException(
-                ErrorCode.UNAVAILABLE,
-                "The load was interrupted, and its changes so far are kept; run it again")
-            .with("last error", error.code() + ": " + error.getMessage())
-        : error;
+  /** The next leader resumes the load as a task. */
+  private LoadMetadataProgress awaitTask(Consumer<LoadMetadataProgress> progress) {
+    while (true) {
+      LoadTask task = task();
+      LoadMetadataProgress.Builder message = task.getProgress().toBuilder().setTaskId(taskId);
+      if (task.hasError()) {
+        message.setError(task.getError());
+      } else if (task.getState().equals("CANCELLED")) {
+        String text = "The load was cancelled; its changes so far are kept";
+        message.setError(
+            ErrorInfos.toProto(
+                new MetadataException(ErrorCode.PARTIAL, text).with("task", taskId)));
+      }
+      progress.accept(message.build());
+      if (message.hasError()) {
+        throw ErrorInfos.toException(message.getError());
+      }
+      if (message.getFinished()) {
+        return message.build();
+      }
+      LeaderStream.pause(POLL_PERIOD.toNanos());
+    }
+  }
+
+  private LoadTask task() {
+    try {
+      return client.listTasks(taskId, 0).value().getTasks(0);
+    } catch (MetadataException e) {
+      throw new MetadataException(
+              e.code(),
+              "The load continues as a task, but its progress is unavailable; follow it with"
+                  + " `cadastre fs sync-status --watch "
+                  + taskId
+                  + "`: "
+                  + e.getMessage())
+          .with("task", taskId);
+    }
+  }
+
+  private MetadataException brokeOff(MetadataException error) {
+    String remedy =
+        taskId == 0 ? "run it again" : "the next leader resumes it as the task " + taskId;
+    return new MetadataException(
+            ErrorCode.UNAVAILABLE,
+            "The load was interrupted, and its changes so far are kept; " + remedy)
+        .with("last error", error.code() + ": " + error.getMessage());
   }
 }

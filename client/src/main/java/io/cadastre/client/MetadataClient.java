@@ -300,16 +300,17 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Loads a path's metadata from its store. Blocks until done: the call's timeout holds for finding
-   * the leader and beginning, then it is waited for as long as its master says that it leads. When
-   * the load breaks off, what it did stays; UNAVAILABLE says so. A summary that carries an error is
-   * told to {@code progress}, then thrown.
+   * the leader and beginning, then it is waited for as long as its master says that it leads. After
+   * a leader change the call waits for the new leader to finish the load. A dry run, or a call
+   * without retries, fails with UNAVAILABLE instead; what the load did stays. A summary that
+   * carries an error is told to {@code progress}, then thrown.
    *
    * @param progress told of each message from the master, the last one too, on the calling thread
    * @return the last message: finished, with counts and the first failures
    */
   public LoadMetadataProgress loadMetadata(
       String path, LoadOptions options, Consumer<LoadMetadataProgress> progress) {
-    return new LoadMetadataCall(engine, call, path, options).run(progress);
+    return new LoadMetadataCall(this, engine, call, path, options).run(progress);
   }
 
   /** Begins a load in the background, which goes on whoever leads; its id is in the answer. */

@@ -53,11 +53,11 @@ final class LoadAndAdminTest {
   }
 
   @Test
-  void aLoadThatBreaksOffSaysSoAndIsNotStartedAgain() {
-    List<String> starts = new ArrayList<>();
+  void aLoadThatKeepsBreakingOffIsStartedFourTimesAndADryRunOnce() {
+    AtomicInteger starts = new AtomicInteger();
     one.loader =
         (request, out) -> {
-          starts.add(request.getPath());
+          starts.incrementAndGet();
           out.onNext(progress(10, false));
           out.onError(Status.UNAVAILABLE.asException());
         };
@@ -67,7 +67,10 @@ final class LoadAndAdminTest {
 
       assertThat(error.code()).isEqualTo(ErrorCode.UNAVAILABLE);
       assertThat(error).hasMessageContaining("run it again");
-      assertThat(starts).hasSize(1);
+      assertThat(starts.getAndSet(0)).isEqualTo(4);
+
+      failureOf(() -> client.loadMetadata("/d", LoadOptions.DEFAULT.withDryRun(true), p -> {}));
+      assertThat(starts).hasValue(1);
     }
   }
 

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
       "Without -F, entries that are already loaded are not refreshed. Shows progress"
           + " on a terminal, then a summary that lists any failures. The exit code is 7 if"
           + " some paths failed, or that of the first failure if nothing could be compared.",
-      "With --async, prints a load id and returns immediately. The load survives"
-          + " leader changes; see sync-status."
+      "The load survives leader changes, and the command keeps waiting for it. With --async,"
+          + " prints a load id and returns immediately; see sync-status."
     })
 final class LoadMetadataCommand extends ClusterCommand {
   @Option(

@@ -5,6 +5,7 @@ import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.LoadOptions;
+import io.cadastre.core.api.LoadEstimate;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.json.Json;
@@ -53,16 +54,17 @@ final class LoadMetadataText {
   }
 
   static String progressLine(LoadMetadataProgress progress) {
-    return done(progress) + requested(progress) + ahead(progress);
+    return done(progress) + requested(progress) + ahead(progress) + retrying(progress);
   }
 
   /** For a terminal, which may be too narrow for the end. */
   static String terminalLine(LoadMetadataProgress progress) {
-    return done(progress) + ahead(progress) + requested(progress);
+    return done(progress) + ahead(progress) + retrying(progress) + requested(progress);
   }
 
   private static String done(LoadMetadataProgress progress) {
-    return SizeText.count(progress.getDirectories())
+    return LoadEstimate.of(progress).map(estimate -> estimate.percent() + "%: ").orElse("")
+        + SizeText.count(progress.getDirectories())
         + (progress.getExpectedDirectories() > progress.getDirectories()
             ? " of " + SizeText.count(progress.getExpectedDirectories())
             : "")
@@ -88,15 +90,17 @@ final class LoadMetadataText {
         + remaining(progress);
   }
 
-  /** From the directories that there were last time, once a part of them is done. */
   private static String remaining(LoadMetadataProgress progress) {
-    long done = progress.getDirectories();
-    long left = progress.getExpectedDirectories() - done;
-    if (left <= 0 || done * 100 < progress.getExpectedDirectories()) {
-      return "";
-    }
-    double millis = (double) progress.getElapsedMillis() * left / done;
-    return ", about " + TimeText.elapsed((long) millis) + " left";
+    return LoadEstimate.of(progress)
+        .flatMap(LoadEstimate::remainingMillis)
+        .map(millis -> ", about " + TimeText.elapsed(millis) + " left")
+        .orElse("");
+  }
+
+  private static String retrying(LoadMetadataProgress progress) {
+    return progress.getRetryReason().isEmpty()
+        ? ""
+        : ", retrying: " + ListingFormat.printable(progress.getRetryReason());
   }
 
   private static long filesPerSecond(LoadMetadataProgress progress) {

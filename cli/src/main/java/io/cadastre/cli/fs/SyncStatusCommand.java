@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show running and queued loads, mounts with blocked deletions, schedules, and"
           + " recently finished loads. With an ID, show that load and its failures.",
-      "Foreground and scheduled loads have no ID. Superusers see all loads and the"
+      "Scheduled loads and short foreground loads have no ID. Superusers see all loads and the"
           + " schedules; other users see their own loads."
     })
 final class SyncStatusCommand extends ClusterCommand {

@@ -5,6 +5,7 @@ import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.Table;
 import io.cadastre.cli.format.TimeText;
+import io.cadastre.core.api.LoadEstimate;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
@@ -65,7 +66,16 @@ final class SyncStatusText {
     output.line(title);
     Table table =
         new Table(
-            "ID", "STATE", "PATH", "OPTIONS", "BY", "BEGAN", "DIRECTORIES", "FILES", "FAILED");
+            "ID",
+            "STATE",
+            "PATH",
+            "OPTIONS",
+            "BY",
+            "BEGAN",
+            "DIRECTORIES",
+            "FILES",
+            "FAILED",
+            "PROGRESS");
     for (LoadTask load : loads) {
       LoadMetadataProgress progress = load.getProgress();
       table.row(
@@ -77,9 +87,26 @@ final class SyncStatusText {
           TimeText.minute(load.getStartMillis(), zone),
           directories(progress),
           SizeText.count(progress.getFiles()),
-          SizeText.count(progress.getFailed()));
+          SizeText.count(progress.getFailed()),
+          estimate(progress));
     }
     table.lines().forEach(line -> output.line("  " + line));
+  }
+
+  private static String estimate(LoadMetadataProgress progress) {
+    if (!progress.getRetryReason().isEmpty()) {
+      return "retrying";
+    }
+    return LoadEstimate.of(progress)
+        .map(
+            estimate ->
+                estimate.percent()
+                    + "%"
+                    + estimate
+                        .remainingMillis()
+                        .map(millis -> ", " + TimeText.elapsed(millis) + " left")
+                        .orElse(""))
+        .orElse("");
   }
 
   private static String directories(LoadMetadataProgress progress) {

@@ -107,6 +107,14 @@ public interface SyncKeys {
               "The maximum number of directories that one sync queues in memory, at about 200"
                   + " bytes each. Further ones spill to disk.");
 
+  ConfigKey<Duration> SYNC_RETRY_TIMEOUT =
+      key("cadastre.master.metadata.sync.retry.timeout", DurationType.between("0", "24h"))
+          .defaultValue("10m")
+          .doc(
+              "How long a recursive sync of an object store retries a failed request before it"
+                  + " gives up. A sync that a read waits for retries for at most half of the read's"
+                  + " remaining time. 0 disables these retries.");
+
   ConfigKey<Duration> SYNC_MARK_DELAY =
       key("cadastre.master.metadata.sync.mark.delay", DurationType.between("0", "1m"))
           .defaultValue("1s")

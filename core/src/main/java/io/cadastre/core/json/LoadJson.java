@@ -1,5 +1,6 @@
 package io.cadastre.core.json;
 
+import io.cadastre.core.api.LoadEstimate;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
@@ -7,6 +8,7 @@ import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.api.proto.SyncSchedule;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Loads, schedules, and what is held back, as JSON; `type` tells them apart. */
@@ -15,6 +17,7 @@ public final class LoadJson {
 
   public static Json of(LoadTask task) {
     LoadMetadataProgress progress = task.getProgress();
+    Optional<LoadEstimate> estimate = LoadEstimate.of(progress);
     Json json =
         Json.object()
             .put("type", "load")
@@ -32,7 +35,13 @@ public final class LoadJson {
             .put("queuedDirectories", progress.getQueuedDirectories())
             .put(
                 "expectedDirectories",
-                progress.getExpectedDirectories() == 0 ? null : progress.getExpectedDirectories());
+                progress.getExpectedDirectories() == 0 ? null : progress.getExpectedDirectories())
+            .put(
+                "expectedFiles",
+                progress.getExpectedFiles() == 0 ? null : progress.getExpectedFiles())
+            .put("percent", estimate.map(LoadEstimate::percent).orElse(null))
+            .put("remainingMillis", estimate.flatMap(LoadEstimate::remainingMillis).orElse(null))
+            .putIfPresent("retryReason", progress.getRetryReason());
     counts(json, progress).putIfPresent("condition", progress.getCondition());
     if (task.hasError()) {
       json.put(

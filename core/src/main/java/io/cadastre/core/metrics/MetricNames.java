@@ -495,6 +495,11 @@ public final class MetricNames {
           .unit("paths")
           .advice("If it rises, a store is failing.")
           .help("Paths that a sync could not read or write.");
+  public static final MetricName SYNC_RETRIES =
+      SYNC.counter("cadastre.sync.retries")
+          .unit("requests")
+          .advice("If it rises, an object store is failing or throttling, and loads are slower.")
+          .help("Failed store requests that a recursive sync retried.");
   public static final MetricName SYNC_MARKS =
       SYNC.counter("cadastre.sync.marks")
           .unit("marks")

@@ -54,6 +54,7 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.ufs.prefetch.pool.size = max(32, 10 x cores)
       cadastre.master.metadata.sync.status.cache.max.entries = 100000
       cadastre.master.metadata.sync.directories.in.memory = 100000
+      cadastre.master.metadata.sync.retry.timeout = 10m
       cadastre.master.metadata.sync.mark.delay = 1s
       cadastre.master.metadata.sync.absent.cache.max.entries = 100000
       cadastre.master.metadata.sync.delete.guard.count = 10000

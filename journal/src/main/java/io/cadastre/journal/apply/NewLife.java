@@ -108,6 +108,7 @@ final class NewLife {
               task.toBuilder()
                   .setState(PutTask.State.CANCELLED)
                   .setCancelledBy("restore")
+                  .clearPositions()
                   .setEndedMillis(state.clusterMillis)
                   .build();
           batch.put(Family.TASKS, rows.key(), ended.toByteArray());

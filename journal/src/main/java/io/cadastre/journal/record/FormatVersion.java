@@ -48,5 +48,8 @@ public final class FormatVersion {
   /** The level from which every directory has totals, and incomplete files are indexed. */
   public static final int TOTALS = 5;
 
+  /** The level from which the task of a load has the positions of its flat listings. */
+  public static final int LOAD_POSITIONS = 5;
+
   private FormatVersion() {}
 }

@@ -12,8 +12,10 @@ import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
@@ -260,6 +262,19 @@ class GoldenFormatTest {
     Stream.generate(journal::nextOperation).limit(170).forEach(history::add);
     history.add(journal.upgrade());
     Stream.generate(journal::nextOperation).limit(30).forEach(history::add);
+    FlatPosition.Builder position =
+        FlatPosition.newBuilder()
+            .setMountId(1)
+            .setTopId(2)
+            .setBeginIndex(3)
+            .addRemaining(FlatPosition.Range.newBuilder().setAfter("a/b").setEnd("c"))
+            .addDirectories(FlatPosition.Directory.newBuilder().setKey("a/").setFoundId(4));
+    PutTask.Builder load =
+        PutTask.newBuilder().setTaskId(1_000).setPath("/").setState(PutTask.State.RUNNING);
+    history.add(
+        PlannedOperation.newBuilder()
+            .addRecords(Records.of(load.addPositions(position).build()))
+            .build());
     return history;
   }
 

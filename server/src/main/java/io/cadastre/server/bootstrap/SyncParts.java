@@ -70,7 +70,8 @@ record SyncParts(
         spillDirectory,
         configuration.get(ConfigKeys.SYNC_CONCURRENCY_LEVEL),
         configuration.get(ConfigKeys.SYNC_DIRECTORIES_IN_MEMORY),
-        BUSY_WAIT_MILLIS);
+        BUSY_WAIT_MILLIS,
+        configuration.get(ConfigKeys.SYNC_RETRY_TIMEOUT).toMillis());
   }
 
   private static SyncService.Pools pools(

@@ -50,7 +50,8 @@ final class SyncRoutes {
                  "recursive":true,"force":true,"overrideGuard":false,"user":"alice",
                  "askedMillis":1767268800000,"asked":"2026-01-01T12:00:00.000Z",
                  "endedMillis":1767268801000,"ended":"2026-01-01T12:00:01.000Z",
-                 "queuedDirectories":0,"expectedDirectories":null,"directories":3,"files":120,
+                 "queuedDirectories":0,"expectedDirectories":null,"expectedFiles":null,
+                 "percent":null,"remainingMillis":null,"directories":3,"files":120,
                  "created":2,"updated":0,"replaced":0,"deleted":0,"unchanged":121,"notCompared":0,
                  "skipped":0,"failed":0,"storeListings":3,"storeLookups":1,"elapsedMillis":1000,
                  "requests":[],"priceDollars":null,"failures":[]}],"suspects":[],"schedules":[]}

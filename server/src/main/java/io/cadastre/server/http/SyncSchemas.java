@@ -47,6 +47,13 @@ final class SyncSchemas {
               "expectedDirectories",
               INTEGER,
               "The number of directories in the previous such load; null if it is unknown.")
+          .nullable("expectedFiles", INTEGER, "The same for files.")
+          .nullable(
+              "percent",
+              INTEGER,
+              "How far a running load is, from 0 to 99; null if it is unknown, as in a first load.")
+          .nullable("remainingMillis", INTEGER, "The estimated time left; null if it is unknown.")
+          .optional("retryReason", STRING, "The store's error, while the load retries a request.")
           .has("directories", INTEGER, "Directories processed so far.")
           .has("files", INTEGER, "Files processed so far.")
           .has("created", INTEGER, "Entries that were created.")

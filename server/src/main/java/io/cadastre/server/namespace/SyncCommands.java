@@ -69,7 +69,7 @@ public final class SyncCommands {
                 request.getOverrideGuard(),
                 request.getDryRun(),
                 deadlineNanos);
-    overview.follow(load, request, caller, leadership.clock().millis());
+    overview.follow(leadership, load, request, caller);
     return new FollowedLoad(load, leadership::isClosed);
   }
 

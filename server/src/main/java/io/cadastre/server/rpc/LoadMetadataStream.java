@@ -4,6 +4,7 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadMetadataRequest;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.SyncCommands;
@@ -104,8 +105,15 @@ final class LoadMetadataStream {
         .setServed(ServedAt.newBuilder().setNode(node));
   }
 
-  private synchronized void finish(SyncProgress progress, Throwable failure) {
+  private synchronized void finish(SyncProgress progress, Throwable thrown) {
     ticks.cancel(false);
+    Throwable failure = thrown;
+    if (failure == null && progress.taskId() != 0 && progress.isCancelled()) {
+      failure =
+          new MetadataException(
+                  ErrorCode.PARTIAL, "The load was cancelled; its changes so far are kept")
+              .with("task", progress.taskId());
+    }
     String result = progress.isClean() ? "OK" : "PARTIAL";
     if (!givenUp.isEmpty()) {
       result = givenUp;

@@ -5,6 +5,8 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.FreshDirectories;
@@ -18,6 +20,7 @@ import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,9 +31,6 @@ public final class Loads {
   /** A load takes as long as it takes: only its requests to the store have deadlines. */
   public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
 
-  /** Rows that are looked through to tell how much there is to do: some tenths of a second. */
-  private static final long MAX_EXPECTED_ROWS = 500_000;
-
   /** An audit lists up to so many known directories one by one, instead of all keys of a bucket. */
   private static final long MAX_AUDIT_LISTINGS = 1_000;
 
@@ -40,6 +40,7 @@ public final class Loads {
   private final SyncSettings settings;
   private final Runnable admission;
   private final Caller system;
+  private final LoadSizes sizes;
 
   Loads(
       SyncRuns runs,
@@ -54,6 +55,7 @@ public final class Loads {
     this.settings = settings;
     this.admission = admission;
     this.system = system;
+    this.sizes = new LoadSizes(runs, memory);
   }
 
   /** A run by command. */
@@ -88,32 +90,36 @@ public final class Loads {
    * A moment: state index and cluster time. Both count: the index of a mark is that at which it was
    * found to be valid, which may be later than the comparison that it stands for.
    */
-  public record Since(long index, long millis) {}
+  private record Since(long index, long millis) {}
 
   /**
-   * A load that nobody waits for, begun now or by an earlier leader.
+   * The load of a task, begun now or by an earlier leader. A flat listing continues from the task's
+   * positions. A traversal skips the directories that were compared since the task was requested.
    *
-   * @param begun whether an earlier leader has worked on it
-   * @param since what was compared at or after this moment is not compared again, if it was begun
    * @throws MetadataException NOT_A_MOUNT if there is no mount to load
    */
-  public Load resume(
-      Leadership leadership,
-      NamespacePath path,
-      SyncDepth depth,
-      boolean force,
-      boolean overrideGuard,
-      boolean begun,
-      Since since) {
+  public Load resume(Leadership leadership, PutTask task) {
+    boolean force = task.getForce();
+    Since since = new Since(task.getStartIndex(), task.getStartMillis());
+    // Without positions, only a traversal can skip what an earlier leader has done.
+    boolean mayListFlat = !task.hasCounts() || hasPositions(leadership);
     return begin(
         leadership,
-        new SyncProgress(),
-        path,
-        depth,
-        How.changing(force, withoutEnd()).withOverrideGuard(overrideGuard),
+        SyncProgress.resuming(task.getPositionsList()),
+        NamespacePath.of(task.getPath()),
+        task.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
+        How.changing(force, withoutEnd()).withOverrideGuard(task.getOverrideGuard()),
         mount ->
             new FreshDirectories(
-                !begun, directory -> comparedSince(leadership, mount, directory, force, since)));
+                mayListFlat,
+                directory -> comparedSince(leadership, mount, directory, force, since)));
+  }
+
+  /** Whether the cluster's format level allows positions in tasks. */
+  public static boolean hasPositions(Leadership leadership) {
+    try (AppliedView view = leadership.view()) {
+      return view.formatLevel() >= FormatVersion.LOAD_POSITIONS;
+    }
   }
 
   /**
@@ -124,6 +130,7 @@ public final class Loads {
   public Load scheduled(Leadership leadership, NamespacePath path) {
     admission.run();
     SyncProgress progress = new SyncProgress();
+    sizes.expect(leadership, List.of(path), progress);
     How how = How.changing(true, withoutEnd());
     return new Load(
         progress,
@@ -161,7 +168,7 @@ public final class Loads {
     try (AppliedView view = leadership.view()) {
       known =
           runs.existing(view, path)
-              .map(top -> EntryCounter.directories(view, top.id(), MAX_EXPECTED_ROWS))
+              .map(top -> EntryCounter.directories(view, top.id(), LoadSizes.MAX_COUNTED_ROWS))
               .orElse(0L);
     }
     boolean flat = known == 0 || known > MAX_AUDIT_LISTINGS;
@@ -186,9 +193,9 @@ public final class Loads {
     LoadTops tops;
     try (AppliedView view = leadership.view()) {
       tops = LoadTops.of(view, path, depth);
-      if (depth == SyncDepth.ALL) {
-        progress.expect(expectedDirectories(leadership, view, path, tops));
-      }
+    }
+    if (depth == SyncDepth.ALL) {
+      sizes.expect(leadership, tops.paths(), progress);
     }
     CompletableFuture<SyncProgress> done =
         tops.run(
@@ -240,27 +247,6 @@ public final class Loads {
         path,
         depth,
         fresh.apply(mount));
-  }
-
-  /** How many directories there are, for whoever watches; 0 unless all was loaded before. */
-  private long expectedDirectories(
-      Leadership leadership, AppliedView view, NamespacePath path, LoadTops tops) {
-    Optional<Resolution> top = runs.existing(view, path).filter(Resolution::isDirectory);
-    return top.isPresent()
-            && tops.paths().stream().allMatch(mount -> isLoaded(leadership, view, mount))
-        ? EntryCounter.directories(view, top.get().id(), MAX_EXPECTED_ROWS)
-        : 0;
-  }
-
-  private boolean isLoaded(Leadership leadership, AppliedView view, NamespacePath path) {
-    Optional<Resolution> target = runs.existing(view, path);
-    Optional<MountResolution> mount = view.mounts().resolve(path);
-    return target.isPresent()
-        && mount.isPresent()
-        && memory
-            .freshness(leadership)
-            .covering(view, target.get(), mount.get().mount().path(), SyncDepth.ALL)
-            .exists();
   }
 
   /** When a directory was compared, or loaded if not more is wanted, if that was since then. */

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** What syncs have done, summed up when each ends. Thread-safe. */
 final class SyncMetrics {
   final Counter marks;
+  final Counter retries;
   final AbsentPathCache.Counters absent;
   private final Counter clean;
   private final Counter partial;
@@ -30,6 +31,7 @@ final class SyncMetrics {
 
   SyncMetrics(Metrics metrics) {
     marks = metrics.counter(MetricNames.SYNC_MARKS);
+    retries = metrics.counter(MetricNames.SYNC_RETRIES);
     absent =
         new AbsentPathCache.Counters(
             metrics.counter(MetricNames.ABSENT_CACHE_HITS),

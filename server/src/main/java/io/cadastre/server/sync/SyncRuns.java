@@ -13,6 +13,7 @@ import io.cadastre.server.sync.flat.FlatSync;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.run.StoreRetries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -73,7 +74,9 @@ final class SyncRuns {
         pools.recursive(),
         pools.listings(),
         pools.pace(),
-        new UnsettledDirectories());
+        new UnsettledDirectories(),
+        new StoreRetries(
+            leadership, progress, settings.retryMillis(), how.deadlineNanos(), metrics.retries));
   }
 
   CompletableFuture<SyncProgress> run(

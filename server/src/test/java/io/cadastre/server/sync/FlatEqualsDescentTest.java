@@ -1,20 +1,19 @@
 package io.cadastre.server.sync;
 
+import static io.cadastre.server.sync.RandomTrees.NAMES;
+import static io.cadastre.server.sync.RandomTrees.change;
+import static io.cadastre.server.sync.RandomTrees.known;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.client.ListOptions;
-import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountOptions;
-import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
-import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,31 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FlatEqualsDescentTest {
   private static final int SEEDS = Integer.getInteger("cadastre.flat.seeds", 25);
   private static final int ROUNDS = 4;
-
-  /** Around '/', beyond UTF-16's order, and prefixes of each other. */
-  private static final List<String> NAMES =
-      List.of(
-          "a",
-          "a-",
-          "a--",
-          "a.",
-          "a.b",
-          "a0",
-          "a!",
-          "a-b",
-          "aa",
-          "b",
-          "b ",
-          "b.c",
-          "b~",
-          "\u00e9",
-          "\uffee",
-          "\ud83d\ude00",
-          "\ud83d\ude00-",
-          "-",
-          "..a");
-
-  private static final ReadOptions KNOWN = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
 
   @TempDir Path directory;
 
@@ -109,7 +83,9 @@ class FlatEqualsDescentTest {
       for (int round = 0; round < ROUNDS; round++) {
         LoadOptions how = random.nextInt(4) == 0 ? ALL : ALL_AGAIN;
         String path = round == 3 ? at + "/kept" : at;
+        disturb(store, random);
         compare(flat, deep, store, path, how.withDryRun(true));
+        disturb(store, random);
         compare(flat, deep, store, path, how);
         assertThat(known(flat, at)).isEqualTo(known(deep, at));
         change(store, random, random.nextInt(60));
@@ -117,6 +93,18 @@ class FlatEqualsDescentTest {
     } finally {
       MemoryStore.forget(name);
       MemoryStore.forget(name + "-nested");
+    }
+  }
+
+  /** Without split points, all ranges come from splits during the run. One page may fail. */
+  private static void disturb(MemoryStore store, Random random) {
+    store.faults().clear();
+    if (random.nextBoolean()) {
+      store.faults().on(StoreOperation.LIST_FLAT).times(1).fail(Kind.UNKNOWN);
+    }
+    if (random.nextInt(4) == 0) {
+      int call = 1 + random.nextInt(20);
+      store.faults().on(StoreOperation.FLAT_PAGE).call(call).times(1).fail(Kind.UNKNOWN);
     }
   }
 
@@ -148,78 +136,5 @@ class FlatEqualsDescentTest {
         "unchanged", progress.getUnchanged(),
         "skipped", progress.getSkipped(),
         "failed", progress.getFailed());
-  }
-
-  /** All that is known below a path. */
-  private static List<String> known(SyncFixture sync, String path) {
-    List<String> entries = new ArrayList<>();
-    try (ListStream pages =
-        sync.client.list(path, ListOptions.DEFAULT.withRecursive(true).withRead(KNOWN))) {
-      pages.forEachRemaining(
-          page ->
-              page.entries()
-                  .forEach(
-                      entry ->
-                          entries.add(
-                              entry.getPath()
-                                  + " "
-                                  + entry.getKind()
-                                  + " "
-                                  + entry.getSize()
-                                  + " "
-                                  + entry.getMode()
-                                  + " "
-                                  + entry.getFingerprint())));
-    }
-    return entries;
-  }
-
-  private static void change(MemoryStore store, Random random, int steps) {
-    for (int i = 0; i < steps; i++) {
-      String path = path(random);
-      try {
-        switch (random.nextInt(6)) {
-          case 0 -> store.mkdirs(path);
-          case 1 -> remove(store, path);
-          case 2 -> turn(store, path);
-          default -> store.write(path, random.nextInt(100));
-        }
-      } catch (IllegalStateException e) {
-        // A file is in the way.
-      }
-    }
-  }
-
-  private static void remove(MemoryStore store, String path) {
-    if (store.exists(path)) {
-      store.remove(path);
-    }
-  }
-
-  /** A file becomes a directory, or the other way round. */
-  private static void turn(MemoryStore store, String path) {
-    if (store.peek(path) == null) {
-      return;
-    }
-    boolean directory = store.peek(path).isDirectory();
-    store.remove(path);
-    if (directory) {
-      store.write(path, 3);
-    } else {
-      store.write(path + "/x", 4);
-    }
-  }
-
-  private static String path(Random random) {
-    int depth = 1 + random.nextInt(random.nextInt(10) == 0 ? 12 : 3);
-    List<String> names = new ArrayList<>();
-    for (int i = 0; i < depth; i++) {
-      // Some directories have many entries.
-      names.add(
-          random.nextInt(3) == 0
-              ? "n" + random.nextInt(40)
-              : NAMES.get(random.nextInt(NAMES.size())));
-    }
-    return String.join("/", names);
   }
 }

@@ -12,6 +12,7 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recursive runs over a store that lists flat, in parallel ranges of keys. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
@@ -165,7 +168,7 @@ class FlatSyncTest {
   }
 
   @Test
-  void aPageThatFailsInTheMiddleLetsNothingGo() {
+  void aPageThatIsRefusedInTheMiddleLetsNothingGo() {
     files("a", 0, 100);
     files("b", 0, 100);
     sync.start();
@@ -173,7 +176,7 @@ class FlatSyncTest {
     sync.store.remove(name("a", 3));
     sync.store.remove(name("b", 99));
     files("b", 100, 120);
-    sync.store.faults().on(StoreOperation.FLAT_PAGE).page(1).call(2).times(1).fail(Kind.UNKNOWN);
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).page(1).call(2).times(1).fail(Kind.DENIED);
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isEqualTo(1);
     assertThat(progress.getDeleted()).isZero();
@@ -186,13 +189,107 @@ class FlatSyncTest {
   }
 
   @Test
-  void aStoreThatCannotBeCutIsNotCompared() {
+  void aStoreThatListsNothingIsNotRetriedForLong() {
     files("a", 0, 100);
     sync.start();
     sync.store.faults().on(StoreOperation.LIST_FLAT).fail(Kind.UNKNOWN);
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isEqualTo(1);
     assertThat(progress.getDirectories() + progress.getCreated()).isZero();
+  }
+
+  @Test
+  void aFailedPageIsRetriedAfterTheLastKeyAndNothingIsReportedTwice() {
+    files("a", 0, 400);
+    sync.start();
+    sync.load("/m", ALL);
+    sync.store.remove(name("a", 399));
+    // The last key of the first page.
+    sync.store.setUnreadable(name("a", 9), "special file");
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).page(1).times(10).fail(Kind.UNKNOWN);
+    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
+    assertThat(progress.getFailed()).isEqualTo(1);
+    assertThat(progress.getFiles()).isEqualTo(398);
+    assertThat(progress.getDeleted()).isEqualTo(1);
+    assertThat(progress.getRetryReason()).isEmpty();
+  }
+
+  @Test
+  void anOutageThatOutlastsTheRetriesDeletesNothing() {
+    files("a", 0, 200);
+    sync.with("cadastre.master.metadata.sync.retry.timeout", "200ms").start();
+    sync.load("/m", ALL);
+    sync.store.remove(name("a", 1));
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).call(12).fail(Kind.UNKNOWN);
+    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
+    assertThat(progress.getFailures(0).getCode()).isEqualTo("STORE_UNAVAILABLE");
+    assertThat(progress.getDeleted()).isZero();
+    assertThat(sync.isKnown("/m/" + name("a", 1))).isTrue();
+  }
+
+  @Test
+  void aLoadOutlastsAnOpenCircuitBreakerAndSaysWhyItWaits() {
+    files("a", 0, 200);
+    sync.with("cadastre.master.ufs.breaker.pause.min", "50ms").start();
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).call(12).fail(Kind.UNAVAILABLE);
+    long id = sync.client.startLoad("/m", ALL).value().getTaskId();
+    await().until(() -> task(id).getProgress().getRetryReason().contains("circuit open"));
+    sync.store.faults().clear();
+    await().atMost(Duration.ofSeconds(60)).until(() -> task(id).getEndedMillis() > 0);
+    assertThat(task(id).getProgress().getFailed()).isZero();
+    assertThat(task(id).getProgress().getCreated()).isEqualTo(201);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retriesEndWhenTheLoadIsCancelledOrItsMountIsRemoved(boolean cancel) {
+    files("a", 0, 200);
+    sync.start();
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).call(12).fail(Kind.UNKNOWN);
+    long id = sync.client.startLoad("/m", ALL).value().getTaskId();
+    await().until(() -> !task(id).getProgress().getRetryReason().isEmpty());
+    if (cancel) {
+      sync.client.cancelTask(id);
+    } else {
+      sync.client.unmount("/m");
+    }
+    await().atMost(Duration.ofSeconds(60)).until(() -> task(id).getEndedMillis() > 0);
+  }
+
+  private LoadTask task(long id) {
+    return sync.client.listTasks(id, 0).value().getTasks(0);
+  }
+
+  @Test
+  void aSingleRangeIsSplitWhileItRuns() {
+    for (int day = 0; day < 40; day++) {
+      files("table/day=%05d".formatted(day), 0, 20);
+    }
+    sync.start();
+    // No split points; then the sixth page hangs, and only other ranges can continue.
+    sync.store.faults().on(StoreOperation.LIST_FLAT).times(1).fail(Kind.UNKNOWN);
+    Gate gate = sync.store.faults().on(StoreOperation.FLAT_PAGE).call(6).times(1).pause();
+    CompletableFuture<LoadMetadataProgress> run =
+        CompletableFuture.supplyAsync(() -> sync.load("/m", ALL));
+    await().until(() -> sync.store.requests(StoreOperation.FLAT_PAGE) > 6);
+    gate.release();
+    assertThat(run.join().getCreated()).isEqualTo(841);
+    assertThat(run.join().getDirectories()).isEqualTo(42);
+  }
+
+  @Test
+  void aRepeatedComparisonKnowsItsSizeAndAFirstLoadDoesNot() {
+    files("a", 0, 30);
+    files("b/c", 0, 20);
+    sync.start();
+    String nested = "nested-" + sync.hashCode();
+    MemoryStore.named(nested).write("x/own", 1);
+    sync.client.mount("/m/n", MemoryStore.named(nested).uri(), MountOptions.DEFAULT);
+    assertThat(sync.load("/m", ALL).getExpectedFiles()).isZero();
+    LoadMetadataProgress again = sync.load("/m", ALL_AGAIN);
+    assertThat(again.getExpectedFiles()).isEqualTo(again.getFiles()).isEqualTo(51);
+    assertThat(again.getExpectedDirectories()).isEqualTo(again.getDirectories());
+    MemoryStore.forget(nested);
   }
 
   @Test

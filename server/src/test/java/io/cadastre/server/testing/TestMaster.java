@@ -232,6 +232,11 @@ public final class TestMaster implements AutoCloseable {
     return MasterInside.view(server);
   }
 
+  /** Sync marks that are not journaled yet. */
+  public int marksWaiting() {
+    return MasterInside.marksWaiting(server);
+  }
+
   /** Its replicated journal. */
   public JournalMember raft() {
     return MasterInside.raft(server);

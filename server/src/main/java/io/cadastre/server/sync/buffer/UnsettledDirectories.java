@@ -2,6 +2,7 @@ package io.cadastre.server.sync.buffer;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The directories in which a run left a difference unwritten, so that they must not be marked as
@@ -13,9 +14,16 @@ public final class UnsettledDirectories {
   static final int MAX_IDS = 100_000;
 
   private final Set<Long> ids = ConcurrentHashMap.newKeySet();
+  private final AtomicLong additions = new AtomicLong();
   private volatile boolean all;
 
+  /** How often {@link #add} was called. */
+  public long additions() {
+    return additions.get();
+  }
+
   public void add(long directoryId) {
+    additions.incrementAndGet();
     if (ids.size() < MAX_IDS) {
       ids.add(directoryId);
     } else if (!ids.contains(directoryId)) {

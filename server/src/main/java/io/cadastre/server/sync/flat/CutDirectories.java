@@ -8,27 +8,64 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.traversal.DirectoryPairs;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The directories that lie in more than one range of a run: no more than its split points have
- * slashes, and the top. Immutable but for what is in them; asks the namespace, never the store.
+ * The unfinished directories that lie in more than one range of a run: no more than its split
+ * points have slashes, and the top. Reads the namespace, never the store. Thread-safe.
  */
 final class CutDirectories {
-  /** Parents before what is in them. */
-  private final Map<String, CutDirectory> byKey = new LinkedHashMap<>();
+  private final SyncContext context;
+  // Changed under this object's lock.
+  private final Map<String, CutDirectory> byKey = new ConcurrentHashMap<>();
 
   CutDirectories(SyncContext context, SyncTarget target, long topId, List<String> points) {
+    this.context = context;
     byKey.put("", new CutDirectory(null, "", target.path(), topId));
     try (AppliedView view = context.leadership().view()) {
       for (String point : points) {
         cut(view, point);
       }
     }
+  }
+
+  /**
+   * Adds the directories of a new split point.
+   *
+   * @param open the innermost directory that the range being split is in
+   */
+  synchronized void add(String point, OpenDirectory open) {
+    adopt(point, open);
+    try (AppliedView view = context.leadership().view()) {
+      cut(view, point);
+    }
+  }
+
+  /** The range has already begun these directories as its own. */
+  private void adopt(String point, OpenDirectory open) {
+    Deque<OpenDirectory> way = new ArrayDeque<>();
+    for (OpenDirectory at = open; at.cut() == null; at = at.parent()) {
+      way.addFirst(at);
+    }
+    for (OpenDirectory directory : way) {
+      if (point.startsWith(directory.key())) {
+        byKey.put(directory.key(), directory.becomeCut());
+      }
+    }
+  }
+
+  synchronized void remove(CutDirectory finished) {
+    byKey.remove(finished.key());
+  }
+
+  int size() {
+    return byKey.size();
   }
 
   private void cut(AppliedView view, String point) {
@@ -68,8 +105,9 @@ final class CutDirectories {
     return byKey.get(key);
   }
 
-  Collection<CutDirectory> all() {
-    return byKey.values();
+  /** Parents before their children. */
+  synchronized List<CutDirectory> all() {
+    return byKey.values().stream().sorted(Comparator.comparing(CutDirectory::key)).toList();
   }
 
   /** Those that a key lies in, from the top. */

@@ -14,8 +14,10 @@ final class CutDirectory {
   private final String key;
   private final NamespacePath path;
   private final long knownId;
+  private final Object deciding = new Object();
   // Guarded by this.
   private boolean seen;
+  private boolean foundEarlier;
   private boolean replaced;
   private boolean ignored;
   private long id;
@@ -54,9 +56,29 @@ final class CutDirectory {
     return knownId;
   }
 
-  /** Whether some range has found it in the store. */
-  synchronized boolean isSeen() {
+  /** Held by the range that compares the directory itself, which may wait for the store. */
+  Object deciding() {
+    return deciding;
+  }
+
+  /** Whether a range of this run has compared the directory itself. */
+  synchronized boolean isDecided() {
     return seen;
+  }
+
+  /** Whether some range has found it in the store, under this leader or an earlier one. */
+  synchronized boolean isSeen() {
+    return seen || foundEarlier;
+  }
+
+  /** An earlier leader has listed keys in it, so it exists even if no remaining key is in it. */
+  synchronized void foundEarlier() {
+    foundEarlier = true;
+  }
+
+  /** Its inode id if the store has it and it is compared; else 0. */
+  synchronized long foundId() {
+    return isSeen() && !ignored ? id : 0;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.sync.run.LoadPositions;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -20,7 +21,6 @@ import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -66,29 +66,43 @@ public final class FlatSync {
   }
 
   private void run() throws InterruptedException {
-    List<String> points;
+    context.retries().allowBriefly();
     int wanted = RANGES_PER_THREAD * context.settings().concurrency();
+    long mountId = target.mount().mountId();
+    LoadPositions positions = context.progress().positions();
+    FlatProgress flat;
     try {
-      points = target.store().splitPoints(target.storePath(), wanted, context.storeDeadline());
+      flat =
+          positions
+              .earlier(mountId)
+              .flatMap(position -> FlatProgress.resume(context, run, topId, position))
+              .orElseGet(() -> FlatProgress.begin(context, run, topId, splitPoints(wanted)));
     } catch (UfsException e) {
       fail(e.kind().errorCode(), e.getMessage());
       return;
     }
-    CutDirectories cuts = new CutDirectories(context, target, topId, points);
-    List<RangeSync> ranges = new ArrayList<>();
-    RangeQueue queue = new RangeQueue(context.progress());
-    try {
-      SyncSettings settings = context.settings().perPart(points.size() + 1);
-      for (KeyRange range : KeyRange.between(points)) {
-        ranges.add(new RangeSync(context, run, range, cuts, settings, kept::add));
-      }
-      ranges.forEach(queue::add);
-      work(queue);
-    } finally {
-      ranges.forEach(RangeSync::close);
+    positions.track(mountId, flat::position);
+    RangeSplitter splitter = new RangeSplitter(wanted);
+    RangeQueue queue = new RangeQueue(context.progress(), wanted);
+    SyncSettings settings = context.settings().perPart(wanted);
+    for (KeyRange range : flat.remaining()) {
+      queue.add(new RangeSync(context, run, range, splitter.add(), flat, settings, kept::add));
     }
+    work(queue);
     if (run.isTrusted()) {
-      finish(cuts);
+      finish(flat.cuts());
+    }
+  }
+
+  /** None if one of the store's many probes fails: the ranges are then split while they run. */
+  private List<String> splitPoints(int ranges) {
+    try {
+      return target.store().splitPoints(target.storePath(), ranges, context.storeDeadline());
+    } catch (UfsException e) {
+      if (e.retryable()) {
+        return List.of();
+      }
+      throw e;
     }
   }
 
@@ -205,7 +219,7 @@ public final class FlatSync {
     if (target.isRoot()) {
       return context.how().overrideGuard() || isEmptyRootExplained();
     }
-    StoreLookup lookup = context.lookup(target);
+    StoreLookup lookup = context.lookupWithRetries(target);
     if (lookup instanceof StoreLookup.Present) {
       try {
         if (context.isListedEmpty(target)) {

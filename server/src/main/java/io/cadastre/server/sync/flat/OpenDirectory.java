@@ -36,10 +36,10 @@ final class OpenDirectory implements DirectoryPairs.Subdirectories {
   private final String key;
   private final SyncTarget target;
   private final int depth;
-  private final CutDirectory cut;
   private final Consumer<NamespacePath> keptBelow;
   private final Deque<Known> doubtful = new ArrayDeque<>();
   private final List<Known> unsure = new ArrayList<>(0);
+  private CutDirectory cut;
   private State state = State.OPEN;
   private OpenDirectory newest;
   private UfsStatus said;
@@ -130,6 +130,22 @@ final class OpenDirectory implements DirectoryPairs.Subdirectories {
   /** Null if all of it is in one range. */
   CutDirectory cut() {
     return cut;
+  }
+
+  /** A split gives the rest of this directory to another range. Its parent is cut already. */
+  CutDirectory becomeCut() {
+    long knownId = known == null ? DirectoryPairs.NOT_THERE : id;
+    cut = new CutDirectory(parent.cut, key, target.path(), knownId);
+    cut.see(id, isIgnored());
+    if (!isIgnored()) {
+      cut.asked(index, millis);
+    }
+    return cut;
+  }
+
+  /** Whether it has passed entries of which only later keys or a lookup tell if they are gone. */
+  boolean hasDoubts() {
+    return !doubtful.isEmpty() || !unsure.isEmpty();
   }
 
   long id() {

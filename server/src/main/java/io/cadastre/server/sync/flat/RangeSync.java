@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -40,16 +41,23 @@ final class RangeSync implements AutoCloseable {
 
   private static final int LEAST_CHUNK_ROWS = 8;
 
+  /** No range is split while a run has this many cut directories: about 2 MB of heap. */
+  private static final int MAX_CUT_DIRECTORIES = 5_000;
+
   private final SyncContext context;
   private final SyncRun run;
   private final SyncTarget target;
-  private final KeyRange range;
+  private final FlatProgress flat;
   private final CutDirectories cuts;
+  private final SyncSettings settings;
+  private final Consumer<NamespacePath> kept;
+  private final Segment segment;
   private final RangeListing listing;
   private final SyncWriter writer;
   private final DeleteSpill staged;
   private final PageKeys keys;
   private final Deque<DirectorySync.Listed> listed = new ArrayDeque<>();
+  private KeyRange range;
   private OpenDirectory current;
   private String lastUnreadable;
   private long droppedFrom = Long.MAX_VALUE;
@@ -65,19 +73,35 @@ final class RangeSync implements AutoCloseable {
       SyncContext context,
       SyncRun run,
       KeyRange range,
-      CutDirectories cuts,
+      RangeSplitter.Part part,
+      FlatProgress flat,
       SyncSettings settings,
       Consumer<NamespacePath> kept) {
     this.context = context;
     this.run = run;
     this.target = run.target();
     this.range = range;
-    this.cuts = cuts;
-    this.listing = new RangeListing(context, target, range);
+    this.flat = flat;
+    this.cuts = flat.cuts();
+    this.settings = settings;
+    this.kept = kept;
+    this.segment = new Segment(context, flat, range.startAfter());
+    this.listing =
+        new RangeListing(context, target, range, part, () -> cuts.size() < MAX_CUT_DIRECTORIES);
     this.writer = new SyncWriter(context, null);
     this.staged = new DeleteSpill(target, settings);
-    this.current = OpenDirectory.top(target, cuts.top(), kept);
+    this.current = OpenDirectory.top(target, cuts.top(), this::keep);
     this.keys = new PageKeys(current, cuts);
+  }
+
+  private void keep(NamespacePath directory) {
+    segment.repeat();
+    kept.accept(directory);
+  }
+
+  /** Whether a failed request is waiting for its next attempt. */
+  boolean isPaused() {
+    return listing.isPaused();
   }
 
   /** Asks for the next page ahead, if there is room. */
@@ -96,14 +120,19 @@ final class RangeSync implements AutoCloseable {
   }
 
   /**
-   * Compares the next page.
+   * Compares the next page, unless its request has to be repeated first.
    *
+   * @param splitOff receives the rest of this range, if the range is split
    * @return whether more follow
    * @throws io.cadastre.ufs.spi.UfsException as the store's listing does; the range has failed then
    */
-  boolean compareNext() throws InterruptedException {
+  boolean compareNext(Consumer<RangeSync> splitOff) throws InterruptedException {
+    Optional<RangeListing.Page> next = listing.next();
+    if (next.isEmpty()) {
+      return true;
+    }
     boolean begun = page != null;
-    page = listing.next();
+    page = next.get();
     try (AppliedView view = context.leadership().view()) {
       mounts = view.mounts();
     }
@@ -127,18 +156,31 @@ final class RangeSync implements AutoCloseable {
       finish();
       return false;
     }
-    if (SyncRun.isToSettle(listed.size(), settledNanos)) {
+    page.split().map(this::split).ifPresent(splitOff);
+    if (segment.countPage() || SyncRun.isToSettle(listed.size(), settledNanos)) {
       settle();
+      // The end of the range is a boundary only after the range has left its directories.
+      page.lastKey()
+          .filter(key -> !key.equals(range.endAt()))
+          .ifPresent(key -> segment.endAt(key, current, staged.size()));
       run.journalMarks(writer);
     }
     return true;
+  }
+
+  /** Ends this range at the split point, and returns the rest. */
+  private RangeSync split(RangeSplitter.Split split) {
+    cuts.add(split.point(), current);
+    KeyRange rest = new KeyRange(split.point(), range.endAt());
+    range = new KeyRange(range.startAfter(), split.point());
+    return new RangeSync(context, run, rest, split.rest(), flat, settings, kept);
   }
 
   /** Journals what was decided, and marks what is done by that. */
   private void settle() throws InterruptedException {
     settledNanos = System.nanoTime();
     writer.finish();
-    run.mark(listed, writer);
+    run.mark(listed);
   }
 
   private void finish() throws InterruptedException {
@@ -149,7 +191,9 @@ final class RangeSync implements AutoCloseable {
       leave();
     }
     settle();
+    segment.endAt(range.endAt(), null, staged.size());
     run.deletes().take(staged);
+    flat.retireDirectories();
   }
 
   /** The rest is not known: what this range would have taken away stays, what it found counts. */
@@ -241,10 +285,10 @@ final class RangeSync implements AutoCloseable {
   /** One that other ranges may decide about at the same time. */
   private void decideCut(OpenDirectory directory) throws InterruptedException {
     CutDirectory cut = directory.cut();
-    synchronized (cut) {
+    synchronized (cut.deciding()) {
       if (cut.parent() == null) {
         cut.see(cut.knownId(), false);
-      } else if (!cut.isSeen()) {
+      } else if (!cut.isDecided()) {
         look(List.of(directory));
         cut.see(directory.id(), directory.isIgnored());
       }
@@ -309,7 +353,8 @@ final class RangeSync implements AutoCloseable {
   }
 
   /** What the store says of a directory; null if it does not. */
-  private UfsStatus status(OpenDirectory directory, DirectoryPairs parent) {
+  private UfsStatus status(OpenDirectory directory, DirectoryPairs parent)
+      throws InterruptedException {
     if (directory.said() != null) {
       return directory.said();
     }
@@ -317,11 +362,12 @@ final class RangeSync implements AutoCloseable {
       return UfsStatus.impliedDirectory(directory.name());
     }
     // Its own key lies before the range, or it was made since that was passed.
-    StoreLookup lookup = context.lookup(directory.target());
+    StoreLookup lookup = context.lookupWithRetries(directory.target());
     if (lookup instanceof StoreLookup.Present present && present.status().isDirectory()) {
       return present.status();
     }
     parent.setUnknown();
+    segment.repeat();
     if (lookup instanceof StoreLookup.Unknown unknown) {
       context.fail(directory.target().path(), unknown);
     }
@@ -354,6 +400,7 @@ final class RangeSync implements AutoCloseable {
     }
     current.pairs().from(mounts, page.index());
     if (item.status() != null) {
+      segment.countFile();
       current.file(item.status(), cuts);
     } else if (item.unreadable() != null) {
       unreadable(item.unreadable());
@@ -371,6 +418,9 @@ final class RangeSync implements AutoCloseable {
     if (!entry.exact() && OddNames.isAmbiguous(entry.name())) {
       // Where such a name stands among the keys says nothing of what may be meant by it.
       current.pairs().setUnknown();
+    }
+    if (context.how().refresh() || current.pairs().seen() != Seen.ALL) {
+      segment.repeat();
     }
   }
 
@@ -431,18 +481,19 @@ final class RangeSync implements AutoCloseable {
     }
   }
 
-  private void drain(OpenDirectory left) {
+  private void drain(OpenDirectory left) throws InterruptedException {
     if (!context.how().refresh() || left.pairs() == null) {
       return;
     }
     left.pairs().from(mounts, page.index());
     for (Known entry : left.drain(range, cuts)) {
       SyncTarget there = target.at(left.target().path().child(entry.name()));
-      StoreLookup lookup = context.lookup(there);
+      StoreLookup lookup = context.lookupWithRetries(there);
       if (lookup == StoreLookup.ABSENT) {
         left.pairs().onlyInNamespace(entry.name(), entry.row());
       } else if (lookup instanceof StoreLookup.Unknown unknown) {
         left.pairs().setUnknown();
+        segment.repeat();
         context.fail(there.path(), unknown);
       }
     }

@@ -32,36 +32,37 @@ final class RangeWorker implements Crew.Worker<RangeSync> {
 
   @Override
   public void work(RangeSync range) throws InterruptedException {
-    if (context.progress().isCancelled()) {
-      run.distrust();
-      range.giveUp();
-      range.close();
-      return;
-    }
-    try {
-      boolean more = range.compareNext();
+    if (compareNext(range)) {
       // Once it is back in the queue it may be another thread's.
-      pace.worked(range::drain);
-      if (more) {
-        queue.add(range);
-        found.run();
-      } else {
-        range.close();
+      queue.putBack(range);
+    } else {
+      queue.remove(range);
+    }
+    found.run();
+  }
+
+  /** Returns whether the range has more pages. */
+  private boolean compareNext(RangeSync range) throws InterruptedException {
+    try {
+      if (!context.progress().isCancelled()) {
+        boolean more = range.compareNext(queue::add);
+        pace.worked(range::drain);
+        return more;
       }
     } catch (UfsException e) {
-      fail(range, e.kind().errorCode().name(), e.getMessage());
+      fail(e.kind().errorCode().name(), e.getMessage());
     } catch (MetadataException e) {
       MetadataException cause = MetadataExceptions.unwrap(e);
       context.checkLeading(cause);
-      fail(range, cause.code().name(), cause.getMessage());
+      fail(cause.code().name(), cause.getMessage());
     }
+    run.distrust();
+    range.giveUp();
+    return false;
   }
 
-  private void fail(RangeSync range, String code, String message) throws InterruptedException {
-    run.distrust();
+  private void fail(String code, String message) {
     context.progress().fail(run.target().path().toString(), code, message);
-    range.giveUp();
-    range.close();
   }
 
   @Override

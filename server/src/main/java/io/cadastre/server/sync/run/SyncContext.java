@@ -27,6 +27,7 @@ import io.cadastre.ufs.spi.UfsListing;
  * @param listings what keeps the pages that were asked for ahead
  * @param pace how fast recursive runs go
  * @param unsettled ids of directories in which something is left as it was; thread-safe
+ * @param retries decides which failed requests are repeated
  */
 public record SyncContext(
     Leadership leadership,
@@ -41,7 +42,8 @@ public record SyncContext(
     SyncPool pool,
     ListingsAhead listings,
     SyncPace pace,
-    UnsettledDirectories unsettled) {
+    UnsettledDirectories unsettled,
+    StoreRetries retries) {
 
   /**
    * How a run works.
@@ -116,12 +118,33 @@ public record SyncContext(
    *
    * @throws UfsException if it cannot be listed
    */
-  public boolean isListedEmpty(SyncTarget directory) {
+  public boolean isListedEmpty(SyncTarget directory) throws InterruptedException {
+    return retries.call(directory, () -> listsNothing(directory));
+  }
+
+  private boolean listsNothing(SyncTarget directory) {
     progress.listings.increment();
     try (UfsListing listing =
         directory.store().list(directory.storePath(), null, storeDeadline())) {
       UfsListing.Page page = listing.next(storeDeadline());
       return page.entries().isEmpty() && page.unreadable().isEmpty() && page.last();
+    }
+  }
+
+  /** A lookup that is repeated as {@link #retries} allows. The caller must hold no path lock. */
+  public StoreLookup lookupWithRetries(SyncTarget target) throws InterruptedException {
+    try {
+      return retries.call(
+          target,
+          () -> {
+            StoreLookup lookup = lookup(target);
+            if (lookup instanceof StoreLookup.Unknown unknown) {
+              throw unknown.cause();
+            }
+            return lookup;
+          });
+    } catch (UfsException e) {
+      return StoreLookup.unknown(e);
     }
   }
 

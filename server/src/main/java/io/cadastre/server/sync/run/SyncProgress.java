@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
@@ -59,11 +60,20 @@ public final class SyncProgress {
   private final DifferenceListener listener;
   private volatile boolean cancelled;
   private volatile long expectedDirectories;
+  private volatile long expectedFiles;
+  private volatile String retryReason = "";
+  private volatile long taskId;
+  private final LoadPositions positions;
   private final SyncProgress whole;
   private final List<StoreUse> uses = new CopyOnWriteArrayList<>();
 
   public SyncProgress() {
-    this(null, null);
+    this(null, null, new LoadPositions(List.of()));
+  }
+
+  /** The progress of a load that continues from these journaled positions. */
+  public static SyncProgress resuming(List<FlatPosition> journaled) {
+    return new SyncProgress(null, null, new LoadPositions(journaled));
   }
 
   /**
@@ -71,10 +81,11 @@ public final class SyncProgress {
    *     #takeDifferences}
    */
   public SyncProgress(DifferenceListener listener) {
-    this(listener, null);
+    this(listener, null, new LoadPositions(List.of()));
   }
 
-  private SyncProgress(DifferenceListener listener, SyncProgress whole) {
+  private SyncProgress(DifferenceListener listener, SyncProgress whole, LoadPositions positions) {
+    this.positions = positions;
     this.listener = listener == null ? difference -> waiting(text(difference)) : listener;
     this.whole = whole;
     directories = count(progress -> progress.directories);
@@ -98,7 +109,29 @@ public final class SyncProgress {
 
   /** Of one of several runs that are one to whoever asked for them. */
   public SyncProgress part() {
-    return new SyncProgress(listener, this);
+    return new SyncProgress(listener, this, positions);
+  }
+
+  /** Shared by the whole and its parts. */
+  public LoadPositions positions() {
+    return positions;
+  }
+
+  /**
+   * @param reason the error of a request that will be repeated; empty once it has ended
+   */
+  void retrying(String reason) {
+    (whole == null ? this : whole).retryReason = reason;
+  }
+
+  /** The load was journaled as a task after it had begun. */
+  public void becameTask(long id) {
+    taskId = id;
+  }
+
+  /** 0 unless {@link #becameTask} was called. */
+  public long taskId() {
+    return taskId;
   }
 
   /** Stops the run before its next directory; it writes no deletes and marks no subtree. */
@@ -145,8 +178,9 @@ public final class SyncProgress {
     return cancelled || (whole != null && whole.isCancelled());
   }
 
-  /** How many directories there were when this was last compared; 0: not known. */
-  public void expect(long directoryCount) {
+  /** How many directories and files there were when this was last compared; 0: not known. */
+  public void expect(long directoryCount, long fileCount) {
+    expectedFiles = fileCount;
     expectedDirectories = directoryCount;
   }
 
@@ -338,6 +372,9 @@ public final class SyncProgress {
             .setQueuedDirectories(queued.sum())
             .setCondition(condition)
             .setExpectedDirectories(expectedDirectories)
+            .setExpectedFiles(expectedFiles)
+            .setRetryReason(retryReason)
+            .setTaskId(taskId)
             .setElapsedMillis(elapsedMillis())
             .putAllRequests(requests())
             .setPriceDollars(priceDollars());

@@ -15,6 +15,7 @@ import java.nio.file.Path;
  * @param concurrency directories of one recursive run that are compared at once
  * @param directoriesInMemory directories that a run has found and keeps in memory; more go to disk
  * @param busyWaitMillis how long the second pass waits for an entry that was locked
+ * @param retryMillis how long a flat listing retries a failed request
  */
 public record SyncSettings(
     int batchRecords,
@@ -26,7 +27,8 @@ public record SyncSettings(
     Path spillDirectory,
     int concurrency,
     int directoriesInMemory,
-    long busyWaitMillis) {
+    long busyWaitMillis,
+    long retryMillis) {
 
   /** The same with as much memory for deletes as each of so many parts of a run may take. */
   public SyncSettings perPart(int parts) {
@@ -40,6 +42,7 @@ public record SyncSettings(
         spillDirectory,
         concurrency,
         directoriesInMemory,
-        busyWaitMillis);
+        busyWaitMillis,
+        retryMillis);
   }
 }

@@ -10,6 +10,7 @@ import io.cadastre.core.api.proto.SyncSchedule;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.sync.Loads;
@@ -52,8 +53,10 @@ public final class SyncOverview {
     this.schedules = schedules;
   }
 
-  /** Shows a load that its caller waits for until it has ended. */
-  public void follow(Loads.Load load, LoadMetadataRequest request, Caller caller, long nowMillis) {
+  /** Shows a load that its caller waits for until it has ended, or has become a task. */
+  public void follow(
+      Leadership leadership, Loads.Load load, LoadMetadataRequest request, Caller caller) {
+    long nowMillis = leadership.clock().millis();
     Called entry =
         new Called(
             LoadTask.newBuilder()
@@ -67,6 +70,21 @@ public final class SyncOverview {
             load.progress());
     called.add(entry);
     load.done().whenComplete((progress, failure) -> called.remove(entry));
+    // A task has no deadline, and nobody to receive the differences of a dry run.
+    if (request.getRecursive() && !request.getDryRun() && request.getTimeoutMillis() == 0) {
+      tasks.offer(
+          leadership,
+          load,
+          PutTask.newBuilder()
+              .setPath(NamespacePath.of(request.getPath()).toString())
+              .setRecursive(true)
+              .setForce(request.getForce())
+              .setOverrideGuard(request.getOverrideGuard())
+              .setUser(caller.user())
+              .setStartMillis(nowMillis)
+              .setState(PutTask.State.RUNNING)
+              .build());
+    }
   }
 
   /**
@@ -90,7 +108,7 @@ public final class SyncOverview {
     Stream.concat(visible.stream().filter(TaskRows::isOpen), ended(visible, request.getEndedMax()))
         .forEach(task -> list.addTasks(shown(task, false)));
     called.stream()
-        .filter(entry -> maySee(caller, entry.load.getUser()))
+        .filter(entry -> entry.progress.taskId() == 0 && maySee(caller, entry.load.getUser()))
         .map(Called::shown)
         .sorted(Comparator.comparingLong(LoadTask::getStartMillis))
         .forEach(list::addTasks);

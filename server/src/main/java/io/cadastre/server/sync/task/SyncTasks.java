@@ -4,16 +4,15 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.Loads;
 import io.cadastre.server.sync.SyncService;
-import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -23,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Works off the background loads that are journaled as RUNNING, so many at a time, in the order in
- * which they were asked for. A new leader finds them in the store and goes on: directories that
- * were compared since a load was asked for are not listed again. {@link #runOnce} belongs to the
- * leader's thread; the rest may be called by any.
+ * which they were asked for. A new leader finds them in the store and resumes them. A load that its
+ * caller waits for becomes such a task once it has run for some seconds. {@link #runOnce} belongs
+ * to the leader's thread; the rest may be called by any.
  */
 public final class SyncTasks implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(SyncTasks.class);
   private static final long PERIOD_MILLIS = 100;
 
-  /** How often a load that goes on journals its counts, so that the next leader counts on. */
-  private static final long NOTE_MILLIS = 10_000;
+  /** A load that its caller waits for becomes a task after this time, to survive a failover. */
+  private static final long ADOPT_MILLIS = 5_000;
 
   private static final long LOCK_SECONDS = 10;
 
@@ -54,6 +54,10 @@ public final class SyncTasks implements LeaderTask {
   private volatile long changedIndex;
   private long lookedIndex;
   private volatile Leadership current;
+  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+
+  /** A load that its caller waits for, and the task that it may become. */
+  private record Call(Leadership leadership, Loads.Load load, PutTask task) {}
 
   /**
    * @param mostRunning loads at a time
@@ -111,12 +115,58 @@ public final class SyncTasks implements LeaderTask {
     }
     endRuns(leadership);
     beginRuns(leadership);
+    adoptCalls(leadership);
     for (Map.Entry<Long, TaskRun> run : runs.entrySet()) {
-      if (run.getValue().isDueForNote(leadership.clock().millis(), NOTE_MILLIS)) {
-        put(leadership, run.getKey(), row -> run.getValue().noted(row).build());
+      if (run.getValue()
+          .isDueForNote(leadership.clock().millis(), Loads.hasPositions(leadership))) {
+        note(leadership, run.getKey(), run.getValue());
       }
     }
     return PERIOD_MILLIS;
+  }
+
+  /** Journals how far a load is, for the next leader. */
+  private void note(Leadership leadership, long taskId, TaskRun run) throws InterruptedException {
+    List<FlatPosition> positions = Loads.hasPositions(leadership) ? run.positions() : List.of();
+    if (!positions.isEmpty()) {
+      // The next leader will not mark the directories that these positions have passed.
+      sync.flushMarks(leadership);
+    }
+    put(leadership, taskId, row -> run.noted(row, positions));
+  }
+
+  /**
+   * Has a running load journaled as a task, unless it ends soon.
+   *
+   * @param task without an id
+   */
+  void offer(Leadership leadership, Loads.Load load, PutTask task) {
+    Call call = new Call(leadership, load, task);
+    calls.add(call);
+    load.done().whenComplete((progress, failure) -> calls.remove(call));
+  }
+
+  private void adoptCalls(Leadership leadership) throws InterruptedException {
+    for (Call call : calls) {
+      if (call.leadership() == leadership
+          && leadership.clock().millis() - call.task().getStartMillis() >= ADOPT_MILLIS
+          && Loads.hasPositions(leadership)) {
+        calls.remove(call);
+        adopt(leadership, call);
+      }
+    }
+  }
+
+  private void adopt(Leadership leadership, Call call) throws InterruptedException {
+    try (LockedPaths locks = lock(leadership)) {
+      PutTask task;
+      try (AppliedView view = leadership.view()) {
+        task = call.task().toBuilder().setTaskId(TaskRows.nextId(view)).build();
+      }
+      append(leadership, List.of(Records.of(task)));
+      runs.put(task.getTaskId(), new TaskRun(task, call.load(), task.getStartMillis()));
+      call.load().progress().becameTask(task.getTaskId());
+    }
   }
 
   private void look(Leadership leadership) throws InterruptedException {
@@ -183,7 +233,7 @@ public final class SyncTasks implements LeaderTask {
       MetadataException failure = run.failure();
       if (failure != null && failure.code() == ErrorCode.NOT_LEADER) {
         // A hand-over was tried and failed: it goes on from here, as under the next leader.
-        put(leadership, entry.getKey(), row -> run.noted(row).build());
+        note(leadership, entry.getKey(), run);
       } else if (failure == null || failure.code() != ErrorCode.BUSY) {
         Optional<PutTask> row = row(leadership, entry.getKey());
         if (row.isPresent()) {
@@ -203,7 +253,7 @@ public final class SyncTasks implements LeaderTask {
 
   private void beginRuns(Leadership leadership) throws InterruptedException {
     for (PutTask task : open) {
-      if (runs.size() >= mostRunning) {
+      if (runs.values().stream().filter(run -> !run.hasCaller()).count() >= mostRunning) {
         return;
       }
       if (!runs.containsKey(task.getTaskId()) && task.getCancelledBy().isEmpty()) {
@@ -220,16 +270,7 @@ public final class SyncTasks implements LeaderTask {
     }
     PutTask task = found.get();
     try {
-      Loads.Load load =
-          sync.loads()
-              .resume(
-                  leadership,
-                  NamespacePath.of(task.getPath()),
-                  task.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
-                  task.getForce(),
-                  task.getOverrideGuard(),
-                  task.hasCounts(),
-                  new Loads.Since(task.getStartIndex(), task.getStartMillis()));
+      Loads.Load load = sync.loads().resume(leadership, task);
       runs.put(task.getTaskId(), new TaskRun(task, load, leadership.clock().millis()));
       LOG.info("A background load is running: {} of {}", task.getTaskId(), task.getPath());
     } catch (MetadataException e) {
@@ -249,7 +290,7 @@ public final class SyncTasks implements LeaderTask {
 
   private void end(Leadership leadership, PutTask task, UnaryOperator<PutTask> change)
       throws InterruptedException {
-    put(leadership, task.getTaskId(), change)
+    put(leadership, task.getTaskId(), row -> change.apply(row.toBuilder().clearPositions().build()))
         .ifPresent(
             ended -> {
               metrics.counter(MetricNames.SYNC_TASKS_ENDED, ended.getState().name()).inc();
@@ -265,12 +306,7 @@ public final class SyncTasks implements LeaderTask {
   public static Optional<PutTask> put(
       Leadership leadership, long taskId, UnaryOperator<PutTask> change)
       throws InterruptedException {
-    try (LockedPaths locks =
-        leadership
-            .locks()
-            .await(
-                LockRequest.nameLock(TaskRows.LOCK),
-                System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS))) {
+    try (LockedPaths locks = lock(leadership)) {
       Optional<PutTask> row = row(leadership, taskId).filter(TaskRows::isOpen);
       if (row.isEmpty()) {
         return row;
@@ -278,6 +314,16 @@ public final class SyncTasks implements LeaderTask {
       PutTask changed = change.apply(row.get());
       append(leadership, List.of(Records.of(changed)));
       return Optional.of(changed);
+    }
+  }
+
+  private static LockedPaths lock(Leadership leadership) throws InterruptedException {
+    try {
+      return leadership
+          .locks()
+          .await(
+              LockRequest.nameLock(TaskRows.LOCK),
+              System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS));
     } catch (ExecutionException e) {
       throw MetadataExceptions.unwrap(e);
     }

@@ -3,6 +3,8 @@ package io.cadastre.server.sync.task;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.raft.JournalWriter;
+import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.record.proto.TaskFailure;
@@ -18,10 +20,23 @@ import java.util.concurrent.CompletionException;
 final class TaskRun {
   private static final int MAX_FAILURES = 100;
 
+  /** How often the counts are journaled, so that the next leader continues them. */
+  private static final long COUNTS_MILLIS = 10_000;
+
+  /** How often changed positions are journaled. A failover repeats about this much work. */
+  private static final long POSITIONS_MILLIS = 1_000;
+
+  /** Large positions are journaled less often: at most 32 KB a second. */
+  private static final long POSITION_BYTES_PER_MILLI = 32;
+
+  private static final long MAX_POSITION_BYTES = JournalWriter.MAX_OPERATION_BYTES / 4;
+
   private final PutTask begun;
   private final SyncProgress progress;
   private final CompletableFuture<SyncProgress> done;
   private long notedMillis;
+  private List<FlatPosition> notedPositions = List.of();
+  private long notedBytes;
 
   TaskRun(PutTask begun, Loads.Load load, long nowMillis) {
     this.begun = begun;
@@ -38,18 +53,42 @@ final class TaskRun {
     return done.isDone();
   }
 
-  /** Whether it is time to journal how far it is; if so, the next time is counted from now. */
-  boolean isDueForNote(long nowMillis, long periodMillis) {
-    if (nowMillis - notedMillis < periodMillis) {
-      return false;
-    }
-    notedMillis = nowMillis;
-    return true;
+  /** Whether it began as a call, and so did not wait for its turn. */
+  boolean hasCaller() {
+    return progress.taskId() != 0;
   }
 
-  /** Of all leaders that worked on it. What one of them did twice counts twice. */
+  /** Whether it is time to journal how far it is; if so, the next time is counted from now. */
+  boolean isDueForNote(long nowMillis, boolean withPositions) {
+    long since = nowMillis - notedMillis;
+    boolean due =
+        since >= COUNTS_MILLIS
+            || (withPositions
+                && since >= Math.max(POSITIONS_MILLIS, notedBytes / POSITION_BYTES_PER_MILLI)
+                && !progress.positions().current().equals(notedPositions));
+    if (due) {
+      notedMillis = nowMillis;
+    }
+    return due;
+  }
+
+  /** The positions to journal now; none if they are too large, so that the older ones stay. */
+  List<FlatPosition> positions() {
+    notedPositions = progress.positions().current();
+    notedBytes = notedPositions.stream().mapToLong(FlatPosition::getSerializedSize).sum();
+    return notedBytes <= MAX_POSITION_BYTES ? notedPositions : List.of();
+  }
+
+  /**
+   * Of all leaders that worked on it. What one of them did twice counts twice, except the files of
+   * a flat listing.
+   */
   TaskCounts counts() {
-    return TaskRows.sum(begun.getCounts(), progress);
+    TaskCounts before = begun.getCounts();
+    long repeated =
+        begun.getPositionsList().stream().mapToLong(FlatPosition::getFilesToRepeat).sum();
+    return TaskRows.sum(
+        before.toBuilder().setFiles(Math.max(0, before.getFiles() - repeated)).build(), progress);
   }
 
   /** Failures of this and of earlier leaders, the first ones. */
@@ -66,7 +105,9 @@ final class TaskRun {
     LoadMetadataProgress now = progress.toProto().clearFailures().build();
     shown
         .setQueuedDirectories(now.getQueuedDirectories())
-        .setExpectedDirectories(now.getExpectedDirectories());
+        .setExpectedDirectories(now.getExpectedDirectories())
+        .setExpectedFiles(now.getExpectedFiles())
+        .setRetryReason(now.getRetryReason());
   }
 
   /** Why it did not come to its end, or null. */
@@ -79,8 +120,18 @@ final class TaskRun {
     }
   }
 
-  /** Puts into the row how far it is. */
-  PutTask.Builder noted(PutTask row) {
+  /**
+   * Puts into the row how far it is.
+   *
+   * @param positions empty to keep those of the row
+   */
+  PutTask noted(PutTask row, List<FlatPosition> positions) {
+    PutTask.Builder noted = counted(row);
+    return (positions.isEmpty() ? noted : noted.clearPositions().addAllPositions(positions))
+        .build();
+  }
+
+  private PutTask.Builder counted(PutTask row) {
     return row.toBuilder()
         .setCounts(counts())
         .clearFailures()
@@ -90,7 +141,7 @@ final class TaskRun {
 
   /** The row of a load that has ended. */
   PutTask ended(PutTask row, long nowMillis) {
-    PutTask.Builder ended = noted(row).setEndedMillis(nowMillis);
+    PutTask.Builder ended = counted(row).setEndedMillis(nowMillis);
     MetadataException failure = failure();
     if (failure != null) {
       return failed(ended, failure.code().name(), failure.getMessage());

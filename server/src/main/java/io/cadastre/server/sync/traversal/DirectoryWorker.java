@@ -65,7 +65,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
   public void settle() throws InterruptedException {
     settledNanos = System.nanoTime();
     writer.finish();
-    run.mark(listed, writer);
+    run.mark(listed);
     if (!unborn.isEmpty()) {
       unborn.forEach(run.queue()::add);
       unborn.clear();

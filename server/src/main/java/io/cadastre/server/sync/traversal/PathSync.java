@@ -107,7 +107,7 @@ public final class PathSync {
   /** Compares one entry. */
   private Outcome one(SyncTarget target, Known before) throws InterruptedException {
     Resolution known = before.resolution();
-    StoreLookup lookup = context.lookup(target);
+    StoreLookup lookup = context.lookupWithRetries(target);
     if (lookup instanceof StoreLookup.Unknown unknown) {
       context.fail(target.path(), unknown);
       return Outcome.UNKNOWN;
@@ -158,8 +158,8 @@ public final class PathSync {
   }
 
   /** The mount's root is there; whether it says so. */
-  private Outcome root(SyncTarget target) {
-    if (context.lookup(target) instanceof StoreLookup.Unknown unknown) {
+  private Outcome root(SyncTarget target) throws InterruptedException {
+    if (context.lookupWithRetries(target) instanceof StoreLookup.Unknown unknown) {
       context.fail(target.path(), unknown);
       return Outcome.UNKNOWN;
     }

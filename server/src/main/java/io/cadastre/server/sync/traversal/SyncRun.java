@@ -115,6 +115,22 @@ public final class SyncRun {
     return deletes;
   }
 
+  /** The state index before the first request to the store. */
+  public long beginIndex() {
+    return beginIndex;
+  }
+
+  /** The cluster time of the oldest comparison that the run relies on. */
+  public synchronized long oldestMillis() {
+    return oldestMillis;
+  }
+
+  /** The run continues one that began at this index and time; its ALL mark will say so. */
+  public synchronized void continues(long index, long millis) {
+    beginIndex = index;
+    oldestMillis = Math.min(oldestMillis, millis);
+  }
+
   /** Directories were added to the queue. */
   void found() {
     crew.found();
@@ -123,6 +139,7 @@ public final class SyncRun {
   /** The store as a whole seems not to be well: nothing is deleted. */
   public void distrust() {
     trusted = false;
+    context.retries().stop();
   }
 
   public boolean isTrusted() {
@@ -217,6 +234,9 @@ public final class SyncRun {
       beginIndex = index;
       synchronized (this) {
         oldestMillis = millis;
+      }
+      if (context.progress().positions().earlier(target.mount().mountId()).isPresent()) {
+        context.retries().allow();
       }
       PathSync.Outcome outcome =
           fresh.insideOnly() && isFreshItself()
@@ -326,7 +346,7 @@ public final class SyncRun {
     }
     finishDeletes();
     synchronized (withDeletes) {
-      mark(withDeletes, writer);
+      mark(withDeletes);
     }
     if (depth == SyncDepth.ALL
         && trusted
@@ -354,10 +374,10 @@ public final class SyncRun {
   }
 
   /** Marks directories whose decisions are all applied, and forgets them. */
-  public void mark(Deque<DirectorySync.Listed> listed, SyncWriter writer) {
+  public void mark(Deque<DirectorySync.Listed> listed) {
     if (!context.how().dryRun()) {
       for (DirectorySync.Listed directory : listed) {
-        if (writer.isSettled(directory.id()) && stands(directory)) {
+        if (!context.unsettled().contains(directory.id()) && stands(directory)) {
           markLoaded(
               directory.id(),
               PutSyncMark.Depth.CHILDREN,

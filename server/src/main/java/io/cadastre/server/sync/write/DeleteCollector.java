@@ -176,7 +176,7 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /** An empty root that nothing explains says nothing about a path below it either. */
-  private boolean heldByEmptyRoot() {
+  private boolean heldByEmptyRoot() throws InterruptedException {
     if (!context.isListedEmpty(target.at(mount.path()))) {
       return false;
     }
@@ -223,7 +223,8 @@ public final class DeleteCollector implements AutoCloseable {
       // Of what was known before: what this run has found elsewhere does not make up for it.
       long all =
           EntryCounter.ofMount(view, context.resolver(), context.caller(), mount.path())
-              - context.progress().created.sum();
+              - context.progress().created.sum()
+              - context.progress().positions().createdEarlier(mount.mountId());
       return entries > context.settings().guardShare() * all;
     }
   }

@@ -31,7 +31,7 @@ class DeleteSpillTest {
 
   private DeleteSpill spill(int inMemory, long mostBytes) {
     return new DeleteSpill(
-        ROOT, new SyncSettings(100, 1, 1, 1, inMemory, mostBytes, directory, 1, 100, 1));
+        ROOT, new SyncSettings(100, 1, 1, 1, inMemory, mostBytes, directory, 1, 100, 1, 0));
   }
 
   private static SyncWriter.Pending delete(int i) {

@@ -35,7 +35,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The load of greedy-caller. Its listings stop reading after their first bytes, and start again
  * whenever they are refused or disconnected. Its busy connections send their next request as soon
- * as the last one is answered: one in a hundred counts a large directory, one in ten creates
+ * as the last one is answered: one in a hundred scans a large directory, one in ten creates
  * directories, and the others stat. Over gRPC, their frames together exceed the master's limit of
  * calls.
  *
@@ -163,7 +163,7 @@ public final class GreedyUser {
         CallRequest.Builder call = frame.addCallsBuilder().setCallId(++sent);
         switch (work) {
           case STAT -> call.setGetStatus(GetStatus.newBuilder().setPath(ModestUser.SMALL));
-          case COUNT -> call.setCount(Count.newBuilder().setPath(ModestUser.LARGE));
+          case COUNT -> call.setCount(Count.newBuilder().setPath(ModestUser.LARGE).setLargest(1));
           case MKDIR ->
               call.setCreateDirectory(CreateDirectory.newBuilder().setPath(newDirectory()))
                   .setAckedBelow(received + 1)
@@ -231,7 +231,7 @@ public final class GreedyUser {
       for (long i = 0; ; i++) {
         switch (work) {
           case STAT -> send(socket, "GET /v1/status?path=" + ModestUser.SMALL, "");
-          case COUNT -> send(socket, "GET /v1/count?path=" + ModestUser.LARGE, "");
+          case COUNT -> send(socket, "GET /v1/count?largest=1&path=" + ModestUser.LARGE, "");
           case MKDIR -> send(socket, "POST /v1/mkdir", "{\"path\":\"" + newDirectory() + "\"}");
         }
         (isSuccess(in) ? answered : refused).increment();

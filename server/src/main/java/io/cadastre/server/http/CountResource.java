@@ -22,6 +22,7 @@ record CountResource(ApiCalls calls) implements Route.Resource {
             .setSync(ReadFields.sync(exchange))
             .setLargest(LargestEntries.checkLimit(arguments.number("largest").orElse(0L)))
             .setSkipUnreadable(arguments.flag("skipUnreadable"))
+            .setSkipSync(arguments.flag("skipSync"))
             .build();
     calls.read(
         exchange,

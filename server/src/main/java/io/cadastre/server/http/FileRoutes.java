@@ -114,7 +114,12 @@ final class FileRoutes {
                     "skipUnreadable",
                     Field.Type.FLAG,
                     "Leaves out the contents of directories below the path that the caller may not"
-                        + " list, instead of failing.")),
+                        + " list, instead of failing."),
+                optional(
+                    "skipSync",
+                    Field.Type.FLAG,
+                    "Counts what is loaded without any request to a store, even if the subtree is"
+                        + " due or invalidated.")),
             new CountResource(calls))
         .returns(FileSchemas.COUNT)
         .example(

@@ -94,34 +94,36 @@ public final class NamespaceReads {
   CompletableFuture<CallResponse.Builder> count(Call call) {
     Count request = call.request().getCount();
     LargestEntries.checkLimit(Integer.toUnsignedLong(request.getLargest()));
+    NamespacePath path = NamespacePath.of(request.getPath());
     ReadNeed need =
-        need(call, NamespacePath.of(request.getPath()), SyncDepth.ALL, request.getSync());
+        request.getSkipSync() ? ofState(call) : need(call, path, SyncDepth.ALL, request.getSync());
     return replica
         .ready(need, leaderships::require)
         .thenCompose(
             pass ->
-                countByLookup(need, pass, call)
+                countByLookup(need, pass, path, call)
                     .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> countByWalk(need, pass, call)));
+                    .orElseGet(() -> countByWalk(need, pass, path, call)));
   }
 
-  private Optional<CallResponse.Builder> countByLookup(ReadNeed need, ReadPass pass, Call call) {
+  private Optional<CallResponse.Builder> countByLookup(
+      ReadNeed need, ReadPass pass, NamespacePath path, Call call) {
     if (call.request().getCount().getLargest() > 0) {
       return Optional.empty();
     }
     try (AppliedView view = replica.view(need.recency())) {
       return new ReadableTotals(view, call.caller())
-          .count(inode(view, pass, need.path(), call.caller()))
+          .count(inode(view, pass, path, call.caller()))
           .map(count -> CallResponse.newBuilder().setCount(count).setServed(served(view, pass)));
     }
   }
 
   private CompletableFuture<CallResponse.Builder> countByWalk(
-      ReadNeed need, ReadPass pass, Call call) {
+      ReadNeed need, ReadPass pass, NamespacePath path, Call call) {
     Caller caller = call.caller();
     Reader walk =
         (view, unused) -> {
-          InodeBody top = inode(view, pass, need.path(), caller);
+          InodeBody top = inode(view, pass, path, caller);
           SubtreeCounter counter =
               new SubtreeCounter(
                   view, call.request().getCount(), top, caller, call.deadlineNanos());

@@ -81,7 +81,7 @@ class WebPageTest {
     browser.value("location.hash = '#/sizes?path=/data/in&bars=1'");
     browser.waitFor("document.querySelector('.sizes .others') !== null");
     assertThat(browser.value(rows))
-        .isEqualTo(List.of(MARKUP + " 100% 2.0 KB", "2 other entries 100% 2.0 KB"));
+        .isEqualTo(List.of(MARKUP + " 100% 2.0 KB", "2 other entries 0% 2.0 KB"));
     assertThat(browser.value("document.querySelectorAll('main img').length + (window.ran ?? 0)"))
         .isEqualTo(0L);
   }

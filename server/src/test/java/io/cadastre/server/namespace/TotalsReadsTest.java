@@ -24,6 +24,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.Lookups;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -154,6 +155,16 @@ class TotalsReadsTest {
 
       assertThat(bob.count("/count").value()).isEqualTo(count(106, 100, 2 * 1225));
       assertThat(bob.count("/count/db/table/day=7/part-0").value()).isEqualTo(count(0, 1, 7));
+    }
+
+    @Test
+    void aCountWithoutSyncSendsNoRequestToTheStore() {
+      MemoryStore store = mountLake("/unsynced", false);
+      long listings = store.requests(StoreOperation.LIST);
+
+      assertThat(get("bob", "count?path=/unsynced&largest=1&skipSync&syncInterval=0").body())
+          .contains("\"files\":0");
+      assertThat(store.requests(StoreOperation.LIST)).isEqualTo(listings);
     }
 
     /** Each mode refuses one class of users only. */

@@ -15,6 +15,8 @@ import java.util.Optional;
 
 /** Looks at everything between two steps. Used by the run's thread. */
 final class AtRest {
+  private static final long POLL_NANOS = 500_000_000;
+
   private final World world;
   private final Faults faults;
   private final Reads reads;
@@ -68,16 +70,23 @@ final class AtRest {
     }
   }
 
-  /** The replicas are equal, so one of them is enough. */
-  private void checkTotals() {
-    world
-        .cluster
-        .askLeader(master -> master.look(AtRest::wrongTotals).flatMap(wrong -> wrong))
-        .ifPresent(
-            wrong -> {
-              world.history.note("   totals compared");
-              world.invariants.check(Invariant.TOTALS, wrong.isEmpty(), wrong.toString());
-            });
+  /** Every run ends with correct totals, even if it began at an earlier format level. */
+  void awaitTotals() {
+    long giveUp = System.nanoTime() + World.PATIENCE_NANOS;
+    while (!checkTotals()) {
+      world.invariants.check(
+          Invariant.TOTALS, System.nanoTime() - giveUp < 0, "the count did not finish");
+      world.scheduler.sleep(POLL_NANOS);
+    }
+  }
+
+  /** Checks the leader, because the replicas are equal. Returns whether it has totals. */
+  private boolean checkTotals() {
+    Optional<List<String>> wrong =
+        world.cluster.askLeader(master -> master.look(AtRest::wrongTotals).flatMap(found -> found));
+    wrong.ifPresent(
+        found -> world.invariants.check(Invariant.TOTALS, found.isEmpty(), found.toString()));
+    return wrong.isPresent();
   }
 
   /** Empty until a cluster that began at an earlier format level has its totals. */

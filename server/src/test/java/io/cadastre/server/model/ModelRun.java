@@ -16,6 +16,7 @@ final class ModelRun implements AutoCloseable {
   private static final int STEPS_BETWEEN_CHECKS = 200;
   private static final int OBSERVED_PERCENT = 15;
   private static final long LATE_SYNC_NANOS = 1_000_000_000;
+  private static final Fault UPGRADE_ALL = new Fault(Fault.Kind.KILL_ALL, 0, 0, 0);
 
   private final Scenario scenario;
   private final World world;
@@ -67,7 +68,8 @@ final class ModelRun implements AutoCloseable {
     try {
       world.mountStores();
       for (Step step : scenario.steps()) {
-        Fault fault = scenario.faults().get(number);
+        boolean upgrade = world.upgrades && number == scenario.steps().size() / 2;
+        Fault fault = upgrade ? UPGRADE_ALL : scenario.faults().get(number);
         if (fault != null) {
           faults.begin(fault);
         }
@@ -84,6 +86,7 @@ final class ModelRun implements AutoCloseable {
       }
       rest.checkTree();
       rest.check();
+      rest.awaitTotals();
       return Optional.empty();
     } catch (AssertionError | RuntimeException e) {
       world.history.note("FAILED at step " + number + ": " + e);

@@ -58,6 +58,9 @@ final class World implements AutoCloseable {
   /** Directories that were moved since the marks were read: an invalidation goes with them. */
   private final Set<Long> moved = new HashSet<>();
 
+  /** Whether the masters begin at the previous format level. */
+  final boolean upgrades;
+
   /** In which this step began; unknown if a fault was under way then. */
   long term = AbsentPaths.UNKNOWN_TERM;
 
@@ -77,7 +80,7 @@ final class World implements AutoCloseable {
       stores.put(store, MemoryStore.named(name).clock(() -> store.nowMillis));
     }
     stores.values().forEach(storeFaults::reset);
-    boolean upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
+    this.upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
     this.cluster =
         new SimulatedCluster(
             scheduler, network, directory, bug, FormatVersion.LEVEL - (upgrades ? 1 : 0));

@@ -66,6 +66,7 @@ public final class Reclaimer implements LeaderTask {
         return IDLE_MILLIS;
       }
     }
+    leadership.awaitCapacity();
     Journaling.append(leadership, step.records());
     position = new Position(leadership, step.next(), UNKNOWN);
     reclaimed.mark(step.entries());

@@ -76,6 +76,7 @@ public final class TotalsCounter implements LeaderTask {
       counted = view.uncounted().countedRows();
     }
     logProgress(leadership.term(), counted);
+    leadership.awaitCapacity();
     long start = time.nanoTime();
     Journaling.append(leadership, Records.countRows(STEP_ROWS, STEP_DIRECTORIES));
     long stepMillis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - start);

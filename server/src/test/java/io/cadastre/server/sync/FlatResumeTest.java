@@ -128,9 +128,13 @@ class FlatResumeTest {
 
   /** Lets the leader journal how far the load is when the store begins to fail. */
   private void journalPosition(long id) {
+    journalAfter(id, Duration.ofSeconds(1));
+  }
+
+  private void journalAfter(long id, Duration period) {
     awaitOutage(id);
     PutTask before = row(id);
-    time.advance(Duration.ofSeconds(10));
+    time.advance(period);
     await(() -> !TaskRows.isOpen(before) || !row(id).equals(before));
   }
 
@@ -266,16 +270,18 @@ class FlatResumeTest {
   }
 
   @Test
-  void aDirectoryThatLeftTheNamespaceMeanwhileIsLoadedAgain() {
-    partitions(0, 25);
-    sync.store.setPageEntries(2);
+  void onlyADirectoryThatLeftTheNamespaceMeanwhileIsListedAgain() {
+    partitions(0, 150);
     sync.start(MountOptions.DEFAULT.withWritable(true));
-    long id = start("/m", ALL, 150);
+    long id = start("/m", ALL, 200);
     journalPosition(id);
-    sync.client.delete("/m/t0", DeleteOptions.DEFAULT.withRecursive(true).withUnchecked(true));
-    partitions(0, 25);
+    String open = row(id).getPositions(0).getDirectories(1).getKey().replace("/", "");
+    sync.client.delete("/m/" + open, DeleteOptions.DEFAULT.withRecursive(true).withUnchecked(true));
+    partitions(0, 150);
     finish(id);
-    assertThat(known(sync, "/m")).hasSize(526);
+    assertThat(known(sync, "/m")).hasSize(3_156);
+    assertThat(marks(sync, "/m")).noneMatch(line -> line.endsWith("none none"));
+    assertThat(pagesServed.get()).isLessThan(430);
   }
 
   @Test
@@ -285,7 +291,7 @@ class FlatResumeTest {
     sync.start();
     long descents = sync.store.requests(StoreOperation.LIST);
     long id = start("/m", ALL, 20);
-    journalPosition(id);
+    journalAfter(id, Duration.ofSeconds(10));
     assertThat(row(id).getPositionsList()).isEmpty();
     assertThat(finish(id).getState()).isEqualTo("DONE");
     assertThat(sync.store.requests(StoreOperation.LIST)).isGreaterThan(descents);
@@ -311,7 +317,7 @@ class FlatResumeTest {
   @Test
   void aCallerKeepsWaitingWhileTheNextLeaderResumesItsLoad() {
     CompletableFuture<LoadMetadataProgress> call = longCall();
-    journalPosition(1);
+    journalAfter(1, Duration.ofSeconds(10));
     finish(1);
     assertThat(call.join().getFinished()).isTrue();
     assertThat(call.join().getTaskId()).isEqualTo(1);

@@ -132,10 +132,11 @@ class FlatSyncTest {
   }
 
   @Test
-  void aRecursiveListingAtIntervalZeroIsFlatToo() {
+  void aRecursiveListingAtIntervalZeroIsFlatAndRetriesAPageToo() {
     files("d", 0, 30);
     sync.start();
     long listedByTheMount = sync.store.requests(StoreOperation.LIST);
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).call(2).times(1).fail(Kind.UNKNOWN);
     List<String> names = new ArrayList<>();
     try (ListStream pages =
         sync.client.list("/m", ListOptions.DEFAULT.withRecursive(true).withRead(AT_ONCE))) {

@@ -12,6 +12,7 @@ import io.cadastre.server.sync.traversal.Seen;
 import io.cadastre.server.sync.traversal.SyncRun;
 import io.cadastre.server.sync.write.PlaceCheck;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -63,26 +64,25 @@ final class FlatProgress {
     if (position.getTopId() != topId || !isValid(context, run.target(), position)) {
       return Optional.empty();
     }
-    List<KeyRange> ranges =
-        position.getRemainingList().stream()
-            .map(range -> new KeyRange(range.getAfter(), range.hasEnd() ? range.getEnd() : null))
-            .toList();
+    List<KeyRange> ranges = new ArrayList<>();
+    for (FlatPosition.Range range : position.getRemainingList()) {
+      ranges.add(new KeyRange(range.getAfter(), range.hasEnd() ? range.getEnd() : null));
+    }
     List<String> keys =
         position.getDirectoriesList().stream().map(FlatPosition.Directory::getKey).toList();
     CutDirectories cuts = new CutDirectories(context, run.target(), topId, keys);
     for (FlatPosition.Directory directory : position.getDirectoriesList()) {
       CutDirectory cut = cuts.at(directory.getKey());
-      if (directory.getFoundId() != 0) {
-        if (cut.knownId() != directory.getFoundId()) {
-          // It was removed or replaced, and the entries that were loaded into it are gone.
-          return Optional.empty();
-        }
+      if (directory.getFoundId() == cut.knownId()) {
         cut.foundEarlier();
+      } else if (directory.getFoundId() != 0) {
+        // It was removed, renamed or replaced, with the entries that were loaded into it.
+        ranges.add(KeyRange.around(cut.key()));
       }
       cut.asked(position.getBeginIndex(), position.getBeginMillis());
     }
     run.continues(position.getBeginIndex(), position.getBeginMillis());
-    return Optional.of(new FlatProgress(context, run, cuts, ranges));
+    return Optional.of(new FlatProgress(context, run, cuts, KeyRange.union(ranges)));
   }
 
   private static boolean isValid(SyncContext context, SyncTarget top, FlatPosition position) {

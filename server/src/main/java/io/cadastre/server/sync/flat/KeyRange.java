@@ -2,6 +2,7 @@ package io.cadastre.server.sync.flat;
 
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -21,6 +22,32 @@ record KeyRange(String startAfter, String endAt) {
     }
     ranges.add(new KeyRange(from, null));
     return ranges;
+  }
+
+  /**
+   * A range with all keys of a directory, whose ends are in that directory's parent.
+   *
+   * @param directoryKey ends with a slash
+   */
+  static KeyRange around(String directoryKey) {
+    String name = directoryKey.substring(0, directoryKey.length() - 1);
+    return new KeyRange(name, name + (char) ('/' + 1));
+  }
+
+  /** The same keys in ascending order, with overlapping ranges merged. */
+  static List<KeyRange> union(List<KeyRange> ranges) {
+    List<KeyRange> sorted = new ArrayList<>(ranges);
+    sorted.sort(Comparator.comparing(KeyRange::startAfter, NamespacePath::compareNames));
+    List<KeyRange> merged = new ArrayList<>();
+    for (KeyRange next : sorted) {
+      KeyRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
+      if (last == null || last.isBehind(next.startAfter) || next.startAfter.equals(last.endAt)) {
+        merged.add(next);
+      } else if (next.endAt == null || last.isBehind(next.endAt)) {
+        merged.set(merged.size() - 1, new KeyRange(last.startAfter, next.endAt));
+      }
+    }
+    return merged;
   }
 
   boolean isBehind(String key) {

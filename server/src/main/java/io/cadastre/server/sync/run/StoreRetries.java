@@ -9,6 +9,7 @@ import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class StoreRetries {
   private final long deadlineNanos;
   private final Counter retried;
   private final AtomicBoolean logged = new AtomicBoolean();
+  private final AtomicInteger failing = new AtomicInteger();
   private volatile long timeoutNanos;
   private volatile boolean stopped;
 
@@ -113,7 +115,9 @@ public final class StoreRetries {
     public void reset() {
       if (failure != null) {
         failure = null;
-        progress.retrying("");
+        if (failing.decrementAndGet() == 0) {
+          progress.retrying("");
+        }
       }
     }
 
@@ -137,6 +141,9 @@ public final class StoreRetries {
       }
       if (logged.compareAndSet(false, true)) {
         LOG.warn("The sync of {} is retrying requests: {}", target.path(), cause.getMessage());
+      }
+      if (failure == null) {
+        failing.incrementAndGet();
       }
       failure = cause;
       retried.inc();

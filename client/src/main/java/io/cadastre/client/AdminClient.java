@@ -24,6 +24,7 @@ import io.cadastre.core.api.proto.StateHashRequest;
 import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.api.proto.TransferRequest;
 import io.cadastre.core.api.proto.TransferResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -96,10 +97,21 @@ public final class AdminClient {
 
   /** Waits again for the running check at this state index. A new leader starts a new check. */
   public CheckStateResult resumeCheck(long stateIndex) {
+    return followCheck(stateIndex, Duration.ZERO);
+  }
+
+  /**
+   * As {@link #resumeCheck}, but returns the progress of a running check after the given time.
+   *
+   * @param stateIndex 0 starts a new check
+   * @param period zero waits for the call's timeout, as masters of older releases always do
+   */
+  public CheckStateResult followCheck(long stateIndex, Duration period) {
     CheckStateRequest request =
         CheckStateRequest.newBuilder()
             .setTimeoutMillis(timeoutMillis())
             .setResumeIndex(stateIndex)
+            .setProgressMillis((int) Math.min(Integer.MAX_VALUE, period.toMillis()))
             .build();
     return calls.atLeader(
         AdminServiceGrpc.getCheckStateMethod(),

@@ -44,8 +44,9 @@ public final class KilledBackupsCheck extends Proof {
 
   /** As in docs/operating/backup.md. */
   private static final String BY_HAND =
-      "jq -r '.chunks[].id' backups/%s/*.json"
-          + " | while read c; do lz4 -dc chunks/$c; done | sha256sum | cut -d ' ' -f 1";
+      "jq -r '.chunkLists[] | \"chunks2/\\(.id[:2])/\\(.id)\"' backups/%s/*.json"
+          + " | xargs jq -r '.chunks[] | \"chunks2/\\(.id[:2])/\\(.id)\"'"
+          + " | xargs -n 1 lz4 -dc | sha256sum | cut -d ' ' -f 1";
 
   private final Path place;
   private final Random random = new Random(11);

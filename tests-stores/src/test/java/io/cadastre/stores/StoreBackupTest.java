@@ -79,7 +79,7 @@ class StoreBackupTest {
       Said listed = run(options, "journal", "backups", uri);
       assertThat(listed.out()).contains("UNREADABLE").doesNotContain("BROKEN");
       assertThat(listed.exit()).isEqualTo(5);
-      for (String part : List.of("/chunks/", "/log/")) {
+      for (String part : List.of("/chunks2/", "/log/")) {
         proxy.clear();
         proxy.on(request -> request.target().replaceFirst("\\?.*", "").contains(part)).busy();
         run(options, "journal", "restore", "--from", uri, "--to-end", "--verify-only")

@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 
 /**
  * What a backup costs the writers of a running cluster, and how fast a stopped master is backed up
- * and restored, beside one thread that only reads and hashes, or only writes RocksDB's files.
+ * and restored, beside only reading and hashing, and one thread that only writes RocksDB's files.
  */
 @Command(name = "backup-rates")
 public final class BackupRatesProof extends Proof {

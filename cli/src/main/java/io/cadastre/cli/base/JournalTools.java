@@ -60,7 +60,7 @@ public interface JournalTools {
   }
 
   /** Checks checksums, continuity and the store against the log. */
-  Verification verify(Path storageDir);
+  Verification verify(Path storageDir, Consumer<String> progress);
 
   /** Names and figures: first and last index, bytes, snapshots, store rows, ... in order. */
   Figures stat(Path storageDir);

@@ -12,6 +12,7 @@ import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.json.Json;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Option;
           + " is damage."
     })
 final class JournalVerifyCommand extends CliCommand {
+  private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(3);
+
   @Option(names = "--dir", paramLabel = "DIR", description = "Storage directory to check.")
   private Path dir;
 
@@ -38,15 +41,15 @@ final class JournalVerifyCommand extends CliCommand {
   private ExitCodes online() {
     var address = new ClusterLocator(context().options(), context().environment()).locate();
     try (MetadataClient client = ClientFactory.open(context(), address)) {
-      CheckStateResult result = client.admin().checkState();
+      CheckStateResult result = client.admin().followCheck(0, PROGRESS_PERIOD);
       while (result.getRunning()) {
         output()
             .progressAnywhere(
                 "hashing: "
                     + result.getMembersList().stream()
-                        .map(one -> one.getNode() + " " + SizeText.count(one.getRows()) + " rows")
+                        .map(JournalVerifyCommand::progress)
                         .collect(Collectors.joining(", ")));
-        result = client.admin().resumeCheck(result.getIndex());
+        result = client.admin().followCheck(result.getIndex(), PROGRESS_PERIOD);
       }
       output().clearProgress();
       print(result);
@@ -56,6 +59,15 @@ final class JournalVerifyCommand extends CliCommand {
         default -> ExitCodes.PARTIAL;
       };
     }
+  }
+
+  private static String progress(StateHashResult member) {
+    long expected = member.getExpectedRows();
+    return member.getNode()
+        + " "
+        + SizeText.count(member.getRows())
+        + " rows"
+        + (expected > member.getRows() ? " of about " + SizeText.count(expected) : "");
   }
 
   private void print(CheckStateResult result) {
@@ -94,7 +106,9 @@ final class JournalVerifyCommand extends CliCommand {
   }
 
   private ExitCodes offline(Path storage) {
-    JournalTools.Verification result = context().journalTools().verify(storage);
+    JournalTools.Verification result =
+        context().journalTools().verify(storage, output()::progressAnywhere);
+    output().clearProgress();
     if (json()) {
       output()
           .json(

@@ -56,7 +56,12 @@ final class OnlineBackup {
       if (status.getState().equals("WAITING") && check.isCompletedExceptionally()) {
         throw failure(check);
       }
-      if (status.getRows() > 0) {
+      if (status.getRows() > 0 && status.getRows() == status.getExpectedRows()) {
+        progress.accept(
+            "saved "
+                + SizeText.count(status.getRows())
+                + " rows; waiting for the masters to confirm the state hash");
+      } else if (status.getRows() > 0) {
         progress.accept(
             "saving at "
                 + status.getNode()

@@ -68,8 +68,8 @@ abstract class MemberChangeCommand extends ClusterCommand {
         return;
       }
       long now = System.nanoTime();
-      // What follows the percentage explains a standstill, and may change without any progress.
-      String reached = reason.replaceFirst("%.*", "");
+      // A sentence after a percentage explains a standstill, and may change without any progress.
+      String reached = reason.replaceFirst("%\\)?([:.].*)?$", "");
       if (!reached.equals(stage)) {
         stage = reached;
         changedNanos = now;

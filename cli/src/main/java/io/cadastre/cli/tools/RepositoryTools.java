@@ -28,10 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -71,7 +69,7 @@ final class RepositoryTools implements BackupTools {
     lines.add(
         SizeText.human(manifest.bytes())
             + " in "
-            + SizeText.count(manifest.chunks().size())
+            + SizeText.count(manifest.chunkCount())
             + " chunks, "
             + SizeText.count(result.newChunks())
             + " of them new ("
@@ -123,29 +121,29 @@ final class RepositoryTools implements BackupTools {
         .put("epoch", source.epoch())
         .put("node", source.node())
         .put("release", source.release())
+        .put("format", manifest.format())
         .put("stateIndex", source.stateIndex())
         .time("clusterTime", source.clusterMillis())
         .put("rows", manifest.hash().rows())
         .put("stateHash", manifest.hash().hash())
         .put("bytes", manifest.bytes())
-        .put("chunks", manifest.chunks().size());
+        .put("chunks", manifest.chunkCount());
   }
 
   @Override
   public List<Listed> list(Place repository) {
-    Set<String> known = new HashSet<>();
     List<Listed> all = new ArrayList<>();
     try (RepositoryFiles files = open(repository)) {
-      new Repository(files).forEach(backup -> all.add(listed(backup, known)));
+      new Repository(files).forEachWithNewBytes((backup, fresh) -> all.add(listed(backup, fresh)));
     }
     all.sort(Comparator.comparing(backup -> backup.cells().get(0)));
     return all;
   }
 
   /**
-   * @param known chunks of earlier backups; this one's are added
+   * @param fresh bytes that no earlier backup shares
    */
-  private static Listed listed(Backup backup, Set<String> known) {
+  private static Listed listed(Backup backup, long fresh) {
     Manifest manifest = backup.manifest();
     String state = backup.state().name();
     if (manifest == null) {
@@ -159,11 +157,6 @@ final class RepositoryTools implements BackupTools {
               .put("state", state)
               .put("problem", backup.problem()));
     }
-    long fresh =
-        manifest.chunks().stream()
-            .filter(chunk -> known.add(backup.folder() + chunk.id()))
-            .mapToLong(Manifest.Chunk::bytes)
-            .sum();
     return new Listed(
         List.of(
             backup.id(),

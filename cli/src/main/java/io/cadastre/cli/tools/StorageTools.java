@@ -50,8 +50,12 @@ public final class StorageTools implements JournalTools {
   }
 
   @Override
-  public Verification verify(Path storageDir) {
-    VerifyReport report = local("check", storageDir, () -> JournalVerify.verify(storageDir));
+  public Verification verify(Path storageDir, Consumer<String> progress) {
+    VerifyReport report =
+        local(
+            "check",
+            storageDir,
+            () -> JournalVerify.verify(storageDir, new ProgressText(progress)));
     List<String> problems = new ArrayList<>();
     report
         .findings()

@@ -50,6 +50,8 @@ public interface RaftKeys {
           .defaultValue("256MB")
           .doc(
               "The maximum size of the log that is retained for unreachable members. A member"
-                  + " that needs more catches up by a snapshot transfer. A master reads the whole"
+                  + " that needs more catches up by a snapshot transfer. If this key is not"
+                  + " set, the size grows to a tenth of the inode store, as far as the disk has room."
+                  + " A master reads the whole"
                   + " retained log at each start.");
 }

@@ -78,15 +78,21 @@ public record Backup(
         + chunk.family().storedName();
   }
 
+  /** Identifies it within its repository. */
+  String key() {
+    return folder + id;
+  }
+
   static String directory(String folder, String id) {
     return folder + Repository.BACKUPS + "/" + id;
   }
 
   String chunkFile(Manifest.Chunk chunk) {
-    return chunkFile(folder, chunk.id());
+    return file(chunk.id());
   }
 
-  static String chunkFile(String folder, String chunk) {
-    return folder + Repository.CHUNKS + "/" + chunk;
+  /** The path of one of its chunks or chunk lists. */
+  String file(String hash) {
+    return ChunkFiles.path(folder, manifest.format(), hash);
   }
 }

@@ -6,18 +6,18 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.snapshot.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * One listing of the backups and chunks of one Raft group. Manifests are large, so they are read
- * one at a time and not kept. Used by one thread.
+ * One listing of the backups and chunks of one Raft group. Manifests and chunk lists are large, so
+ * they are read one at a time and not kept. Used by one thread.
  *
  * <p>The order of the requests matters. A writer creates the manifest last and pruning deletes it
  * first. So manifests are listed before the chunks and read after them, and a backup that is
@@ -29,7 +29,7 @@ final class BackupFolder {
   private final RepositoryFiles files;
   private final String folder;
   private final NavigableMap<String, RepositoryFiles.Entry> manifests = new TreeMap<>();
-  private final Map<String, RepositoryFiles.Entry> chunks;
+  private final FileSet chunks = new FileSet();
 
   /**
    * Lists the folder.
@@ -42,9 +42,8 @@ final class BackupFolder {
     for (String id : directories(files, folder)) {
       manifestFile(files, folder, id).ifPresent(file -> manifests.put(id, file));
     }
-    this.chunks = new HashMap<>();
-    if (!manifests.isEmpty()) {
-      files.list(folder + Repository.CHUNKS).forEach(chunk -> chunks.put(chunk.name(), chunk));
+    for (int format = 1; format <= Manifest.FORMAT && !manifests.isEmpty(); format++) {
+      ChunkFiles.addAll(files, folder, format, chunks);
     }
   }
 
@@ -68,29 +67,56 @@ final class BackupFolder {
     return manifests.navigableKeySet();
   }
 
-  /** The files in {@code chunks/}, by name; none if the folder has no backup. */
-  Map<String, RepositoryFiles.Entry> chunks() {
-    return chunks;
+  /** Reads a listed backup's manifest, and checks nothing else; empty if it was deleted. */
+  Optional<Backup> unchecked(String id) {
+    return read(files, folder, id, manifests.get(id));
   }
 
-  /** Reads a listed backup and checks that its chunks are listed; empty if it was deleted. */
-  Optional<Backup> backup(String id) {
-    return read(files, folder, id, manifests.get(id))
-        .map(backup -> backup.isWhole() ? checked(backup) : backup);
-  }
-
-  private Backup checked(Backup backup) {
-    for (Manifest.Chunk chunk : backup.manifest().chunks()) {
-      RepositoryFiles.Entry file = chunks.get(chunk.id());
-      if (file == null || file.bytes() != chunk.bytes()) {
-        String what =
-            file == null
-                ? "is missing"
-                : "has " + file.bytes() + " bytes instead of " + chunk.bytes();
-        return backup.but(Backup.State.BROKEN, backup.damage(files, chunk, what));
-      }
+  /**
+   * Checks that the chunks of a backup are listed.
+   *
+   * @param visitor gets each chunk of the backup, also after one was found missing
+   * @return the backup in its true state; without a manifest if not all of its chunks are known;
+   *     empty if it was deleted
+   * @throws IOException if a listing fails
+   */
+  Optional<Backup> check(Backup backup, Consumer<Manifest.Chunk> visitor) throws IOException {
+    if (backup.manifest() == null) {
+      return Optional.of(backup);
     }
-    return backup;
+    Manifest.Chunk missing = null;
+    try {
+      ChunkCursor cursor = new ChunkCursor(files, backup);
+      while (cursor.hasNext()) {
+        Manifest.Chunk chunk = cursor.next();
+        visitor.accept(chunk);
+        if (missing == null && !chunks.contains(backup.chunkFile(chunk), chunk.bytes())) {
+          missing = chunk;
+        }
+      }
+    } catch (Manifest.NewerException e) {
+      return unknown(backup, Backup.State.NEWER, madeBy(e.getMessage()));
+    } catch (ChunkCursor.DamagedListException e) {
+      boolean isPruned = manifestFile(files, folder, backup.id()).isEmpty();
+      return isPruned ? Optional.empty() : unknown(backup, Backup.State.BROKEN, e.getMessage());
+    } catch (IOException e) {
+      return unknown(
+          backup, Backup.State.UNREADABLE, "a chunk list cannot be read: " + IoErrors.text(e));
+    }
+    return Optional.of(missing == null || !backup.isWhole() ? backup : lacking(backup, missing));
+  }
+
+  private Optional<Backup> unknown(Backup backup, Backup.State state, String problem) {
+    return Optional.of(new Backup(folder, backup.clusterId(), backup.id(), null, state, problem));
+  }
+
+  private Backup lacking(Backup backup, Manifest.Chunk chunk) throws IOException {
+    OptionalLong size = ChunkFiles.size(files, backup.chunkFile(chunk));
+    String what =
+        size.orElse(chunk.bytes()) == chunk.bytes()
+            ? "is missing"
+            : "has " + size.getAsLong() + " bytes instead of " + chunk.bytes();
+    return backup.but(Backup.State.BROKEN, backup.damage(files, chunk, what));
   }
 
   /** Reads one backup without checking its chunks; empty if it has no manifest. */
@@ -121,7 +147,7 @@ final class BackupFolder {
   }
 
   private static Backup parse(Backup unread, String name, byte[] content) {
-    if (!name.equals(Sha256.hex(Sha256.digest().digest(content)) + ".json")) {
+    if (!name.equals(Sha256.of(content) + ".json")) {
       throw new IllegalArgumentException("its SHA-256 does not match its name");
     }
     Manifest manifest = Manifest.of(new String(content, StandardCharsets.UTF_8));

@@ -4,28 +4,44 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.snapshot.Sha256;
 import io.cadastre.journal.snapshot.StateHash;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.RocksInodeLoader;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads all of a backup: to check it, or to make an inode store of it. For one thread. */
 public final class BackupReader {
-  /** Rows of one file of the store. */
-  private static final long FILE_BYTES = 64L << 20;
+  /**
+   * Bounds of the rows, unpacked, in one file of the restored store. A billion rows give about 450
+   * files, and a small backup still gives each thread several.
+   */
+  private static final long MIN_FILE_BYTES = 64L << 20;
 
-  private static final int MAX_THREADS = 4;
+  private static final long MAX_FILE_BYTES = 512L << 20;
+  private static final int FILES = 64;
 
+  /** Even with fewer cores, so many threads are needed to hide the latency of a store. */
+  private static final int MIN_THREADS = 4;
+
+  /**
+   * A chunk to read.
+   *
+   * @param nextKey the first key of the next chunk of its family; null if there is none
+   */
+  private record Piece(Manifest.Chunk chunk, byte[] nextKey) {}
+
+  private final int threads = Math.max(MIN_THREADS, Workers.allCores());
   private final Repository repository;
   private final Backup backup;
   private final Progress progress;
@@ -47,29 +63,41 @@ public final class BackupReader {
    */
   public void verify() {
     MessageDigest digest = Sha256.digest();
-    List<Manifest.Chunk> chunks = backup.manifest().chunks();
-    for (int i = 0; i < chunks.size(); i++) {
-      ChunkReader chunk = repository.chunk(backup, chunks.get(i));
-      chunk.digest(digest);
-      read(i, chunk, (key, value) -> {});
-      progress.at(
-          "checking", rows.addAndGet(chunks.get(i).rows()), backup.manifest().hash().rows());
+    ChunkCursor chunks = new ChunkCursor(repository.files(), backup);
+    Deque<Future<ChunkReader>> ahead = new ArrayDeque<>();
+    try (Workers workers = new Workers("backup-read", threads)) {
+      while (chunks.hasNext() || !ahead.isEmpty()) {
+        if (chunks.hasNext() && ahead.size() < threads) {
+          Piece piece = next(chunks);
+          ahead.addLast(workers.submit(() -> read(piece, "checking", (key, value) -> {})));
+        } else {
+          Workers.await(ahead.removeFirst()).digest(digest);
+        }
+      }
+    } catch (IOException e) {
+      throw repository.failed(backup, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MetadataException(ErrorCode.UNAVAILABLE, "The check was interrupted", e);
     }
     requireSame(new StateHash(Sha256.hex(digest.digest()), rows.get()));
   }
 
-  /**
-   * @param index of the chunk in the manifest
-   */
-  private void read(int index, ChunkReader chunk, ChunkReader.Rows sink) {
-    List<Manifest.Chunk> chunks = backup.manifest().chunks();
-    Manifest.Chunk here = chunks.get(index);
-    boolean goesOn = index + 1 < chunks.size() && chunks.get(index + 1).family() == here.family();
+  private static Piece next(ChunkCursor chunks) throws IOException {
+    Manifest.Chunk chunk = chunks.next();
+    boolean continues = chunks.hasNext() && chunks.peek().family() == chunk.family();
+    return new Piece(chunk, continues ? HexFormat.of().parseHex(chunks.peek().firstKey()) : null);
+  }
+
+  private ChunkReader read(Piece piece, String activity, ChunkReader.Rows sink) {
+    ChunkReader reader = repository.chunk(backup, piece.chunk());
     try {
-      chunk.read(goesOn ? HexFormat.of().parseHex(chunks.get(index + 1).firstKey()) : null, sink);
+      reader.read(piece.nextKey(), sink);
     } catch (IOException e) {
-      throw repository.damaged(backup, here, e);
+      throw repository.damaged(backup, piece.chunk(), e);
     }
+    progress.at(activity, rows.addAndGet(piece.chunk().rows()), backup.manifest().hash().rows());
+    return reader;
   }
 
   private void requireSame(StateHash found) {
@@ -103,8 +131,7 @@ public final class BackupReader {
     try {
       loadAll(loader);
       RocksInodeStore store = loader.finish();
-      progress.at("reading back", 0, rows.get());
-      requireSame(StateHash.of(store));
+      requireSame(StateHash.of(store, done -> progress.at("reading back", done, rows.get())));
       loaded = true;
       return store;
     } finally {
@@ -115,54 +142,43 @@ public final class BackupReader {
   }
 
   private void loadAll(RocksInodeLoader loader) throws InterruptedException {
-    ExecutorService threads =
-        Executors.newFixedThreadPool(
-            Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors()));
+    ChunkCursor chunks = new ChunkCursor(repository.files(), backup);
+    long fileBytes = fileBytes(backup.manifest().plainBytes());
     try {
-      List<Future<?>> files = new ArrayList<>();
-      int from = 0;
-      while (from < backup.manifest().chunks().size()) {
-        int first = from;
-        int end = end(first);
-        files.add(threads.submit(() -> load(loader, first, end)));
-        from = end;
-      }
-      for (Future<?> file : files) {
-        file.get();
-      }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException cause) {
-        throw cause;
-      }
-      throw new IllegalStateException("rows could not be loaded", e.getCause());
-    } finally {
-      threads.shutdownNow();
-      while (!threads.awaitTermination(1, java.util.concurrent.TimeUnit.MINUTES)) {
-        // They write into the store, which must not be closed before they end.
-      }
+      Workers.drain(
+          "restore", threads, () -> nextFile(chunks, fileBytes), pieces -> load(loader, pieces));
+    } catch (IOException e) {
+      throw repository.failed(backup, e);
     }
   }
 
-  /** Behind the last chunk of the file that begins with this one. */
-  private int end(int first) {
-    List<Manifest.Chunk> chunks = backup.manifest().chunks();
-    long bytes = 0;
-    int end = first;
-    do {
-      bytes += chunks.get(end++).plainBytes();
-    } while (end < chunks.size()
-        && bytes < FILE_BYTES
-        && chunks.get(end).family() == chunks.get(first).family());
-    return end;
+  static long fileBytes(long plainBytes) {
+    return Math.max(MIN_FILE_BYTES, Math.min(MAX_FILE_BYTES, plainBytes / FILES));
   }
 
-  private void load(RocksInodeLoader loader, int from, int to) {
-    List<Manifest.Chunk> chunks = backup.manifest().chunks();
-    try (RocksInodeLoader.SortedFile file = loader.file(chunks.get(from).family())) {
-      for (int i = from; i < to && !Thread.currentThread().isInterrupted(); i++) {
-        read(i, repository.chunk(backup, chunks.get(i)), file::put);
-        progress.at(
-            "loading", rows.addAndGet(chunks.get(i).rows()), backup.manifest().hash().rows());
+  /** The chunks for the next file of the store. */
+  private static Optional<List<Piece>> nextFile(ChunkCursor chunks, long fileBytes)
+      throws IOException {
+    List<Piece> pieces = new ArrayList<>();
+    long bytes = 0;
+    while (chunks.hasNext() && bytes < fileBytes) {
+      Piece piece = next(chunks);
+      pieces.add(piece);
+      bytes += piece.chunk().plainBytes();
+      if (piece.nextKey() == null) {
+        break;
+      }
+    }
+    return pieces.isEmpty() ? Optional.empty() : Optional.of(pieces);
+  }
+
+  private void load(RocksInodeLoader loader, List<Piece> pieces) throws InterruptedException {
+    try (RocksInodeLoader.SortedFile file = loader.file(pieces.get(0).chunk().family())) {
+      for (Piece piece : pieces) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException("the restore has failed or was cancelled");
+        }
+        read(piece, "loading", file::put);
       }
       file.finish();
     }

@@ -4,10 +4,12 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.journal.snapshot.ParallelScan;
+import io.cadastre.journal.snapshot.RowBlock;
 import io.cadastre.journal.snapshot.Sha256;
 import io.cadastre.journal.snapshot.StateHash;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.StateKeys;
@@ -22,18 +24,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Writes the state of one moment into a repository, as a backup that needs no other one. Chunks
- * that are there already are not written again. One scan: the calling thread reads and hashes,
- * {@link ChunkSaver}'s packs and writes. May be used once.
+ * Writes the state at one index into a repository, as a backup that needs no other one. Chunks that
+ * exist already are not written again. Worker threads read and compress the rows, and the calling
+ * thread hashes them. Use an instance once.
  */
 public final class BackupWriter {
   private static final byte[] FIRST = new byte[0];
   private static final HexFormat HEX = HexFormat.of();
-
-  /** About 250 bytes of the manifest each. */
-  private static final int MAX_CHUNKS = 60_000;
-
-  private static final int PROGRESS_ROWS = 1 << 14;
 
   /** What must not be restored: the position in a log that stays behind, and who replicated it. */
   private static final List<byte[]> OF_THE_LOG =
@@ -47,6 +44,15 @@ public final class BackupWriter {
    * @param mended chunks that were damaged, and that other backups may need too
    */
   public record Result(Manifest manifest, int newChunks, long newBytes, int mended) {}
+
+  /**
+   * The sizes of a backup's files. Tests use small ones.
+   *
+   * @param listBytes the JSON of one chunk list
+   */
+  record Sizes(RowBuffer.Cuts cuts, int listBytes) {
+    static final Sizes DEFAULT = new Sizes(RowBuffer.Cuts.DEFAULT, ChunkCatalog.LIST_BYTES);
+  }
 
   private final RepositoryFiles files;
   private final String folder;
@@ -73,33 +79,53 @@ public final class BackupWriter {
     this.folder = source.groupId() + "/";
   }
 
+  /** Writes a backup on all cores, as below. */
+  public Result write(RowReader store, long expectedRows, long nowMillis)
+      throws InterruptedException {
+    return write(store, expectedRows, nowMillis, Workers.allCores());
+  }
+
   /**
    * Writes all of it, the manifest last.
    *
    * @param store rows of one moment
    * @param expectedRows about; 0 if nobody knows
    * @param nowMillis wall clock
+   * @param threads that read and compress rows
    * @throws MetadataException UNAVAILABLE if the repository cannot be written; nothing is listed
    *     then
    */
-  public Result write(RowReader store, long expectedRows, long nowMillis)
+  public Result write(RowReader store, long expectedRows, long nowMillis, int threads)
       throws InterruptedException {
+    return write(store, expectedRows, nowMillis, threads, Sizes.DEFAULT);
+  }
+
+  Result write(RowReader store, long expectedRows, long nowMillis, int threads, Sizes sizes)
+      throws InterruptedException {
+    int format = Manifest.formatAt(source.formatLevel());
     try {
-      Map<String, Long> there = new Repository(files).chunks(folder);
-      ChunkSaver saver = new ChunkSaver(files, folder, there, nowMillis);
-      List<Manifest.Chunk> chunks;
-      try {
-        for (Family family : Family.values()) {
-          if (family != Family.STATE) {
-            save(store, family, saver, expectedRows);
-          }
-        }
-      } finally {
-        chunks = saver.finish();
+      ChunkUploader uploader = new ChunkUploader(files, folder, format, nowMillis);
+      ChunkCatalog catalog = new ChunkCatalog(uploader, sizes.listBytes());
+      try (Workers workers = new Workers("backup", threads);
+          ChunkSaver saver = new ChunkSaver(uploader, catalog, sizes.cuts(), workers)) {
+        new ParallelScan(store, workers).run(block -> save(block, saver, expectedRows));
+        saver.finish();
+        catalog.flush();
+        progress.at("finishing", rows, rows);
+        StateHash hash = new StateHash(Sha256.hex(digest.digest()), rows);
+        return saver.result(
+            publish(
+                new Manifest(
+                    Manifest.id(nowMillis, source.stateIndex()),
+                    nowMillis,
+                    source,
+                    hash,
+                    confirmation.apply(hash),
+                    state(store),
+                    format,
+                    catalog.chunks(),
+                    catalog.lists())));
       }
-      StateHash hash = new StateHash(Sha256.hex(digest.digest()), rows);
-      Manifest manifest = publish(hash, state(store), chunks, nowMillis);
-      return new Result(manifest, saver.newChunks(), saver.newBytes(), saver.mended());
     } catch (IOException e) {
       throw new MetadataException(
               ErrorCode.UNAVAILABLE,
@@ -109,46 +135,12 @@ public final class BackupWriter {
     }
   }
 
-  private void save(RowReader store, Family family, ChunkSaver saver, long expectedRows)
+  private void save(RowBlock block, ChunkSaver saver, long expectedRows)
       throws IOException, InterruptedException {
-    byte[] next = FIRST;
-    while (next != null) {
-      RowBuffer buffer = saver.next(family);
-      next = fill(store, buffer, next, expectedRows);
-      buffer.digest(digest);
-      saver.save(buffer);
-      requireFewer(saver.count());
-    }
-  }
-
-  /**
-   * Fills the buffer with the rows of one chunk. An iterator that lived longer would hold back what
-   * RocksDB could throw away.
-   *
-   * @return where the next chunk begins; null at the end of the family
-   */
-  private byte[] fill(RowReader store, RowBuffer buffer, byte[] from, long expectedRows) {
-    try (RowCursor cursor = store.scan(buffer.family(), from, null)) {
-      for (; cursor.valid(); cursor.next()) {
-        byte[] key = cursor.key();
-        boolean ends = buffer.add(key, cursor.value());
-        if (++rows % PROGRESS_ROWS == 0) {
-          progress.at("saving", rows, expectedRows);
-        }
-        if (ends) {
-          return KeyLayout.after(key);
-        }
-      }
-    }
-    return null;
-  }
-
-  private static void requireFewer(int chunks) {
-    if (chunks > MAX_CHUNKS) {
-      throw new MetadataException(
-              ErrorCode.TOO_LARGE, "The namespace exceeds the maximum size of a backup")
-          .with("chunks", MAX_CHUNKS);
-    }
+    Sha256.update(digest, block.bytes(), block.length());
+    saver.add(block);
+    rows += block.rows();
+    progress.at("saving", rows, expectedRows);
   }
 
   private static Map<String, String> state(RowReader store) {
@@ -164,35 +156,28 @@ public final class BackupWriter {
     return state;
   }
 
-  /** Somebody may have removed what was there when this began. */
-  private void requireAll(List<Manifest.Chunk> chunks) throws IOException {
-    Map<String, Long> there = new Repository(files).chunks(folder);
-    for (Manifest.Chunk chunk : chunks) {
-      Long bytes = there.get(chunk.id());
-      if (bytes == null || bytes != chunk.bytes()) {
+  /** A pruning may have removed a reused chunk during the scan or the wait for confirmation. */
+  private void requireAll(Backup backup) throws IOException {
+    FileSet listed = ChunkFiles.addAll(files, folder, backup.manifest().format(), new FileSet());
+    ChunkCursor chunks = new ChunkCursor(files, backup);
+    while (chunks.hasNext()) {
+      Manifest.Chunk chunk = chunks.next();
+      if (!listed.contains(backup.chunkFile(chunk), chunk.bytes())) {
         throw new IOException(
-            files.place(Backup.chunkFile(folder, chunk.id()))
+            files.place(backup.chunkFile(chunk))
                 + " was removed or changed during the backup. Run the backup again");
       }
     }
   }
 
-  private Manifest publish(
-      StateHash hash, Map<String, String> state, List<Manifest.Chunk> chunks, long nowMillis)
-      throws IOException {
-    List<String> confirmedBy = confirmation.apply(hash);
-    // After the wait for the other members, which can be long.
-    requireAll(chunks);
-    long createdMillis = nowMillis;
-    String id = Manifest.id(createdMillis, source.stateIndex());
-    while (!files.list(folder + Repository.BACKUPS + "/" + id).isEmpty()) {
-      createdMillis += 1_000;
-      id = Manifest.id(createdMillis, source.stateIndex());
+  private Manifest publish(Manifest draft) throws IOException {
+    requireAll(Backup.whole(folder, draft));
+    Manifest manifest = draft;
+    while (!files.list(Backup.directory(folder, manifest.id())).isEmpty()) {
+      manifest = manifest.createdAt(manifest.createdMillis() + 1_000);
     }
-    Manifest manifest = new Manifest(id, createdMillis, source, hash, confirmedBy, state, chunks);
     byte[] json = manifest.toJson().getBytes(StandardCharsets.UTF_8);
-    String name = Sha256.hex(Sha256.digest().digest(json)) + ".json";
-    files.create(folder + Repository.BACKUPS + "/" + id + "/" + name, json);
+    files.create(Backup.directory(folder, manifest.id()) + "/" + Sha256.of(json) + ".json", json);
     return manifest;
   }
 }

@@ -25,18 +25,17 @@ final class ChunkReader {
    */
   ChunkReader(Manifest.Chunk chunk, byte[] file) throws IOException {
     this.chunk = chunk;
-    MessageDigest digest = Sha256.digest();
     if (file.length != chunk.bytes()) {
       throw new IOException("it has " + file.length + " bytes instead of " + chunk.bytes());
     }
-    if (!Sha256.hex(digest.digest(file)).equals(chunk.id())) {
+    if (!Sha256.of(file).equals(chunk.id())) {
       throw new IOException("its SHA-256 does not match its name");
     }
     this.plain = ChunkCodec.unpack(file, Math.toIntExact(chunk.plainBytes()));
   }
 
   void digest(MessageDigest digest) {
-    digest.update(plain);
+    Sha256.update(digest, plain, plain.length);
   }
 
   /**

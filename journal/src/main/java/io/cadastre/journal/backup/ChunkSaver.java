@@ -1,178 +1,132 @@
 package io.cadastre.journal.backup;
 
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.journal.snapshot.RowBlock;
 import io.cadastre.journal.snapshot.Sha256;
-import io.cadastre.journal.store.Family;
+import io.cadastre.journal.snapshot.Workers;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 
 /**
- * Packs buffers of rows and puts them into a repository, on a thread of its own, in order. Two
- * buffers go round: whoever fills them waits when both are full, so memory does not grow.
+ * Cuts rows into chunks, and compresses and uploads several chunks at a time. The one thread that
+ * adds rows waits when all buffers or uploads are taken, so memory does not grow.
  */
-final class ChunkSaver {
-  private static final int BUFFERS = 2;
+final class ChunkSaver implements AutoCloseable {
+  /** Uploads in flight beyond one for each compressing thread, to hide a store's latency. */
+  private static final int EXTRA_UPLOADS = 3;
 
-  /** One in so many of the chunks that are there already is read back. */
-  private static final int SAMPLED = 16;
+  /** As many requests as a repository in a store allows. */
+  private static final int MAX_UPLOADS = 8;
 
-  private final RepositoryFiles files;
-  private final String folder;
-  private final Map<String, Long> there;
-  private final int sample;
-  private final BlockingQueue<RowBuffer> free = new ArrayBlockingQueue<>(BUFFERS);
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            Thread made = new Thread(work, "backup-chunks");
-            made.setDaemon(true);
-            return made;
-          });
-  // All below is written by that thread alone, and read by others when it has ended.
-  private final List<Manifest.Chunk> chunks = new ArrayList<>();
+  private record Packed(Manifest.Chunk chunk, byte[] file) {}
+
+  private record Saved(Manifest.Chunk chunk, ChunkUploader.Outcome outcome) {}
+
+  private final ChunkUploader uploader;
+  private final ChunkCatalog catalog;
+  private final Workers compressors;
+  private final Workers uploads;
+  private final BlockingQueue<RowBuffer> free;
+  private final Deque<Future<Saved>> inFlight = new ArrayDeque<>();
+  private RowBuffer filling;
   private int newChunks;
   private long newBytes;
   private int mended;
-  private volatile int count;
-  private volatile Throwable failure;
 
   /**
-   * @param there sizes of the chunks that the repository has
-   * @param seed says which of these are read back
+   * @param catalog gets the saved chunks in order
+   * @param compressors close them after this saver
    */
-  ChunkSaver(RepositoryFiles files, String folder, Map<String, Long> there, long seed) {
-    this.files = files;
-    this.folder = folder;
-    this.there = there;
-    this.sample = (int) Math.floorMod(seed / 1_000, (long) SAMPLED);
-    for (int i = 0; i < BUFFERS; i++) {
-      free.add(new RowBuffer());
+  ChunkSaver(
+      ChunkUploader uploader, ChunkCatalog catalog, RowBuffer.Cuts cuts, Workers compressors) {
+    this.uploader = uploader;
+    this.catalog = catalog;
+    this.compressors = compressors;
+    this.uploads =
+        new Workers("backup-upload", Math.min(MAX_UPLOADS, compressors.threads() + EXTRA_UPLOADS));
+    this.free = new ArrayBlockingQueue<>(compressors.threads() + 1);
+    while (free.remainingCapacity() > 0) {
+      free.add(new RowBuffer(cuts));
     }
   }
 
-  /** An empty buffer; waits for one. */
-  RowBuffer next(Family family) throws IOException, InterruptedException {
-    check();
-    RowBuffer buffer = free.take();
-    buffer.begin(family);
-    return buffer;
+  /** Takes the next rows. */
+  void add(RowBlock block) throws IOException, InterruptedException {
+    if (filling != null && filling.family() != block.family()) {
+      endChunk();
+    }
+    int row = 0;
+    while (row < block.length()) {
+      if (filling == null) {
+        filling = free.take();
+      }
+      row = filling.add(block, row);
+      if (filling.isComplete()) {
+        endChunk();
+      }
+    }
   }
 
-  /** Takes a buffer back, to save what is in it. */
-  void save(RowBuffer buffer) {
-    thread.execute(
-        () -> {
-          try {
-            if (failure == null && !buffer.isEmpty()) {
-              put(buffer);
-            }
-          } catch (IOException | RuntimeException | Error e) {
-            failure = e;
-          } finally {
-            free.add(buffer);
-          }
-        });
+  private void endChunk() throws IOException, InterruptedException {
+    if (inFlight.size() == uploads.threads()) {
+      collect();
+    }
+    RowBuffer buffer = filling;
+    filling = null;
+    Future<Packed> packed = compressors.submit(() -> pack(buffer));
+    inFlight.addLast(uploads.submit(() -> upload(Workers.await(packed))));
   }
 
-  private void put(RowBuffer buffer) throws IOException {
-    byte[] packed = buffer.packed();
-    if (packed.length > RepositoryFiles.MAX_BYTES) {
+  private Packed pack(RowBuffer buffer) {
+    try {
+      byte[] file = buffer.packed(uploader.format());
+      return new Packed(buffer.describe(Sha256.of(file), file.length), file);
+    } finally {
+      buffer.clear();
+      free.add(buffer);
+    }
+  }
+
+  private Saved upload(Packed packed) throws IOException {
+    if (packed.file().length > RepositoryFiles.MAX_BYTES) {
       throw new IOException(
-          "a row is too large for a backup: " + packed.length + " bytes compressed");
+          "a row is too large for a backup: " + packed.file().length + " bytes compressed");
     }
-    String id = Sha256.hex(Sha256.digest().digest(packed));
-    String file = Backup.chunkFile(folder, id);
-    Long known = there.get(id);
-    if (known == null) {
-      files.create(file, packed);
-      requireSame(file, packed);
+    return new Saved(packed.chunk(), uploader.put(packed.chunk().id(), packed.file()));
+  }
+
+  private void collect() throws IOException, InterruptedException {
+    Saved saved = Workers.await(inFlight.removeFirst());
+    if (saved.outcome() == ChunkUploader.Outcome.NEW) {
       newChunks++;
-      newBytes += packed.length;
-      there.put(id, (long) packed.length);
-    } else if (known != packed.length || (isSampled(id) && !isSame(file, packed))) {
-      files.delete(file);
-      files.create(file, packed);
-      requireSame(file, packed);
+      newBytes += saved.chunk().bytes();
+    } else if (saved.outcome() == ChunkUploader.Outcome.REPAIRED) {
       mended++;
-      there.put(id, (long) packed.length);
     }
-    chunks.add(
-        new Manifest.Chunk(
-            id,
-            packed.length,
-            buffer.length(),
-            buffer.rows(),
-            buffer.family(),
-            HexFormat.of().formatHex(buffer.firstKey())));
-    count = chunks.size();
+    catalog.add(saved.chunk());
   }
 
-  private boolean isSampled(String id) {
-    return Character.digit(id.charAt(0), 16) == sample;
-  }
-
-  private boolean isSame(String file, byte[] packed) throws IOException {
-    return Arrays.equals(files.read(file), packed);
-  }
-
-  private void requireSame(String file, byte[] packed) throws IOException {
-    if (!isSame(file, packed)) {
-      throw new IOException(files.place(file) + " does not contain what was written to it");
+  /** Saves the last chunk, and waits for all uploads. */
+  void finish() throws IOException, InterruptedException {
+    if (filling != null) {
+      endChunk();
+    }
+    while (!inFlight.isEmpty()) {
+      collect();
     }
   }
 
-  private void check() throws IOException {
-    Throwable cause = failure;
-    if (cause instanceof IOException io) {
-      throw io;
-    }
-    if (cause instanceof UncheckedIOException io) {
-      throw io.getCause();
-    }
-    if (cause != null) {
-      throw new IllegalStateException("a chunk could not be saved", cause);
-    }
+  /** Describes the finished backup. */
+  BackupWriter.Result result(Manifest manifest) {
+    return new BackupWriter.Result(manifest, newChunks, newBytes, mended);
   }
 
-  /** Chunks saved so far. */
-  int count() {
-    return count;
-  }
-
-  /**
-   * Waits for what is being saved, and ends the thread.
-   *
-   * @return all chunks, in order
-   * @throws IOException if one could not be saved
-   */
-  List<Manifest.Chunk> finish() throws IOException, InterruptedException {
-    thread.shutdown();
-    if (!thread.awaitTermination(1, TimeUnit.HOURS)) {
-      throw new IOException("the repository does not respond");
-    }
-    check();
-    return chunks;
-  }
-
-  int newChunks() {
-    return newChunks;
-  }
-
-  long newBytes() {
-    return newBytes;
-  }
-
-  int mended() {
-    return mended;
+  @Override
+  public void close() {
+    uploads.close();
   }
 }

@@ -12,6 +12,7 @@ import io.cadastre.journal.snapshot.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +29,12 @@ import java.util.function.Predicate;
  * an entry writes the same. Thread-safe; looks at the files anew each time.
  */
 public final class LogArchive {
+  /** Files that a leader writes concurrently. */
+  public static final int PARALLEL_FILES = 4;
+
+  /** A hole that an interrupted parallel write has left lies among so many newest files. */
+  private static final int RECENT_FILES = 4 * PARALLEL_FILES;
+
   private static final String FIRST_HOUR = "";
 
   private final RepositoryFiles files;
@@ -78,6 +85,28 @@ public final class LogArchive {
   }
 
   /**
+   * Where archiving must resume. That is the end of the archive, unless one of several concurrent
+   * writes has failed and left a hole that the caller's log can still fill.
+   *
+   * @param logStart the first entry that the caller's log has
+   * @return a run whose end is the entry before the one to write next; empty if there is no file
+   */
+  public Optional<LogRun> resumePoint(long logStart) throws IOException {
+    List<String> hours = hours();
+    List<LogFile> found = new ArrayList<>();
+    for (int i = hours.size() - 1; i >= 0 && found.size() < RECENT_FILES; i--) {
+      found.addAll(hour(hours.get(i)));
+    }
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    found.sort(Comparator.comparingLong(LogFile::last).thenComparingLong(LogFile::millis));
+    List<LogFile> recent = found.subList(Math.max(0, found.size() - RECENT_FILES), found.size());
+    long after = Math.max(recent.get(0).last(), logStart - 1);
+    return Optional.of(LogRun.of(recent, Math.min(after, recent.get(recent.size() - 1).last())));
+  }
+
+  /**
    * The last archived entry; empty if there is none.
    *
    * @throws MetadataException as {@link #read}
@@ -111,14 +140,14 @@ public final class LogArchive {
    * @param millis cluster time of the last one
    */
   public LogFile write(List<ArchivedEntry> entries, long first, long millis) throws IOException {
-    ByteArrayOutputStream plain = new ByteArrayOutputStream();
+    ByteArrayOutputStream plain =
+        new ByteArrayOutputStream(
+            entries.stream().mapToInt(entry -> entry.getSerializedSize() + Integer.BYTES).sum());
     for (ArchivedEntry entry : entries) {
       entry.writeDelimitedTo(plain);
     }
-    byte[] packed = ChunkCodec.pack(plain.toByteArray(), plain.size());
-    LogFile file =
-        new LogFile(
-            first, first + entries.size() - 1, millis, Sha256.hex(Sha256.digest().digest(packed)));
+    byte[] packed = ChunkCodec.packLog(plain.toByteArray(), plain.size());
+    LogFile file = new LogFile(first, first + entries.size() - 1, millis, Sha256.of(packed));
     files.create(folder + file.path(), packed);
     return file;
   }
@@ -135,7 +164,7 @@ public final class LogArchive {
     try {
       byte[] packed =
           content.orElseThrow(() -> new IOException("it was deleted, possibly by pruning"));
-      if (!Sha256.hex(Sha256.digest().digest(packed)).equals(file.digest())) {
+      if (!Sha256.of(packed).equals(file.digest())) {
         throw new IOException("its SHA-256 does not match its name");
       }
       CodedInputStream in = CodedInputStream.newInstance(ChunkCodec.unpack(packed));

@@ -2,6 +2,7 @@ package io.cadastre.journal.backup;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -26,7 +28,9 @@ import java.util.regex.Pattern;
  * @param hash of all rows but those of `state`
  * @param confirmedBy members that had the same hash; empty if nobody was asked
  * @param state rows of the family `state`, key to value, both hexadecimal
- * @param chunks in the order of their rows
+ * @param format of the backup's files; see {@link #formatAt}
+ * @param chunks in format 1, all chunks in the order of their rows; empty in format 2
+ * @param chunkLists in format 2, the files that list the chunks, in order
  */
 public record Manifest(
     String id,
@@ -35,9 +39,11 @@ public record Manifest(
     StateHash hash,
     List<String> confirmedBy,
     Map<String, String> state,
-    List<Chunk> chunks) {
-  /** The newest layout of repositories that this release reads, and the one that it writes. */
-  public static final int FORMAT = 1;
+    int format,
+    List<Chunk> chunks,
+    List<ChunkList> chunkLists) {
+  /** The newest backup format that this release reads and writes. */
+  public static final int FORMAT = 2;
 
   private static final String LZ4 = "lz4";
   private static final String NONE = "none";
@@ -78,6 +84,16 @@ public record Manifest(
   public record Chunk(
       String id, long bytes, long plainBytes, long rows, Family family, String firstKey) {}
 
+  /**
+   * One file that lists chunks.
+   *
+   * @param id SHA-256 of the file
+   * @param chunks how many it lists
+   * @param bytes of these chunks
+   * @param plainBytes of these chunks, unpacked
+   */
+  public record ChunkList(String id, long chunks, long bytes, long plainBytes) {}
+
   /** Thrown for a manifest that a later release has written. */
   static final class NewerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -90,7 +106,28 @@ public record Manifest(
   public Manifest {
     confirmedBy = List.copyOf(confirmedBy);
     chunks = List.copyOf(chunks);
+    chunkLists = List.copyOf(chunkLists);
     state = new TreeMap<>(state);
+  }
+
+  /** A manifest of format 1. */
+  public Manifest(
+      String id,
+      long createdMillis,
+      Source source,
+      StateHash hash,
+      List<String> confirmedBy,
+      Map<String, String> state,
+      List<Chunk> chunks) {
+    this(id, createdMillis, source, hash, confirmedBy, state, 1, chunks, List.of());
+  }
+
+  /**
+   * The format in which a cluster at this level is backed up. Until all masters are upgraded, an
+   * older one may lead, and must be able to read, prune and restore every backup.
+   */
+  static int formatAt(long formatLevel) {
+    return formatLevel >= FormatVersion.BACKUP_FORMAT_2 ? 2 : 1;
   }
 
   /** A name that sorts by time and shows the index. */
@@ -120,22 +157,46 @@ public record Manifest(
   }
 
   Manifest withoutChunks() {
-    return new Manifest(id, createdMillis, source, hash, confirmedBy, state, List.of());
+    return new Manifest(
+        id, createdMillis, source, hash, confirmedBy, state, format, List.of(), List.of());
   }
 
-  /** Bytes of all its files; other backups may need the same ones. */
+  Manifest createdAt(long millis) {
+    return new Manifest(
+        id(millis, source.stateIndex()),
+        millis,
+        source,
+        hash,
+        confirmedBy,
+        state,
+        format,
+        chunks,
+        chunkLists);
+  }
+
+  /** The number of its chunks, in any format. */
+  public long chunkCount() {
+    return sum(chunk -> 1, ChunkList::chunks);
+  }
+
+  /** Bytes of all its chunks; other backups may need the same ones. */
   public long bytes() {
-    return chunks.stream().mapToLong(Chunk::bytes).sum();
+    return sum(Chunk::bytes, ChunkList::bytes);
   }
 
   /** Bytes of all rows. */
   public long plainBytes() {
-    return chunks.stream().mapToLong(Chunk::plainBytes).sum();
+    return sum(Chunk::plainBytes, ChunkList::plainBytes);
+  }
+
+  private long sum(ToLongFunction<Chunk> ofChunk, ToLongFunction<ChunkList> ofList) {
+    return chunks.stream().mapToLong(ofChunk).sum() + chunkLists.stream().mapToLong(ofList).sum();
   }
 
   String toJson() {
-    return Json.object()
-            .put("format", FORMAT)
+    Json json =
+        Json.object()
+            .put("format", format)
             .put("id", id)
             .time("created", createdMillis)
             .put("release", source.release())
@@ -153,12 +214,27 @@ public record Manifest(
             .put("confirmedBy", confirmedBy)
             .put("codec", LZ4)
             .put("encryption", NONE)
-            .put("state", state)
-            .putAll("chunks", chunks, Manifest::toJson)
+            .put("state", state);
+    return (format == 1
+            ? json.putAll("chunks", chunks, Manifest::toJson)
+            : json.putAll("chunkLists", chunkLists, Manifest::toJson))
         + "\n";
   }
 
-  private static Json toJson(Chunk chunk) {
+  /** The content of a chunk list. */
+  static String listJson(List<Chunk> chunks) {
+    return Json.object().putAll("chunks", chunks, Manifest::toJson) + "\n";
+  }
+
+  private static Json toJson(ChunkList list) {
+    return Json.object()
+        .put("id", list.id())
+        .put("chunks", list.chunks())
+        .put("bytes", list.bytes())
+        .put("plainBytes", list.plainBytes());
+  }
+
+  static Json toJson(Chunk chunk) {
     return Json.object()
         .put("id", chunk.id())
         .put("bytes", chunk.bytes())
@@ -183,18 +259,6 @@ public record Manifest(
         || !members.text("encryption").equals(NONE)) {
       throw new NewerException(release);
     }
-    List<Chunk> chunks = new ArrayList<>();
-    for (Object element : members.list("chunks")) {
-      Members chunk = Members.of(element);
-      chunks.add(
-          new Chunk(
-              hash(chunk.text("id")),
-              chunk.number("bytes"),
-              chunk.number("plainBytes"),
-              chunk.number("rows"),
-              family(chunk.text("family"), release),
-              chunk.text("firstKey")));
-    }
     Map<String, String> state = new TreeMap<>();
     Members.of(members.value("state", Map.class))
         .all()
@@ -216,11 +280,55 @@ public record Manifest(
         new StateHash(hash(members.text("stateHash")), members.number("rows")),
         members.list("confirmedBy").stream().map(String::valueOf).toList(),
         state,
-        chunks);
+        format == 2 ? 2 : 1,
+        format == 2 ? List.of() : chunks(members, release),
+        format == 2 ? chunkLists(members) : List.of());
+  }
+
+  /**
+   * Reads a chunk list, and fails as {@link #of} does.
+   *
+   * @param release that made the backup
+   */
+  static List<Chunk> chunksOf(String json, String release) {
+    return chunks(Members.of(JsonReader.read(json)), release);
+  }
+
+  private static List<Chunk> chunks(Members members, String release) {
+    List<Chunk> chunks = new ArrayList<>();
+    for (Object element : members.list("chunks")) {
+      Members chunk = Members.of(element);
+      chunks.add(
+          new Chunk(
+              hash(chunk.text("id")),
+              chunk.number("bytes"),
+              chunk.number("plainBytes"),
+              chunk.number("rows"),
+              family(chunk.text("family"), release),
+              chunk.text("firstKey")));
+    }
+    return chunks;
+  }
+
+  private static List<ChunkList> chunkLists(Members members) {
+    return members.list("chunkLists").stream()
+        .map(Members::of)
+        .map(
+            list ->
+                new ChunkList(
+                    hash(list.text("id")),
+                    list.number("chunks"),
+                    list.number("bytes"),
+                    list.number("plainBytes")))
+        .toList();
+  }
+
+  static boolean isHash(String text) {
+    return SHA256.matcher(text).matches();
   }
 
   private static String hash(String text) {
-    if (!SHA256.matcher(text).matches()) {
+    if (!isHash(text)) {
       throw new IllegalArgumentException("not a SHA-256 hash: " + text);
     }
     return text;

@@ -1,6 +1,6 @@
 package io.cadastre.journal.backup;
 
-/** Told how far long work is, at most a few times a second; on the thread that works. */
+/** Gets the progress of long work, every few thousand rows, on any thread that works. */
 public interface Progress {
   Progress NONE = (what, done, all) -> {};
 

@@ -9,17 +9,15 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Which backups are old enough to go, and which chunks and entries of the log nobody needs then.
  * The newest ones of each cluster stay whatever their age: a cluster that has been down for long
- * must not lose its last ones. Only one manifest is in memory at a time.
+ * must not lose its last ones. Only one manifest and one chunk list are in memory at a time.
  *
  * @param backups summaries of those that go, the oldest first
  * @param chunks files that go
@@ -50,29 +48,40 @@ public record Pruning(
    */
   public static Pruning of(Repository repository, Duration keep, long nowMillis) {
     List<Backup> old = new ArrayList<>();
-    List<String> chunks = new ArrayList<>();
+    Unneeded chunks = new Unneeded(nowMillis - CHUNK_AGE.toMillis());
     List<String> log = new ArrayList<>();
-    long bytes = 0;
-    int young = 0;
     try {
       for (String folder : repository.folders()) {
         Needs needs = new Needs(repository.files(), folder, nowMillis - keep.toMillis());
         old.addAll(needs.old);
-        for (RepositoryFiles.Entry chunk : needs.unneeded.values()) {
-          long modified = chunk.modifiedMillis();
-          if (modified > 0 && modified < nowMillis - CHUNK_AGE.toMillis()) {
-            chunks.add(Backup.chunkFile(folder, chunk.name()));
-            bytes += chunk.bytes();
-          } else {
-            young++;
-          }
-        }
+        needs.findUnneededChunks(chunks);
         log.addAll(needs.unneededLog());
       }
     } catch (IOException e) {
       throw failed(e);
     }
-    return new Pruning(old, chunks, log, bytes, young);
+    return new Pruning(old, chunks.paths, log, chunks.bytes, chunks.young);
+  }
+
+  /** Collects the chunks that no backup needs. */
+  private static final class Unneeded {
+    private final long beforeMillis;
+    private final List<String> paths = new ChunkPaths();
+    private long bytes;
+    private int young;
+
+    Unneeded(long beforeMillis) {
+      this.beforeMillis = beforeMillis;
+    }
+
+    void add(String path, RepositoryFiles.Entry file) {
+      if (file.modifiedMillis() > 0 && file.modifiedMillis() < beforeMillis) {
+        paths.add(path);
+        bytes += file.bytes();
+      } else {
+        young++;
+      }
+    }
   }
 
   /** What the backups of one folder need, if those from before some time go. */
@@ -80,7 +89,10 @@ public record Pruning(
     private final RepositoryFiles files;
     private final String folder;
     private final Deque<Backup> old = new ArrayDeque<>();
-    private final Map<String, RepositoryFiles.Entry> unneeded;
+    private final FileSet needed = new FileSet();
+
+    /** False if the folder has no backup, or one that may need any file. */
+    private boolean knowsNeeds;
 
     /** Raft index of the oldest backup that stays. */
     private long logStart = Long.MAX_VALUE;
@@ -89,19 +101,23 @@ public record Pruning(
       this.files = files;
       this.folder = folder;
       BackupFolder listed = new BackupFolder(files, folder);
-      unneeded = new HashMap<>(listed.chunks());
-      unneeded.values().removeIf(RepositoryFiles.Entry::isDirectory);
+      knowsNeeds = !listed.ids().isEmpty();
       int newerWhole = 0;
       for (String id : listed.ids().descendingSet()) {
-        Backup backup = listed.backup(id).orElse(null);
-        if (backup != null) {
-          backup.requireReadable();
-          if (goes(backup, beforeMillis, newerWhole)) {
-            old.addFirst(backup.summary());
-          } else {
-            keep(backup.manifest());
-          }
-          newerWhole += backup.isWhole() ? 1 : 0;
+        Backup backup = listed.unchecked(id).orElse(null);
+        if (backup == null) {
+          continue;
+        }
+        backup.requireReadable();
+        if (goes(backup, beforeMillis, newerWhole)) {
+          old.addFirst(backup.summary());
+          continue;
+        }
+        Backup checked =
+            listed.check(backup, chunk -> needed.add(backup.chunkFile(chunk))).orElse(null);
+        if (checked != null) {
+          keep(checked);
+          newerWhole += checked.isWhole() ? 1 : 0;
         }
       }
     }
@@ -118,16 +134,29 @@ public record Pruning(
       return backup.state() == Backup.State.BROKEN && created > 0 && created < beforeMillis;
     }
 
-    /**
-     * @param manifest null if it is damaged or of a later release: the backup may need any file
-     */
-    private void keep(Manifest manifest) {
-      if (manifest == null) {
-        unneeded.clear();
+    private void keep(Backup backup) {
+      backup.requireReadable();
+      if (backup.manifest() == null) {
+        // It is damaged or of a later release, and may need any file.
+        knowsNeeds = false;
         logStart = 0;
       } else {
-        manifest.chunks().forEach(chunk -> unneeded.remove(chunk.id()));
-        logStart = Math.min(logStart, manifest.source().raftIndex());
+        addLists(backup, needed);
+        logStart = Math.min(logStart, backup.manifest().source().raftIndex());
+      }
+    }
+
+    void findUnneededChunks(Unneeded unneeded) throws IOException {
+      for (int format = 1; format <= Manifest.FORMAT && knowsNeeds; format++) {
+        ChunkFiles.list(
+            files,
+            folder,
+            format,
+            (path, file) -> {
+              if (!needed.contains(path)) {
+                unneeded.add(path, file);
+              }
+            });
       }
     }
 
@@ -141,6 +170,10 @@ public record Pruning(
               .map(file -> folder + file.path())
               .toList();
     }
+  }
+
+  private static void addLists(Backup backup, FileSet needed) {
+    backup.manifest().chunkLists().forEach(list -> needed.add(backup.file(list.id())));
   }
 
   private static MetadataException failed(IOException e) {
@@ -163,14 +196,10 @@ public record Pruning(
         }
         files.delete(directory);
       }
-      for (String chunk : stillUnneeded(repository)) {
-        files.delete(chunk);
-      }
+      deleteChunks(repository);
+      ChunkFiles.inParallel(log, files::delete);
       Set<String> hours = new TreeSet<>();
-      for (String file : log) {
-        files.delete(file);
-        hours.add(file.substring(0, file.lastIndexOf('/')));
-      }
+      log.forEach(file -> hours.add(file.substring(0, file.lastIndexOf('/'))));
       for (String hour : hours) {
         if (files.list(hour).isEmpty()) {
           files.delete(hour);
@@ -182,19 +211,28 @@ public record Pruning(
   }
 
   /** A backup that was completed after the plan was made may have reused an old chunk. */
-  private Set<String> stillUnneeded(Repository repository) {
-    Set<String> unneeded = new HashSet<>(chunks);
-    if (!unneeded.isEmpty()) {
-      repository.forEach(
-          backup -> {
-            backup.requireReadable();
-            if (backup.manifest() == null) {
-              unneeded.removeIf(file -> file.startsWith(Backup.chunkFile(backup.folder(), "")));
-            } else {
-              backup.manifest().chunks().forEach(used -> unneeded.remove(backup.chunkFile(used)));
-            }
-          });
+  private void deleteChunks(Repository repository) throws IOException {
+    if (chunks.isEmpty()) {
+      return;
     }
-    return unneeded;
+    FileSet needed = new FileSet();
+    Set<String> unknownFolders = new HashSet<>();
+    repository.forEach(
+        (backup, chunk) -> needed.add(backup.chunkFile(chunk)),
+        backup -> {
+          backup.requireReadable();
+          if (backup.manifest() == null) {
+            unknownFolders.add(backup.folder());
+          } else {
+            addLists(backup, needed);
+          }
+        });
+    ChunkFiles.inParallel(
+        chunks,
+        file -> {
+          if (!needed.contains(file) && unknownFolders.stream().noneMatch(file::startsWith)) {
+            repository.files().delete(file);
+          }
+        });
   }
 }

@@ -8,11 +8,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -22,7 +26,8 @@ import java.util.stream.Collectors;
  * a folder, named by its Raft group. That of the first life is the cluster id.
  *
  * <pre>
- * GROUP-ID/chunks/SHA256             rows; one chunk may belong to many backups
+ * GROUP-ID/chunks2/AB/SHA256         chunks of rows, and chunk lists; shared between backups
+ * GROUP-ID/chunks/SHA256             chunks of backups of format 1
  * GROUP-ID/backups/ID/SHA256.json    the manifest of a backup, written last
  * GROUP-ID/log/                      {@link LogArchive}
  * </pre>
@@ -33,6 +38,7 @@ import java.util.stream.Collectors;
  */
 public final class Repository {
   static final String CHUNKS = "chunks";
+  static final String CHUNKS_2 = "chunks2";
   static final String BACKUPS = "backups";
   static final String LOG = "log";
 
@@ -98,10 +104,39 @@ public final class Repository {
    * @throws MetadataException UNAVAILABLE if the repository cannot be listed
    */
   public void forEach(Consumer<Backup> visitor) {
+    forEach((backup, chunk) -> {}, visitor);
+  }
+
+  /**
+   * As {@link #forEach}.
+   *
+   * @param visitor also gets the bytes of the backup's chunks that no earlier backup has
+   */
+  public void forEachWithNewBytes(ObjLongConsumer<Backup> visitor) {
+    FileSet known = new FileSet();
+    Map<String, Long> newBytes = new HashMap<>();
+    forEach(
+        (backup, chunk) -> {
+          if (known.add(backup.chunkFile(chunk), chunk.bytes())) {
+            newBytes.merge(backup.key(), chunk.bytes(), Long::sum);
+          }
+        },
+        backup -> visitor.accept(backup, newBytes.getOrDefault(backup.key(), 0L)));
+  }
+
+  /**
+   * @param chunks gets the chunks of each backup before the visitor gets that backup
+   */
+  void forEach(BiConsumer<Backup, Manifest.Chunk> chunks, Consumer<Backup> visitor) {
     try {
       for (String name : folders()) {
         BackupFolder folder = new BackupFolder(files, name);
-        folder.ids().forEach(id -> folder.backup(id).ifPresent(visitor));
+        for (String id : folder.ids()) {
+          Backup backup = folder.unchecked(id).orElse(null);
+          if (backup != null) {
+            folder.check(backup, chunk -> chunks.accept(backup, chunk)).ifPresent(visitor);
+          }
+        }
       }
     } catch (IOException e) {
       throw unreadable(e);
@@ -217,19 +252,11 @@ public final class Repository {
       }
     }
     // Other programs also have directories called "backups".
-    if (directories.contains(BACKUPS) && (folders.isEmpty() || directories.contains(CHUNKS))) {
+    boolean hasChunks = directories.contains(CHUNKS) || directories.contains(CHUNKS_2);
+    if (directories.contains(BACKUPS) && (folders.isEmpty() || hasChunks)) {
       folders.add("");
     }
     return folders;
-  }
-
-  /** Names and sizes of the chunks in a folder. */
-  Map<String, Long> chunks(String folder) throws IOException {
-    Map<String, Long> chunks = new HashMap<>();
-    for (RepositoryFiles.Entry entry : files.list(folder + CHUNKS)) {
-      chunks.put(entry.name(), entry.bytes());
-    }
-    return chunks;
   }
 
   /**
@@ -395,6 +422,15 @@ public final class Repository {
     }
   }
 
+  /** What to throw when a {@link ChunkCursor} of a backup has failed. */
+  MetadataException failed(Backup backup, IOException failure) {
+    if (!(failure instanceof ChunkCursor.DamagedListException)) {
+      return unreadable(failure);
+    }
+    requireListed(backup);
+    return damaged(backup, failure.getMessage(), summaries());
+  }
+
   private void requireListed(Backup backup) {
     try {
       if (BackupFolder.read(files, backup.folder(), backup.id()).isEmpty()) {
@@ -411,14 +447,17 @@ public final class Repository {
   }
 
   private MetadataException damaged(Backup backup, Manifest.Chunk chunk, String what) {
+    String file = backup.chunkFile(chunk);
+    Set<String> affected = new HashSet<>();
     List<Backup> others = new ArrayList<>();
     forEach(
-        one -> {
-          if (one.manifest() != null
-              && one.manifest().chunks().stream().noneMatch(used -> used.id().equals(chunk.id()))) {
-            others.add(one.summary());
+        (one, used) -> {
+          if (used.id().equals(chunk.id()) && one.chunkFile(used).equals(file)) {
+            affected.add(one.key());
           }
-        });
+        },
+        one -> others.add(one.summary()));
+    others.removeIf(one -> affected.contains(one.key()));
     others.sort(OLDEST_FIRST);
     return damaged(backup, backup.damage(files, chunk, what), others);
   }

@@ -1,91 +1,96 @@
 package io.cadastre.journal.backup;
 
+import io.cadastre.journal.snapshot.RowBlock;
 import io.cadastre.journal.store.Family;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * Rows of one family, in the very bytes that {@link io.cadastre.journal.snapshot.StateHash}
- * digests. Says where a chunk ends: behind a row whose key says so, whatever lies before it. So
- * stretches that have not changed give the same chunks again. For one thread.
+ * The rows of one chunk, in the bytes that {@link io.cadastre.journal.snapshot.StateHash} digests.
+ * A chunk ends after a row whose key checksum matches a pattern, so unchanged key ranges give the
+ * same chunks again. One thread uses it at a time.
  */
 final class RowBuffer {
-  /** No chunk ends before it has so much, unless its family ends. */
-  static final int LEAST_BYTES = 2 << 20;
+  /**
+   * Where chunks end.
+   *
+   * @param minBytes no chunk is smaller, except the last one of a family
+   * @param maxBytes the row that reaches this size is the last one of its chunk
+   * @param cutMask a key ends a chunk if these bits of its checksum are 0
+   */
+  record Cuts(int minBytes, int maxBytes, int cutMask) {
+    static final Cuts DEFAULT = new Cuts(2 << 20, 8 << 20, (1 << 14) - 1);
+  }
 
-  /** The row that reaches this is the last one of its chunk. */
-  static final int MAX_BYTES = 8 << 20;
-
-  /** One key in 16,384 ends a chunk. */
-  private static final int CUT_MASK = (1 << 14) - 1;
-
+  private final Cuts cuts;
   private final CRC32C checksum = new CRC32C();
-  private byte[] bytes = new byte[MAX_BYTES + (1 << 20)];
+  private byte[] bytes = new byte[0];
   private int length;
   private long rows;
+  private boolean complete;
   private Family family;
-  private byte[] name;
-  private byte[] firstKey;
+  private String firstKey;
 
-  /** Empties it for rows of this family. */
-  void begin(Family next) {
-    family = next;
-    name = next.storedName().getBytes(StandardCharsets.UTF_8);
+  RowBuffer(Cuts cuts) {
+    this.cuts = cuts;
+  }
+
+  void clear() {
     length = 0;
     rows = 0;
+    complete = false;
   }
 
-  /** Whether the chunk ends behind this row. */
-  boolean add(byte[] key, byte[] value) {
-    if (rows++ == 0) {
-      firstKey = key;
+  /**
+   * Appends rows of a block until the block or the chunk ends.
+   *
+   * @param from the offset of a row
+   * @return the offset after the last appended row
+   */
+  int add(RowBlock block, int from) {
+    if (rows == 0) {
+      int key = block.keyOffset(from);
+      family = block.family();
+      firstKey = HexFormat.of().formatHex(block.bytes(), key, key + block.keyLength(from));
     }
-    int more = 3 * Integer.BYTES + name.length + key.length + value.length;
-    if (bytes.length - length < more) {
-      bytes = Arrays.copyOf(bytes, Math.addExact(length, more));
+    int end = from;
+    while (end < block.length() && !complete) {
+      int row = end;
+      end = block.nextRow(row);
+      rows++;
+      int size = length + end - from;
+      complete = size >= cuts.maxBytes() || (size >= cuts.minBytes() && isCut(block, row));
     }
-    ByteBuffer out = ByteBuffer.wrap(bytes, length, more);
-    out.putInt(name.length).put(name);
-    out.putInt(key.length).put(key);
-    out.putInt(value.length).put(value);
-    length += more;
-    return length >= MAX_BYTES || (length >= LEAST_BYTES && isCut(key));
+    int size = length + end - from;
+    if (size > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(size, Math.min(2 * size, cuts.maxBytes())));
+    }
+    System.arraycopy(block.bytes(), from, bytes, length, end - from);
+    length = size;
+    return end;
   }
 
-  private boolean isCut(byte[] key) {
+  private boolean isCut(RowBlock block, int row) {
     checksum.reset();
-    checksum.update(key);
-    return (checksum.getValue() & CUT_MASK) == 0;
+    checksum.update(block.bytes(), block.keyOffset(row), block.keyLength(row));
+    return (checksum.getValue() & cuts.cutMask()) == 0;
   }
 
-  boolean isEmpty() {
-    return rows == 0;
-  }
-
-  void digest(MessageDigest digest) {
-    digest.update(bytes, 0, length);
-  }
-
-  byte[] packed() {
-    return ChunkCodec.pack(bytes, length);
-  }
-
-  int length() {
-    return length;
-  }
-
-  long rows() {
-    return rows;
+  boolean isComplete() {
+    return complete;
   }
 
   Family family() {
     return family;
   }
 
-  byte[] firstKey() {
-    return firstKey;
+  byte[] packed(int format) {
+    return format == 1 ? ChunkCodec.pack(bytes, length) : ChunkCodec.packFast(bytes, length);
+  }
+
+  /** Describes the file that holds these rows. */
+  Manifest.Chunk describe(String id, int fileBytes) {
+    return new Manifest.Chunk(id, fileBytes, length, rows, family, firstKey);
   }
 }

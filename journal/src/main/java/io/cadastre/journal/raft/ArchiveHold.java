@@ -32,6 +32,11 @@ final class ArchiveHold {
     archived = Math.max(archived, index);
   }
 
+  /** Whether unarchived entries take more than half of the size that is retained for them. */
+  boolean isHalfFull() {
+    return bytes > 0 && archived < log.startIndex(bytes / 2) - 1;
+  }
+
   /** The highest index that may be purged, of what may be purged otherwise. */
   long within(long limit) {
     if (bytes == 0 || archived >= limit || isShort.getAsBoolean()) {

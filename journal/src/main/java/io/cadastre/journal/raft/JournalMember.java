@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * One member of the journal's Raft group, as a master operates it: lifecycle, role, membership and
@@ -168,6 +169,17 @@ public interface JournalMember extends Journal, AutoCloseable {
 
   /** Records that the archive has all entries up to this Raft index. */
   void archived(long index);
+
+  /** Whether unarchived entries fill half of the size that is kept for them. Reads the disk. */
+  boolean isArchiveBacklogHigh();
+
+  /**
+   * Lets the log that is retained for other members follow the inode store and the disk.
+   *
+   * @param wantedBytes for unreachable members, if it exceeds {@link RaftSettings#holdBytes}
+   * @param spareDiskBytes by how much the log may grow; negative if it should shrink
+   */
+  void scaleLogHold(LongSupplier wantedBytes, LongSupplier spareDiskBytes);
 
   /**
    * One member, as this node sees it.

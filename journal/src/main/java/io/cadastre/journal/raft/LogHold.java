@@ -11,15 +11,17 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long the log waits for members that lack entries of it: for one that is away as long as the
- * log stays below a size, for one that fetches a checkpoint until it has caught up behind that, or
- * was silent for long. Thread-safe.
+ * Decides how much log is retained for members that lack entries. An unreachable member gets a
+ * limited size, which may grow with the inode store. A member that fetches a checkpoint gets all
+ * that it needs, until it has caught up or has been silent for long. Beyond the configured size,
+ * both get only what the disk can spare. Thread-safe.
  */
 final class LogHold {
   private static final Logger LOG = LoggerFactory.getLogger(LogHold.class);
@@ -34,10 +36,18 @@ final class LogHold {
 
   private static final int ATTEMPTS = 5;
 
+  /**
+   * Ratis keeps an object for each retained entry on the heap. So the hold grows beyond the
+   * configured size only up to one entry for each kilobyte of heap.
+   */
+  private static final long MAX_GROWN_ENTRIES = Runtime.getRuntime().maxMemory() >> 10;
+
   private final Path raftDirectory;
   private final UUID group;
   private final long bytes;
   private final Map<String, Fetch> fetches = new HashMap<>();
+  private volatile LongSupplier wantedBytes = () -> 0;
+  private volatile LongSupplier spareDiskBytes = () -> Long.MAX_VALUE;
 
   /**
    * A member that fetches a checkpoint, or catches up behind one.
@@ -51,6 +61,12 @@ final class LogHold {
     this.raftDirectory = raftDirectory;
     this.group = group;
     this.bytes = bytes;
+  }
+
+  /** See {@link JournalMember#scaleLogHold}. */
+  void scale(LongSupplier wanted, LongSupplier spareDisk) {
+    wantedBytes = wanted;
+    spareDiskBytes = spareDisk;
   }
 
   /** A member says that it needs the log from this entry on, and how much of its fetch is done. */
@@ -68,22 +84,23 @@ final class LogHold {
   }
 
   /**
-   * The first entry that those who fetch need.
+   * The first entry that is retained for members that fetch a checkpoint.
    *
    * @return {@link Long#MAX_VALUE} if nobody does
    */
-  synchronized long neededIndex(
-      Membership members, long applied, Collection<CommitInfoProto> reported) {
+  long neededIndex(long applied, Collection<CommitInfoProto> reported) {
+    long needed = neededByFetches(applied, reported);
+    List<LogSegments.Segment> segments = segments();
+    return Math.max(needed, startIndex(segments, Math.max(bytes, room(segments))));
+  }
+
+  private synchronized long neededByFetches(long applied, Collection<CommitInfoProto> reported) {
     long now = System.nanoTime();
     long needed = Long.MAX_VALUE;
     for (Map.Entry<String, Fetch> entry : List.copyOf(fetches.entrySet())) {
       String member = entry.getKey();
       Fetch fetch = entry.getValue();
-      long commit =
-          members
-              .byName(member)
-              .map(known -> PurgeLimit.commitOf(known.raftId(), reported))
-              .orElse(RaftLog.INVALID_LOG_INDEX);
+      long commit = commitOf(member, reported);
       if (commit > fetch.commit()) {
         fetch = new Fetch(fetch.index(), fetch.percent(), fetch.saidNanos(), commit, now);
         fetches.put(member, fetch);
@@ -98,14 +115,35 @@ final class LogHold {
     return needed;
   }
 
-  /** The first entry of the newest segments that are no larger than the log may be. */
+  /** By name, because a master that is being added replays the log before it is a member. */
+  private static long commitOf(String name, Collection<CommitInfoProto> reported) {
+    return reported.stream()
+        .filter(info -> Membership.nameOf(info.getServer().getId().toStringUtf8()).equals(name))
+        .mapToLong(CommitInfoProto::getCommitIndex)
+        .max()
+        .orElse(RaftLog.INVALID_LOG_INDEX);
+  }
+
+  /** The first entry that is retained for unreachable members. */
   long startIndex() {
-    return startIndex(bytes);
+    List<LogSegments.Segment> segments = segments();
+    long grown = startIndex(segments, Math.min(wantedBytes.getAsLong(), room(segments)));
+    long newest = startIndex(segments, 0);
+    return Math.min(startIndex(segments, bytes), Math.max(grown, newest - MAX_GROWN_ENTRIES));
+  }
+
+  /** The size that the disk allows the log. */
+  private long room(List<LogSegments.Segment> segments) {
+    long size = segments.stream().mapToLong(LogSegments.Segment::bytes).sum();
+    return size + Math.min(spareDiskBytes.getAsLong(), Long.MAX_VALUE - size);
   }
 
   /** The first entry of the newest segments that are no larger than this. */
   long startIndex(long most) {
-    List<LogSegments.Segment> segments = segments();
+    return startIndex(segments(), most);
+  }
+
+  private static long startIndex(List<LogSegments.Segment> segments, long most) {
     long sum = 0;
     long start = 0;
     for (int i = segments.size() - 1; i >= 0; i--) {
@@ -118,7 +156,7 @@ final class LogHold {
     return start;
   }
 
-  /** Whether the log has outgrown what it keeps for who is away, and a segment more. */
+  /** Whether the log has outgrown its configured size by a segment. */
   boolean isFull(long segmentBytes) {
     return segments().stream().mapToLong(LogSegments.Segment::bytes).sum() > bytes + segmentBytes;
   }

@@ -228,7 +228,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return engine.formatLevel() < FormatVersion.CHECKPOINTS
         ? everybody
         : PurgeLimit.within(
-            everybody, applied, hold.startIndex(), hold.neededIndex(current, applied, reported));
+            everybody, applied, hold.startIndex(), hold.neededIndex(applied, reported));
   }
 
   @Override

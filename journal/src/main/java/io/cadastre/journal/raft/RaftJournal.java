@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -425,6 +426,16 @@ public final class RaftJournal implements JournalMember {
   @Override
   public void archived(long index) {
     archive.archived(index);
+  }
+
+  @Override
+  public boolean isArchiveBacklogHigh() {
+    return archive.isHalfFull();
+  }
+
+  @Override
+  public void scaleLogHold(LongSupplier wantedBytes, LongSupplier spareDiskBytes) {
+    hold.scale(wantedBytes, spareDiskBytes);
   }
 
   @Override

@@ -51,5 +51,11 @@ public final class FormatVersion {
   /** The level from which the task of a load has the positions of its flat listings. */
   public static final int LOAD_POSITIONS = 5;
 
+  /** The level from which on backups have format 2, which older releases cannot read. */
+  public static final int BACKUP_FORMAT_2 = 5;
+
+  /** The level from which on every leader fills a hole that concurrent archive writes have left. */
+  public static final int PARALLEL_ARCHIVE = 5;
+
   private FormatVersion() {}
 }

@@ -5,12 +5,14 @@ import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,10 +22,14 @@ import org.slf4j.LoggerFactory;
  * Fetches a checkpoint from whichever member can lend one, and prepares it to take the place of the
  * store. Goes on until it has one: a lender that breaks off is asked again for a while, then
  * another; one that has sent damaged or foreign files is left out for some time. What has come
- * stays, also across a restart. One thread fetches; any may ask how far it is.
+ * stays, also across a restart. One thread calls {@link #fetch}, which downloads several files at a
+ * time; any thread may ask how far it is.
  */
 public final class CheckpointFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetcher.class);
+
+  /** Files that are downloaded concurrently, each with one part in flight. */
+  public static final int PARALLEL_FILES = 4;
 
   /**
    * How patient it is.
@@ -32,10 +38,15 @@ public final class CheckpointFetcher {
    * @param loyalty how long a lender that has broken off is waited for: another one's files are
    *     never the same
    * @param leftOut how long a lender of bad files is left out
+   * @param standstill how long a lender may prepare its checkpoint without any progress
    */
-  public record Patience(Duration retry, Duration loyalty, Duration leftOut) {
+  public record Patience(Duration retry, Duration loyalty, Duration leftOut, Duration standstill) {
     public static final Patience DEFAULT =
         new Patience(Duration.ofSeconds(1), Duration.ofSeconds(20), Duration.ofMinutes(10));
+
+    public Patience(Duration retry, Duration loyalty, Duration leftOut) {
+      this(retry, loyalty, leftOut, Duration.ofMinutes(5));
+    }
   }
 
   /**
@@ -57,7 +68,7 @@ public final class CheckpointFetcher {
   }
 
   /** Thrown when the checkpoint that is being fetched ends before the leader's log. */
-  private static final class Outrun extends Exception {
+  private static final class Outrun extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
@@ -68,7 +79,8 @@ public final class CheckpointFetcher {
   private final Patience patience;
   private final Map<String, Long> leftOutUntil = new HashMap<>();
   private final Map<String, String> refusals = new ConcurrentSkipListMap<>();
-  private long cameNanos;
+  private volatile long cameNanos;
+  private volatile String activity = "";
   private volatile Progress progress = Progress.NONE;
 
   /**
@@ -91,6 +103,11 @@ public final class CheckpointFetcher {
 
   public Progress progress() {
     return progress;
+  }
+
+  /** What it waits for while it downloads nothing, with a percentage; else empty. */
+  public String activity() {
+    return activity;
   }
 
   /** Why each member has failed to lend, by name; empty while one lends. */
@@ -178,7 +195,7 @@ public final class CheckpointFetcher {
   }
 
   private CheckpointManifest from(CheckpointLender lender)
-      throws InterruptedException, IOException, Outrun {
+      throws InterruptedException, IOException {
     CheckpointManifest manifest = borrow(lender);
     files.begin(manifest);
     long linked = files.held();
@@ -190,42 +207,89 @@ public final class CheckpointFetcher {
         lender.node(),
         manifest.bytes(),
         linked);
-    long come = 0;
-    for (CheckpointManifest.File file : manifest.files()) {
-      while (!files.isWhole(file)) {
-        if (leastIndex.getAsLong() > manifest.index()) {
-          throw new Outrun();
-        }
-        come += files.fetchPart(lender, file);
-        cameNanos = System.nanoTime();
-        progress =
-            new Progress(lender.node(), manifest.index(), manifest.bytes(), come, linked, "");
-      }
+    // Files with the same content are one download.
+    Map<String, CheckpointManifest.File> distinct = new LinkedHashMap<>();
+    manifest.files().forEach(file -> distinct.putIfAbsent(file.sha256(), file));
+    Workers.forEach(
+        "checkpoint-fetch",
+        PARALLEL_FILES,
+        distinct.values(),
+        file -> download(lender, manifest, file));
+    AtomicLong checked = new AtomicLong();
+    try {
+      files.finish(
+          bytes ->
+              activity =
+                  "checking the files: "
+                      + 100 * checked.addAndGet(bytes) / Math.max(1, manifest.bytes())
+                      + " %");
+    } finally {
+      activity = "";
     }
-    files.finish();
     lender.giveBack(manifest.id());
     LOG.info(
         "Fetched checkpoint {} at index {}: {} bytes received from {}, {} already present",
         manifest.id(),
         manifest.index(),
-        come,
+        progress.come(),
         lender.node(),
         linked);
     return manifest;
   }
 
-  private CheckpointManifest borrow(CheckpointLender lender) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
-    while (System.nanoTime() - deadline < 0) {
-      Optional<CheckpointManifest> borrowed = lender.borrow(leastIndex.getAsLong());
-      refusals.clear();
-      if (borrowed.isPresent()) {
-        return borrowed.get();
+  private void download(
+      CheckpointLender lender, CheckpointManifest manifest, CheckpointManifest.File file)
+      throws IOException, InterruptedException {
+    while (!files.isWhole(file)) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException("the download has failed or was cancelled");
       }
-      TimeUnit.MILLISECONDS.sleep(Math.min(500, patience.retry().toMillis()));
+      if (leastIndex.getAsLong() > manifest.index()) {
+        throw new Outrun();
+      }
+      received(files.fetchPart(lender, file));
+    }
+  }
+
+  private synchronized void received(long bytes) {
+    cameNanos = System.nanoTime();
+    Progress before = progress;
+    progress =
+        new Progress(
+            before.node(),
+            before.index(),
+            before.bytes(),
+            before.come() + bytes,
+            before.linked(),
+            "");
+  }
+
+  /** Waits as long as the lender makes progress. */
+  private CheckpointManifest borrow(CheckpointLender lender) throws InterruptedException {
+    long advancedNanos = System.nanoTime();
+    int percent = 0;
+    try {
+      while (System.nanoTime() - advancedNanos < patience.standstill().toNanos()) {
+        Optional<CheckpointManifest> borrowed = lender.borrow(leastIndex.getAsLong());
+        refusals.clear();
+        if (borrowed.isPresent()) {
+          return borrowed.get();
+        }
+        int prepared = lender.preparedPercent();
+        if (prepared != percent) {
+          percent = prepared;
+          advancedNanos = System.nanoTime();
+          activity = lender.node() + " is hashing its files: " + percent + " %";
+        }
+        TimeUnit.MILLISECONDS.sleep(Math.min(500, patience.retry().toMillis()));
+      }
+    } finally {
+      activity = "";
     }
     throw new MetadataException(
         ErrorCode.DEADLINE_EXCEEDED,
-        "The member did not create its checkpoint within five minutes");
+        "The member has made no progress with its checkpoint for "
+            + patience.standstill().toSeconds()
+            + " s");
   }
 }

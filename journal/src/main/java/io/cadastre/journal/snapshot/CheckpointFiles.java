@@ -11,10 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -23,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Puts a checkpoint together from what a lender sends and from files that are here already. Each
- * part has a checksum, each file a hash, and in the end RocksDB reads every block. For one thread.
+ * part has a checksum, each file a hash, and in the end RocksDB reads every block. Between {@link
+ * #begin} and {@link #finish}, several threads may fetch a file each.
  */
 public final class CheckpointFiles {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFiles.class);
@@ -53,9 +59,10 @@ public final class CheckpointFiles {
   private final TransferRate rate;
   private final Room room;
   // Hashes of files that are complete and were read back.
-  private final Set<String> whole = new HashSet<>();
+  private final Set<String> whole = ConcurrentHashMap.newKeySet();
   // Those that were damaged when they were complete.
-  private final Set<String> damaged = new HashSet<>();
+  private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+  private final AtomicLong missingBytes = new AtomicLong();
   private CheckpointManifest manifest;
 
   /**
@@ -83,7 +90,7 @@ public final class CheckpointFiles {
    *     or of a newer release
    * @throws NoRoomException if the rest would not fit
    */
-  void begin(CheckpointManifest next) throws IOException {
+  void begin(CheckpointManifest next) throws IOException, InterruptedException {
     requireOurs(next);
     manifest = next;
     Map<String, Long> wanted = new HashMap<>();
@@ -94,6 +101,7 @@ public final class CheckpointFiles {
     adopt(incoming.store(), wanted);
     adopt(store, wanted);
     DirectoryTree.delete(incoming.store());
+    missingBytes.set(next.bytes() - held());
     requireRoom();
     IncomingCheckpoint.write(incoming.manifest(), next.toProto().toByteArray());
   }
@@ -122,7 +130,8 @@ public final class CheckpointFiles {
   }
 
   /** Keeps of what has come what is wanted and, if complete, as it was sent. */
-  private void sortParts(Map<String, Long> wanted) throws IOException {
+  private void sortParts(Map<String, Long> wanted) throws IOException, InterruptedException {
+    List<Path> unchecked = new ArrayList<>();
     try (Stream<Path> parts = Files.list(incoming.parts())) {
       for (Path part : parts.toList()) {
         String hash = part.getFileName().toString();
@@ -132,10 +141,15 @@ public final class CheckpointFiles {
           Files.delete(part);
           whole.remove(hash);
         } else if (size == bytes && !whole.contains(hash)) {
-          check(part, hash);
+          unchecked.add(part);
         }
       }
     }
+    Workers.forEach(
+        "checkpoint-check",
+        FileHashes.threads(),
+        unchecked,
+        part -> check(part, part.getFileName().toString()));
     for (Map.Entry<String, Long> file : wanted.entrySet()) {
       if (file.getValue() == 0 && whole.add(file.getKey())) {
         Files.write(incoming.parts().resolve(file.getKey()), new byte[0]);
@@ -186,7 +200,7 @@ public final class CheckpointFiles {
   }
 
   private void requireRoom() throws IOException {
-    long needed = manifest.bytes() - held();
+    long needed = Math.max(0, missingBytes.get());
     long free = room.free().getAsLong();
     if (free - needed < room.least()) {
       throw new NoRoomException(
@@ -238,6 +252,7 @@ public final class CheckpointFiles {
     rate.take(length);
     byte[] data = checked(lender, file, offset, length);
     Files.write(part, data, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    missingBytes.addAndGet(-length);
     if (offset + length == file.bytes()
         && !check(part, file.sha256())
         && !damaged.add(file.sha256())) {
@@ -274,9 +289,10 @@ public final class CheckpointFiles {
   /**
    * Puts the files in their places, reads all of the store, and says that it is ready.
    *
+   * @param checked gets the size of each file that has been read, on any thread
    * @throws MetadataException CORRUPT if the lender's store is damaged
    */
-  void finish() throws IOException {
+  void finish(LongConsumer checked) throws IOException, InterruptedException {
     Path made = incoming.store();
     DirectoryTree.delete(made);
     Files.createDirectories(made);
@@ -288,6 +304,16 @@ public final class CheckpointFiles {
           incoming.parts().resolve(file.sha256()));
     }
     try {
+      Workers.forEach(
+          "checkpoint-check",
+          FileHashes.threads(),
+          manifest.files(),
+          file -> {
+            if (file.name().endsWith(RocksInodeStore.ROWS)) {
+              RocksInodeStore.verifyFile(made.resolve(file.name()));
+            }
+            checked.accept(file.bytes());
+          });
       IncomingCheckpoint.write(incoming.configuration(), configuration(made));
     } catch (StoreException | MetadataException e) {
       // Every file is as the lender has it, so none of them is worth keeping.
@@ -307,7 +333,6 @@ public final class CheckpointFiles {
 
   private byte[] configuration(Path made) {
     try (RocksInodeStore copy = RocksInodeStore.openReadOnly(made, SMALL)) {
-      copy.verifyChecksums();
       StorePosition position = StorePosition.of(copy);
       if (position.index() != manifest.index()
           || position.term() != manifest.term()

@@ -3,7 +3,7 @@ package io.cadastre.journal.snapshot;
 import io.cadastre.core.error.MetadataException;
 import java.util.Optional;
 
-/** Another member that may have a checkpoint to lend; its calls wait for it. For one thread. */
+/** Another member that may have a checkpoint to lend; its calls wait for it. Thread-safe. */
 public interface CheckpointLender {
   /** Name of the member. */
   String node();
@@ -16,6 +16,11 @@ public interface CheckpointLender {
    * @throws MetadataException if it has none to lend
    */
   Optional<CheckpointManifest> borrow(long leastIndex);
+
+  /** How far the checkpoint was when {@link #borrow} last returned empty; 0 if that is unknown. */
+  default int preparedPercent() {
+    return 0;
+  }
 
   /**
    * Bytes of a file.

@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,8 +89,7 @@ public final class CheckpointSource implements AutoCloseable {
   private final Map<String, Lent> lent = new HashMap<>();
   // When each of those who wait for a checkpoint has asked last.
   private final Map<String, Long> waiting = new HashMap<>();
-  // Hashes of files that never change, by name; used by the maker's thread.
-  private Map<String, CheckpointManifest.File> hashed = Map.of();
+  private final FileHashes hashes = new FileHashes();
   private boolean making;
   private MetadataException failure;
 
@@ -167,6 +166,11 @@ public final class CheckpointSource implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** How much of the checkpoint that is being made has been hashed; 0 if none is. */
+  public int preparedPercent() {
+    return hashes.percent();
+  }
+
   private Set<String> borrowers() {
     Set<String> all = new HashSet<>(waiting.keySet());
     lent.values().forEach(one -> all.addAll(one.borrowers));
@@ -180,6 +184,8 @@ public final class CheckpointSource implements AutoCloseable {
       made = madeNow(leastIndex);
     } catch (MetadataException e) {
       failed = e;
+    } catch (InterruptedException | CancellationException e) {
+      failed = new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping", e);
     } catch (IOException | RuntimeException e) {
       LOG.warn("Cannot create a checkpoint", e);
       failed =
@@ -196,7 +202,7 @@ public final class CheckpointSource implements AutoCloseable {
     }
   }
 
-  private Lent madeNow(long leastIndex) throws IOException {
+  private Lent madeNow(long leastIndex) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       long start = System.nanoTime();
       String id = UUID.randomUUID().toString();
@@ -252,28 +258,7 @@ public final class CheckpointSource implements AutoCloseable {
   }
 
   private CheckpointManifest manifest(String id, StorePosition position, Path target)
-      throws IOException {
-    List<CheckpointManifest.File> files = new ArrayList<>();
-    Map<String, CheckpointManifest.File> known = new HashMap<>();
-    try (Stream<Path> all = Files.list(target)) {
-      for (Path path : all.sorted().toList()) {
-        String name = path.getFileName().toString();
-        // Written by looking at the copy, and no part of it.
-        if (name.startsWith("LOG") || name.equals("LOCK") || name.equals("IDENTITY")) {
-          continue;
-        }
-        long bytes = Files.size(path);
-        CheckpointManifest.File file = hashed.get(name);
-        if (file == null || file.bytes() != bytes) {
-          file = new CheckpointManifest.File(name, bytes, Sha256.of(path));
-        }
-        files.add(file);
-        if (name.endsWith(RocksInodeStore.ROWS)) {
-          known.put(name, file);
-        }
-      }
-    }
-    hashed = known;
+      throws IOException, InterruptedException {
     return new CheckpointManifest(
         position.groupId(),
         id,
@@ -282,7 +267,7 @@ public final class CheckpointSource implements AutoCloseable {
         position.index(),
         position.formatLevel(),
         position.epoch(),
-        files);
+        hashes.of(target));
   }
 
   /**
@@ -373,6 +358,7 @@ public final class CheckpointSource implements AutoCloseable {
    */
   @Override
   public void close() {
+    hashes.cancel();
     maker.shutdown();
     try {
       if (!maker.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {

@@ -1,11 +1,11 @@
 package io.cadastre.journal.snapshot;
 
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.MessageDigest;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -18,55 +18,39 @@ import java.util.function.LongConsumer;
  * @param rows rows that went into it
  */
 public record StateHash(String hash, long rows) {
-  private static final byte[] FIRST = new byte[0];
-  private static final int PROGRESS_ROWS = 1 << 12;
-
-  /** Rows are digested in bulk, because a call of the digest costs more than a short field. */
-  private static final int BUFFER_BYTES = 16 << 10;
-
-  /** Reads every row; takes about a second per million of them. */
+  /** Reads every row, on all cores. */
   public static StateHash of(RowReader reader) {
     return of(reader, rows -> {});
   }
 
-  /**
-   * As above.
-   *
-   * @param progress gets the number of rows done, every few thousand rows; may throw to end the
-   *     work
-   */
+  /** As above, with the progress of the method below. */
   public static StateHash of(RowReader reader, LongConsumer progress) {
-    MessageDigest digest = Sha256.digest();
-    ByteBuffer pending = ByteBuffer.allocate(BUFFER_BYTES);
-    long rows = 0;
-    for (Family family : Family.values()) {
-      if (family == Family.STATE) {
-        continue;
-      }
-      byte[] name = family.storedName().getBytes(StandardCharsets.UTF_8);
-      try (RowCursor cursor = reader.scan(family, FIRST, null)) {
-        for (; cursor.valid(); cursor.next()) {
-          add(digest, pending, name);
-          add(digest, pending, cursor.key());
-          add(digest, pending, cursor.value());
-          if (++rows % PROGRESS_ROWS == 0) {
-            progress.accept(rows);
-          }
-        }
-      }
-    }
-    digest.update(pending.flip());
-    return new StateHash(Sha256.hex(digest.digest()), rows);
+    return of(reader, Workers.allCores(), progress);
   }
 
-  private static void add(MessageDigest digest, ByteBuffer pending, byte[] bytes) {
-    if (pending.remaining() >= Integer.BYTES + bytes.length) {
-      pending.putInt(bytes.length).put(bytes);
-      return;
+  /**
+   * Reads every row on so many threads. The calling thread digests them.
+   *
+   * @param progress gets the number of rows done, every few thousand rows, on the calling thread;
+   *     may throw to end the work
+   * @throws CancellationException if the calling thread is interrupted
+   */
+  public static StateHash of(RowReader reader, int threads, LongConsumer progress) {
+    MessageDigest digest = Sha256.digest();
+    AtomicLong rows = new AtomicLong();
+    try (Workers workers = new Workers("state-scan", threads)) {
+      new ParallelScan(reader, workers)
+          .run(
+              block -> {
+                Sha256.update(digest, block.bytes(), block.length());
+                progress.accept(rows.addAndGet(block.rows()));
+              });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while hashing the state");
     }
-    digest.update(pending.flip());
-    digest.update(pending.clear().putInt(bytes.length).flip());
-    digest.update(bytes);
-    pending.clear();
+    return new StateHash(Sha256.hex(digest.digest()), rows.get());
   }
 }

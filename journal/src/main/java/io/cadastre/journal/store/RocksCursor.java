@@ -53,8 +53,18 @@ final class RocksCursor implements RowCursor {
   }
 
   @Override
+  public int key(byte[] into, int offset) {
+    return iterator.key(into, offset, into.length - offset);
+  }
+
+  @Override
   public byte[] value() {
     return iterator.value();
+  }
+
+  @Override
+  public int value(byte[] into, int offset) {
+    return iterator.value(into, offset, into.length - offset);
   }
 
   @Override

@@ -32,6 +32,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -450,6 +451,17 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
+  /** As {@link #verifyChecksums}, for one file of rows; several threads can check a file each. */
+  public static void verifyFile(Path file) {
+    try (Options options = new Options();
+        SstFileReader reader = new SstFileReader(options)) {
+      reader.open(file.toString());
+      reader.verifyChecksum();
+    } catch (RocksDBException e) {
+      throw new StoreException("The inode store is damaged: " + e.getMessage(), e);
+    }
+  }
+
   /**
    * A number that RocksDB keeps about one family, for example `rocksdb.estimate-num-keys`; 0 if it
    * does not know, or the store is being closed.
@@ -477,13 +489,18 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return CompactionBacklog.of(this);
   }
 
+  /** The size of its current files of rows. */
+  public long bytes() {
+    return sum("rocksdb.live-sst-files-size");
+  }
+
   /** How many rows there are, about. */
   public long rows() {
-    long rows = 0;
-    for (Family family : Family.values()) {
-      rows += property(family, "rocksdb.estimate-num-keys");
-    }
-    return rows;
+    return sum("rocksdb.estimate-num-keys");
+  }
+
+  private long sum(String property) {
+    return Arrays.stream(Family.values()).mapToLong(family -> property(family, property)).sum();
   }
 
   /** The number of lookups and scans that views have started. */

@@ -329,7 +329,8 @@ public final class JournalRestore {
       try (RocksInodeStore store =
           Replay.load(repository, restorePlan, restored.store(), progress)) {
         if (restorePlan.entries() > 0) {
-          hash = StateHash.of(store);
+          long expected = store.rows();
+          hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
         }
         OfflineApply.forgetLog(store);
         first = firstEntry(restorePlan, StoredState.of(store), preview.target());

@@ -1,6 +1,7 @@
 package io.cadastre.journal.tools;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreException;
@@ -18,13 +19,18 @@ public final class JournalVerify {
 
   private JournalVerify() {}
 
+  /** As below, without progress. */
+  public static VerifyReport verify(Path storage) {
+    return verify(storage, Progress.NONE);
+  }
+
   /**
-   * Takes about a second per 100,000 inodes.
+   * Checks the storage on all cores.
    *
    * @throws MetadataException BUSY if a master runs on the storage; INVALID_ARGUMENT or CORRUPT if
    *     it has no identity that can be read
    */
-  public static VerifyReport verify(Path storage) {
+  public static VerifyReport verify(Path storage, Progress progress) {
     try (StoppedStorage stopped = StoppedStorage.open(storage)) {
       Findings findings = new Findings();
       findings.figure("cluster", stopped.identity().clusterId());
@@ -37,7 +43,7 @@ public final class JournalVerify {
       LogVerify log = new LogVerify(findings);
       log.verify(stopped.log(), applied(stopped), stopped.identity().joined());
       if (stopped.hasStore()) {
-        verifyStore(stopped, log, findings);
+        verifyStore(stopped, log, findings, progress);
       } else if (log.start() > 0) {
         findings.error(
             "There is no inode store, and the log no longer starts at its first entry", REBUILD);
@@ -61,7 +67,8 @@ public final class JournalVerify {
     }
   }
 
-  private static void verifyStore(StoppedStorage stopped, LogVerify log, Findings findings) {
+  private static void verifyStore(
+      StoppedStorage stopped, LogVerify log, Findings findings, Progress progress) {
     try (RocksInodeStore store = stopped.openStore()) {
       store.verifyChecksums();
       StoredState state = StoredState.of(store);
@@ -73,7 +80,8 @@ public final class JournalVerify {
             "put this master's own files back");
       }
       new StoreVerify(store, state, findings).verify();
-      StateHash hash = StateHash.of(store);
+      long expected = store.rows();
+      StateHash hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
       findings.figure("rows", hash.rows());
       findings.figure("state hash", hash.hash());
     } catch (StoreException | MetadataException e) {

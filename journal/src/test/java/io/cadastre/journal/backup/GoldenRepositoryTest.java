@@ -1,7 +1,9 @@
 package io.cadastre.journal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
@@ -13,6 +15,8 @@ import io.cadastre.journal.tools.JournalStat;
 import io.cadastre.journal.tools.JournalVerify;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -22,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A small repository of each layout, written once and kept: every later version must restore it to
- * the recorded state hash. {@code repository-N} holds a backup of the recorded storage {@code
- * format-4}.
+ * the recorded state hash. {@code repository-1} holds a backup of the recorded storage {@code
+ * format-4}. Later ones have their hash in the file {@code state-hash}.
  *
  * <p>Never regenerate one to make a test pass: users have such backups. A new layout gets a folder
  * of its own; running this class once with {@code -Dcadastre.golden.regenerate=<folder>} writes it.
@@ -32,14 +36,19 @@ class GoldenRepositoryTest {
   private static final Path RESOURCES = Path.of("src/test/resources");
   private static final StoreSettings SETTINGS = new StoreSettings(8 << 20, 4 << 20, 16 << 20);
 
+  /** Gives the small store several chunk lists. */
+  private static final BackupWriter.Sizes SHORT_LISTS =
+      new BackupWriter.Sizes(RowBuffer.Cuts.DEFAULT, 500);
+
   @TempDir Path directory;
 
   static IntStream layouts() {
     return IntStream.rangeClosed(1, Manifest.FORMAT);
   }
 
-  private static StateHash recorded() throws Exception {
-    String[] words = Files.readString(RESOURCES.resolve("format-4/state-hash")).strip().split(" ");
+  private static StateHash recorded(int layout) throws Exception {
+    Path folder = RESOURCES.resolve(layout == 1 ? "format-4" : "repository-" + layout);
+    String[] words = Files.readString(folder.resolve("state-hash")).strip().split(" ");
     return new StateHash(words[0], Long.parseLong(words[1]));
   }
 
@@ -50,7 +59,7 @@ class GoldenRepositoryTest {
         new Repository(new DirectoryFiles(RESOURCES.resolve("repository-" + layout)));
     BackupReader reader = new BackupReader(repository, repository.find(""), Progress.NONE);
     try (RocksInodeStore store = reader.load(directory.resolve("store"), SETTINGS)) {
-      assertThat(StateHash.of(store)).isEqualTo(recorded());
+      assertThat(StateHash.of(store)).isEqualTo(recorded(layout));
       assertThat(store.get(Family.STATE, new byte[0])).isNull();
     }
   }
@@ -73,22 +82,67 @@ class GoldenRepositoryTest {
    * If the library packs otherwise, the next backup of every user is a full one. That is no defect,
    * but it should be known before a release.
    */
-  @Test
-  void theSameRowsGiveTheSameFiles() throws Exception {
-    Path repository = directory.resolve("repository");
-    TestFiles.copy(RESOURCES.resolve("repository-" + Manifest.FORMAT), repository);
-    assertThat(backup(repository).newChunks()).isZero();
+  @ParameterizedTest
+  @MethodSource("layouts")
+  void theSameRowsGiveTheSameFiles(int layout) throws Exception {
+    TestFiles.copy(RESOURCES.resolve("repository-" + layout), directory.resolve("repository"));
+    DirectoryFiles files = new DirectoryFiles(directory.resolve("repository"));
+    Backup backup = new Repository(files).find("");
+    BackupReader reader = new BackupReader(new Repository(files), backup, Progress.NONE);
+
+    try (RocksInodeStore store = reader.load(directory.resolve("store"), SETTINGS)) {
+      BackupWriter.Result again =
+          new BackupWriter(files, backup.manifest().source(), Progress.NONE, hash -> List.of())
+              .write(store, 0, 1_000);
+      assertThat(again.manifest().format()).isEqualTo(layout);
+      assertThat(again.newChunks()).isZero();
+    }
   }
 
-  private BackupWriter.Result backup(Path repository) throws Exception {
-    Path storage = directory.resolve("storage");
-    TestFiles.copy(RESOURCES.resolve("format-4/storage"), storage);
-    return JournalBackup.make(storage, repository, "0.1.0", Progress.NONE).backup();
+  /** Runs the commands of "Verify a backup without Cadastre" as the manual has them. */
+  @ParameterizedTest
+  @MethodSource("layouts")
+  void theToolsOfTheSystemComputeTheStateHash(int layout) throws Exception {
+    assumeTrue(
+        Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
+        "jq and lz4 are installed");
+    Path root = RESOURCES.resolve("repository-" + layout);
+    Backup backup = new Repository(new DirectoryFiles(root)).find("");
+    String manual = Files.readString(Path.of("../docs/operating/backup.md"));
+    String commands =
+        manual
+            .substring(manual.indexOf("## Verify a backup without Cadastre"))
+            .lines()
+            .filter(line -> line.startsWith("    ") && !line.startsWith("    cd "))
+            .collect(Collectors.joining("\n"))
+            .replace("/ID/", "/" + backup.id() + "/");
+
+    Process shell =
+        new ProcessBuilder("sh", "-ec", commands)
+            .directory(root.resolve(backup.folder()).toFile())
+            .redirectErrorStream(true)
+            .start();
+
+    String hash = recorded(layout).hash();
+    assertThat(shell.getInputStream()).hasContent(hash + "  -\n" + hash + "\n");
+    assertThat(shell.waitFor()).isZero();
   }
 
   @Test
   @EnabledIfSystemProperty(named = "cadastre.golden.regenerate", matches = ".+")
   void regenerate() throws Exception {
-    backup(Path.of(System.getProperty("cadastre.golden.regenerate")));
+    Path target = Path.of(System.getProperty("cadastre.golden.regenerate"));
+    Path storage = directory.resolve("storage");
+    TestFiles.copy(RESOURCES.resolve("format-" + FormatVersion.LEVEL + "/storage"), storage);
+    Manifest like =
+        JournalBackup.make(storage, directory.resolve("plain"), "0.1.0", Progress.NONE)
+            .backup()
+            .manifest();
+    try (RocksInodeStore store = RocksInodeStore.openReadOnly(storage.resolve("store"), SETTINGS)) {
+      new BackupWriter(new DirectoryFiles(target), like.source(), Progress.NONE, hash -> List.of())
+          .write(store, 0, like.createdMillis(), 1, SHORT_LISTS);
+    }
+    Files.writeString(
+        target.resolve("state-hash"), like.hash().hash() + " " + like.hash().rows() + "\n");
   }
 }

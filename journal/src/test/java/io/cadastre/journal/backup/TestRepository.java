@@ -66,7 +66,7 @@ final class TestRepository {
     String folder = source.groupId() + "/";
     for (Manifest.Chunk chunk :
         folder.equals(first.folder()) ? List.<Manifest.Chunk>of() : chunks) {
-      files.create(Backup.chunkFile(folder, chunk.id()), files.read(first.chunkFile(chunk)));
+      files.create(ChunkFiles.path(folder, 1, chunk.id()), files.read(first.chunkFile(chunk)));
     }
     byte[] json =
         new Manifest(id, createdMillis, source, like.hash(), List.of("m1"), like.state(), chunks)

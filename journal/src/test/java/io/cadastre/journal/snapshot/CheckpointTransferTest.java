@@ -7,11 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.store.RocksInodeStore;
+import io.cadastre.journal.testing.Rendezvous;
 import io.cadastre.journal.testing.TestFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +43,11 @@ class CheckpointTransferTest {
   }
 
   private CheckpointFetcher fetcher(StorePosition own, CheckpointLender... lenders) {
+    return fetcher(own, SHORT, lenders);
+  }
+
+  private CheckpointFetcher fetcher(
+      StorePosition own, CheckpointFetcher.Patience patience, CheckpointLender... lenders) {
     return new CheckpointFetcher(
         new CheckpointFiles(
             storage,
@@ -49,7 +57,7 @@ class CheckpointTransferTest {
             new CheckpointFiles.Room(free::get, 1_000)),
         () -> List.of(lenders),
         () -> 0,
-        SHORT);
+        patience);
   }
 
   private StateHash received() {
@@ -130,6 +138,91 @@ class CheckpointTransferTest {
       assertThat(again.progress().linked()).isEqualTo(same).isPositive();
       assertThat(again.progress().come()).isEqualTo(manifest.bytes() - same);
       assertThat(received()).isEqualTo(StateHash.of(lending.store));
+    }
+  }
+
+  @Test
+  void severalPartsAreInFlight() throws Exception {
+    try (Lending lending = lending("m1", 11).apply(1_000)) {
+      Rendezvous parts = new Rendezvous(CheckpointFetcher.PARALLEL_FILES);
+      lending.lender.onTheWire(
+          data -> {
+            parts.arrive();
+            return data;
+          });
+
+      fetcher(NEW, lending.lender).fetch();
+
+      assertThat(parts.isComplete()).isTrue();
+      assertThat(received()).isEqualTo(StateHash.of(lending.store));
+    }
+  }
+
+  /** Never has its checkpoint ready before the given request. */
+  private record SlowLender(
+      String node, CheckpointLender lender, AtomicInteger requests, int readyAt, boolean advances)
+      implements CheckpointLender {
+    @Override
+    public Optional<CheckpointManifest> borrow(long leastIndex) {
+      return requests.incrementAndGet() < readyAt ? Optional.empty() : lender.borrow(leastIndex);
+    }
+
+    @Override
+    public int preparedPercent() {
+      return advances ? requests.get() % 100 : 0;
+    }
+
+    @Override
+    public Part read(String checkpoint, String file, long offset, int length) {
+      return lender.read(checkpoint, file, offset, length);
+    }
+
+    @Override
+    public void giveBack(String checkpoint) {
+      lender.giveBack(checkpoint);
+    }
+  }
+
+  @Test
+  void aLenderIsWaitedForOnlyWhileItMakesProgress() throws Exception {
+    try (Lending lending = lending("m1", 12).apply(100)) {
+      SlowLender stuck =
+          new SlowLender("stuck", lending.lender, new AtomicInteger(), Integer.MAX_VALUE, false);
+      // Its pauses alone add up to more than the allowed standstill.
+      SlowLender slow = new SlowLender("slow", lending.lender, new AtomicInteger(), 150, true);
+      CheckpointFetcher fetcher =
+          fetcher(
+              NEW,
+              new CheckpointFetcher.Patience(
+                  SHORT.retry(), SHORT.loyalty(), SHORT.leftOut(), Duration.ofSeconds(1)),
+              stuck,
+              slow);
+
+      CompletableFuture<CheckpointManifest> done = fetching(fetcher);
+      await().atMost(Duration.ofMinutes(2)).until(() -> slow.requests().get() > 0);
+      int requestsToStuck = stuck.requests().get();
+      done.join();
+
+      assertThat(stuck.requests()).hasValue(requestsToStuck);
+      assertThat(received()).isEqualTo(StateHash.of(lending.store));
+    }
+  }
+
+  /** The manifest has the hash of the damaged file, so only RocksDB's checksums can tell. */
+  @Test
+  void aStoreThatWasDamagedBeforeItsCheckpointIsRefused() throws Exception {
+    try (Lending damaged = lending("m1", 13).apply(3_000);
+        Lending other = lending("m2", 13).apply(3_000)) {
+      damaged.store.checkpoint(directory.resolve("flushed"));
+      Path largest =
+          TestFiles.names(damaged.store.directory()).stream()
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      TestFiles.flip(largest, 100);
+
+      assertThat(fetcher(NEW, damaged.lender, other.lender).fetch().node()).isEqualTo("m2");
+      assertThat(damaged.lender.reads()).isPositive();
     }
   }
 

@@ -59,9 +59,16 @@ public final class LocalLender implements CheckpointLender {
   }
 
   @Override
+  public int preparedPercent() {
+    return source.get().preparedPercent();
+  }
+
+  @Override
   public Part read(String checkpoint, String file, long offset, int length) {
-    requireAlive();
-    reads.incrementAndGet();
+    synchronized (this) {
+      requireAlive();
+      reads.incrementAndGet();
+    }
     byte[] data = source.get().read(checkpoint, file, offset, length);
     CRC32C checksum = new CRC32C();
     checksum.update(data);

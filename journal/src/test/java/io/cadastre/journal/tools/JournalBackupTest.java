@@ -61,7 +61,7 @@ class JournalBackupTest {
     assertThat(backups()).hasSize(2);
   }
 
-  /** Runs the commands of "Verify a backup without Cadastre" in docs/operating/backup.md. */
+  /** Scripts that were written for format 1 keep working on it. */
   @Test
   void theToolsOfTheSystemComputeTheStateHash() throws Exception {
     assumeTrue(

@@ -10,10 +10,13 @@ import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +47,14 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
 
   private static final long LATE_SECONDS = 60;
 
+  private static final long BACKLOG_SAMPLE_MILLIS = 500;
+
+  /** With a longer interval, a high backlog starts a round within this time. */
+  private static final long MAX_PAUSE_MILLIS = 5_000;
+
+  /** The entries of one file, and the cluster time of the last one. */
+  private record Batch(List<ArchivedEntry> entries, long first, long millis) {}
+
   private final Repositories repositories;
   private final RepositoryClaim claim;
   private final String groupId;
@@ -54,6 +65,15 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private Leadership term;
   private long next;
   private long lastMillis;
+  private long dueNanos;
+
+  /**
+   * Whether the file before {@link #next} was written in this term, with no failure since. Only
+   * then are files written concurrently, so that few files ever follow a hole.
+   */
+  private boolean steady;
+
+  private final ArchivePressure pressure = new ArchivePressure();
   private final AtomicLong gap = new AtomicLong();
   private volatile String gapText = "";
   private volatile long gaps;
@@ -76,7 +96,9 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     this.journal = journal;
     this.intervalMillis = repositories.configured().uri().isEmpty() ? 0 : interval.toMillis();
     this.watch =
-        Executors.newSingleThreadScheduledExecutor(
+        // A slow repository must not delay the samples of the backlog.
+        Executors.newScheduledThreadPool(
+            2,
             task -> {
               Thread thread = new Thread(task, "archive-watch");
               thread.setDaemon(true);
@@ -84,6 +106,8 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
             });
     if (isOn()) {
       watch.scheduleWithFixedDelay(this::look, 1, WATCH_SECONDS, TimeUnit.SECONDS);
+      watch.scheduleWithFixedDelay(
+          this::sampleBacklog, BACKLOG_SAMPLE_MILLIS, BACKLOG_SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -97,6 +121,19 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return "archive";
   }
 
+  private void sampleBacklog() {
+    boolean leads = journal.leadingTerm() > 0;
+    pressure.backlog(leads && journal.isArchiveBacklogHigh());
+    if (!leads) {
+      pressure.ended();
+    }
+  }
+
+  /** Whether loads should slow down, so that the archive gets no gap. Does not block. */
+  public boolean isFarBehind() {
+    return pressure.shouldLoadsWait(System.nanoTime());
+  }
+
   private void look() {
     if (journal.leadingTerm() > 0) {
       return;
@@ -105,8 +142,8 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     try {
       if (!isSuspended()) {
         repositories
-            .use(files -> archive(files).newest())
-            .ifPresent(file -> journal.archived(file.last()));
+            .use(files -> archive(files).resumePoint(journal.logStartIndex()))
+            .ifPresent(run -> journal.archived(run.end()));
       }
     } catch (RuntimeException e) {
       LOG.debug("Cannot inspect the log archive", e);
@@ -132,9 +169,22 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     if (!isOn()) {
       return OFF_MILLIS;
     }
+    long now = System.nanoTime();
+    boolean isDue = dueNanos - now <= TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
+    if (leadership == term && !isDue && !pressure.isBacklogHigh()) {
+      return MAX_PAUSE_MILLIS;
+    }
+    dueNanos = now + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+    return Math.min(MAX_PAUSE_MILLIS, round(leadership));
+  }
+
+  /** Returns the milliseconds until the next round. */
+  private long round(Leadership leadership) throws InterruptedException {
     long beganNanos = System.nanoTime();
+    pressure.began(beganNanos);
     try {
       if (isSuspended()) {
+        pressure.ended();
         return intervalMillis;
       }
       if (leadership != term) {
@@ -147,6 +197,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       long roundMillis = System.currentTimeMillis();
       long end = journal.appliedRaftIndex();
       while (next <= end && repositories.use(files -> write(archive(files)))) {
+        pressure.advanced(System.nanoTime());
         if (Thread.interrupted() || leadership.isClosed()) {
           throw new InterruptedException("the leader's term has ended");
         }
@@ -158,6 +209,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
         lastMillis = settled;
       }
       completeMillis = roundMillis;
+      pressure.ended();
       otherHistory = false;
       failure = "";
       return Math.max(
@@ -183,8 +235,10 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
           if (newest.isPresent()) {
             requireSameHistory(files, newest.get().last(), leadership);
           }
-          next = newest.map(LogFile::last).orElse(-1L) + 1;
-          lastMillis = newest.map(LogFile::millis).orElse(0L);
+          Optional<LogRun> resumed = archive(files).resumePoint(journal.logStartIndex());
+          next = resumed.map(LogRun::end).orElse(-1L) + 1;
+          lastMillis = resumed.map(LogRun::millis).orElse(0L);
+          steady = false;
           gap.set(0);
           if (newest.isPresent()) {
             journal.archived(next - 1);
@@ -243,29 +297,65 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return stateIndex - now.stateIndex() + now.raftIndex();
   }
 
-  /** Writes one file; false if there is nothing more. */
+  /** Writes one or several files; false if there is nothing more. */
   private boolean write(LogArchive archive) throws IOException {
-    List<ArchivedEntry> entries = journal.applied(next, FILE_BYTES);
-    if (entries.isEmpty()) {
+    // A leader of an older release would resume after a hole instead of filling it.
+    boolean parallel = steady && journal.engine().formatLevel() >= FormatVersion.PARALLEL_ARCHIVE;
+    List<Batch> batches = read(parallel ? LogArchive.PARALLEL_FILES : 1);
+    if (batches.isEmpty()) {
       long start = journal.logStartIndex();
       if (start <= next) {
         return false;
       }
+      steady = false;
       skipTo(start);
       return true;
     }
-    for (int i = entries.size() - 1; i >= 0; i--) {
-      // Cluster time never goes back.
-      long millis = LogArchive.millis(entries.get(i));
-      if (millis > 0) {
-        lastMillis = Math.max(lastMillis, millis);
-        break;
-      }
+    steady = false;
+    try {
+      Workers.forEach(
+          "archive",
+          batches.size(),
+          batches,
+          batch -> archive.write(batch.entries(), batch.first(), batch.millis()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while archiving the log");
     }
-    archive.write(entries, next, lastMillis);
-    next += entries.size();
+    steady = true;
+    Batch last = batches.get(batches.size() - 1);
+    next = last.first() + last.entries().size();
+    lastMillis = last.millis();
     journal.archived(next - 1);
     return true;
+  }
+
+  /** The next files. Entries that are applied meanwhile do not get a small file of their own. */
+  private List<Batch> read(int maxFiles) throws IOException {
+    List<Batch> batches = new ArrayList<>();
+    long end = journal.appliedRaftIndex();
+    long first = next;
+    long millis = lastMillis;
+    while (batches.size() < maxFiles && first <= end) {
+      List<ArchivedEntry> entries = journal.applied(first, FILE_BYTES);
+      if (entries.isEmpty()) {
+        break;
+      }
+      // Cluster time never goes back.
+      millis = Math.max(millis, newestMillis(entries));
+      batches.add(new Batch(entries, first, millis));
+      first += entries.size();
+    }
+    return batches;
+  }
+
+  /** 0 if none of the entries has a cluster time. */
+  private static long newestMillis(List<ArchivedEntry> entries) throws IOException {
+    long millis = 0;
+    for (int i = entries.size() - 1; i >= 0 && millis == 0; i--) {
+      millis = LogArchive.millis(entries.get(i));
+    }
+    return millis;
   }
 
   /** The log does not have what comes next any more. */

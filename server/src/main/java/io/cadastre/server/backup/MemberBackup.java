@@ -10,10 +10,10 @@ import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.Manifest;
-import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.record.proto.StateVerdict;
 import io.cadastre.journal.snapshot.DirectoryTree;
 import io.cadastre.journal.snapshot.StateHash;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Backs this master's state up while it runs, one backup at a time. It takes the view behind the
  * next CheckState record, whose state all other members hash, and waits in the end for what a
- * majority says. It works on a thread of its own, for half of the time at most. Thread-safe.
+ * majority says. It reads and compresses on half of the cores. Thread-safe.
  */
 public final class MemberBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberBackup.class);
@@ -258,29 +258,17 @@ public final class MemberBackup implements AutoCloseable {
     synchronized (this) {
       repository = repositories.rated(files);
     }
-    return new BackupWriter(repository, source, new Pace(), hash -> confirmation(hash, source))
-        .write(view, expectedRows.getAsLong(), System.currentTimeMillis());
+    return new BackupWriter(repository, source, this::report, hash -> confirmation(hash, source))
+        .write(
+            view, expectedRows.getAsLong(), System.currentTimeMillis(), Workers.halfOfTheCores());
   }
 
-  /** Ends the work soon when the master stops, and rests as long as it has worked. */
-  private final class Pace implements Progress {
-    private long worked = System.nanoTime();
-
-    @Override
-    public void at(String what, long done, long all) {
-      synchronized (MemberBackup.this) {
-        status = status.toBuilder().setRows(done).setExpectedRows(all).build();
-      }
-      try {
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - worked);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-      if (closed) {
-        throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
-      }
-      worked = System.nanoTime();
+  /** Also ends the work when the master stops. */
+  private synchronized void report(String activity, long rows, long expected) {
+    if (closed) {
+      throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
     }
+    status = status.toBuilder().setRows(rows).setExpectedRows(expected).build();
   }
 
   /**
@@ -350,7 +338,7 @@ public final class MemberBackup implements AutoCloseable {
         .setExpectedRows(manifest.hash().rows())
         .setStateHash(manifest.hash().hash())
         .setBytes(manifest.bytes())
-        .setChunks(manifest.chunks().size())
+        .setChunks(Math.toIntExact(manifest.chunkCount()))
         .setNewChunks(result.newChunks())
         .setNewBytes(result.newBytes())
         .addAllConfirmedBy(manifest.confirmedBy())

@@ -102,7 +102,7 @@ record BackupParts(
         .onStateCheck(
             view -> {
               backup.checked(view);
-              checks.hash(view);
+              checks.hash(view, journal.store()::rows);
             });
     journal
         .engine()

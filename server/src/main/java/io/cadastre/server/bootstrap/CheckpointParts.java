@@ -19,6 +19,9 @@ import java.nio.file.Path;
 record CheckpointParts(
     CheckpointSource source, CheckpointGrpcService service, CheckpointFetch fetch)
     implements AutoCloseable {
+  /** A larger store takes longer to transfer, so more log is worth keeping to avoid that. */
+  private static final int STORE_BYTES_PER_HELD_BYTE = 10;
+
   /**
    * @param fetched told that a checkpoint waits to become the store
    */
@@ -53,6 +56,11 @@ record CheckpointParts(
             dialer,
             fetched);
     journal.onBehind(fetch::behind);
+    boolean isHoldFixed = configuration.isSet(ConfigKeys.RAFT_LOG_HOLD);
+    journal.scaleLogHold(
+        () -> isHoldFixed ? 0 : storage.store().bytes() / STORE_BYTES_PER_HELD_BYTE,
+        // The log yields well before the master has to refuse writes.
+        () -> disk.free() - 2 * disk.min());
     metrics.gauge(MetricNames.CHECKPOINT_LENT, source::lentTo);
     metrics.count(MetricNames.CHECKPOINT_SENT_BYTES, service::sentBytes);
     metrics.gauge(MetricNames.CHECKPOINT_FETCHING, () -> fetch.state().isEmpty() ? 0 : 1);

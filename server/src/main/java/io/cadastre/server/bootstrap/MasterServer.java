@@ -250,6 +250,7 @@ public final class MasterServer implements AutoCloseable {
     backPressure.watch(
         BackPressure.Cause.FOLLOWER,
         () -> lag.isBehind(journal.appliedRaftIndex(), journal.followers(), System.nanoTime()));
+    backPressure.watch(BackPressure.Cause.ARCHIVE, backups.archiver()::isFarBehind);
     role.wire(
         new LeadershipOpener(
                 journal,

@@ -200,9 +200,11 @@ public final class CheckpointFetch implements AutoCloseable {
       return "";
     }
     CheckpointFetcher.Progress progress = running.progress();
+    String activity = running.activity();
     return "fetching "
         + progress.percent()
         + " %"
+        + (activity.isEmpty() ? "" : " (" + activity + ")")
         + (progress.problem().isEmpty() ? "" : ": " + progress.problem());
   }
 

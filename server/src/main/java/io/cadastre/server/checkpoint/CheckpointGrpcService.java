@@ -14,6 +14,7 @@ import io.cadastre.core.api.proto.PartRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.journal.snapshot.CheckpointFetcher;
 import io.cadastre.journal.snapshot.CheckpointManifest;
 import io.cadastre.journal.snapshot.CheckpointSource;
 import io.cadastre.journal.snapshot.TransferRate;
@@ -28,12 +29,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.CRC32C;
 
 /**
- * Lends this master's checkpoints to other members. Each call waits for its turn within the rate of
- * all transfers, on a small pool of its own; never on the event loop.
+ * Lends this master's checkpoints to other members. Calls never run on the event loop. Parts wait
+ * for their turn within the rate of all transfers, so they have their own pool and delay no other
+ * call.
  */
 public final class CheckpointGrpcService extends CheckpointServiceGrpc.CheckpointServiceImplBase
     implements AutoCloseable {
   private static final int THREADS = 2;
+  private static final int PART_THREADS = 2 * CheckpointFetcher.PARALLEL_FILES;
   private static final int QUEUE = 64;
 
   private final String groupId;
@@ -41,7 +44,8 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   private final JournalMember journal;
   private final TransferRate rate;
   private final LongAdder sentBytes = new LongAdder();
-  private final ThreadPoolExecutor pool;
+  private final ThreadPoolExecutor control;
+  private final ThreadPoolExecutor parts;
 
   public CheckpointGrpcService(
       String node,
@@ -53,20 +57,26 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     this.source = source;
     this.journal = journal;
     this.rate = rate;
+    this.control = pool(node + "-lend-", THREADS);
+    this.parts = pool(node + "-lend-part-", PART_THREADS);
+  }
+
+  private static ThreadPoolExecutor pool(String name, int threads) {
     AtomicInteger number = new AtomicInteger();
-    this.pool =
+    ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            threads,
+            threads,
             60,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE),
             task -> {
-              Thread thread = new Thread(task, node + "-lend-" + number.incrementAndGet());
+              Thread thread = new Thread(task, name + number.incrementAndGet());
               thread.setDaemon(true);
               return thread;
             });
     pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   /** Bytes of checkpoints that were sent. */
@@ -77,10 +87,12 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   @Override
   public void borrow(BorrowRequest request, StreamObserver<BorrowResult> observer) {
     answer(
+        control,
         observer,
         () -> {
           requireSameGroup(request.getGroupId());
-          BorrowResult.Builder result = BorrowResult.newBuilder();
+          BorrowResult.Builder result =
+              BorrowResult.newBuilder().setPreparedPercent(source.preparedPercent());
           source
               .borrow(request.getBorrower(), request.getLeastIndex())
               .map(CheckpointManifest::toProto)
@@ -92,6 +104,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   @Override
   public void readPart(PartRequest request, StreamObserver<Part> observer) {
     answer(
+        parts,
         observer,
         () -> {
           byte[] data =
@@ -114,6 +127,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   @Override
   public void giveBack(GiveBackRequest request, StreamObserver<GiveBackResult> observer) {
     answer(
+        control,
         observer,
         () -> {
           source.giveBack(request.getCheckpoint(), request.getBorrower());
@@ -124,6 +138,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
   @Override
   public void reportFetch(FetchReport request, StreamObserver<FetchReportResult> observer) {
     answer(
+        control,
         observer,
         () -> {
           requireSameGroup(request.getGroupId());
@@ -142,7 +157,8 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     }
   }
 
-  private <T> void answer(StreamObserver<T> observer, Callable<T> work) {
+  private static <T> void answer(
+      ThreadPoolExecutor pool, StreamObserver<T> observer, Callable<T> work) {
     try {
       pool.execute(
           () -> {
@@ -171,6 +187,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
 
   @Override
   public void close() {
-    pool.shutdownNow();
+    control.shutdownNow();
+    parts.shutdownNow();
   }
 }

@@ -37,6 +37,7 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
   private final String node;
   private final ManagedChannel channel;
   private final DeniedPause pause = new DeniedPause(System::nanoTime);
+  private volatile int preparedPercent;
 
   MemberLender(String self, String groupId, String node, HostPort address, Dialer dialer) {
     this.self = self;
@@ -78,9 +79,15 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
             .setLeastIndex(leastIndex)
             .build();
     BorrowResult result = ask(ASK_SECONDS, stub -> stub.borrow(request));
+    preparedPercent = result.getPreparedPercent();
     return result.hasCheckpoint()
         ? Optional.of(CheckpointManifest.of(result.getCheckpoint()))
         : Optional.empty();
+  }
+
+  @Override
+  public int preparedPercent() {
+    return preparedPercent;
   }
 
   @Override

@@ -41,6 +41,9 @@ public final class MemberChanges {
   private final JoinValidator joinValidator;
   private final MasterHosts hosts;
 
+  /** The members of a change that Raft continues after its call has timed out. */
+  private volatile Set<Membership.Member> staged = Set.of();
+
   public MemberChanges(
       LeadershipSource leaderships,
       JournalMember journal,
@@ -59,11 +62,13 @@ public final class MemberChanges {
    * What is to be.
    *
    * @param newcomer name of a member that is not one yet; empty if there is none
+   * @param newcomerIndex the last Raft entry that it has applied
    * @param waitsFor why it cannot be done yet; empty if it can
    */
-  private record Plan(List<Membership.Member> after, String newcomer, String waitsFor) {
+  private record Plan(
+      List<Membership.Member> after, String newcomer, long newcomerIndex, String waitsFor) {
     Plan(List<Membership.Member> after) {
-      this(after, "", "");
+      this(after, "", 0, "");
     }
   }
 
@@ -76,6 +81,7 @@ public final class MemberChanges {
     leaderships.require();
     Membership now = journal.membership();
     Plan plan = plan(now, request);
+    String waitsFor = plan.waitsFor();
     boolean changes = !Set.copyOf(plan.after()).equals(Set.copyOf(now.all()));
     if (changes) {
       check(plan);
@@ -84,15 +90,39 @@ public final class MemberChanges {
       }
       if (!request.getPreview() && plan.waitsFor().isEmpty()) {
         handOverIfWithoutVote(plan.after());
-        journal.changeMembers(now, plan.after(), timeoutMillis);
+        waitsFor = make(now, plan, timeoutMillis);
       }
     }
     return ChangeMembersResult.newBuilder()
         .setBefore(names(now.all()))
         .setAfter(names(plan.after()))
         .setChanges(changes)
-        .setWaitsFor(plan.waitsFor())
+        .setWaitsFor(waitsFor)
         .build();
+  }
+
+  /**
+   * Raft adds a master only when it has replayed the log after its checkpoint. That log grows with
+   * the time that the transfer took, so the caller repeats its request while the replay advances.
+   *
+   * @return what the change still waits for; empty if it is made
+   */
+  private String make(Membership now, Plan plan, long timeoutMillis) {
+    Set<Membership.Member> after = Set.copyOf(plan.after());
+    try {
+      journal.changeMembers(now, plan.after(), timeoutMillis);
+      staged = Set.of();
+      return "";
+    } catch (MetadataException e) {
+      boolean continues =
+          e.code() == ErrorCode.DEADLINE_EXCEEDED
+              || (e.code() == ErrorCode.BUSY && staged.equals(after));
+      if (!continues || plan.newcomer().isEmpty()) {
+        throw e;
+      }
+      staged = after;
+      return plan.newcomer() + " is replaying the log, at entry " + plan.newcomerIndex();
+    }
   }
 
   private static Members names(List<Membership.Member> members) {
@@ -169,6 +199,7 @@ public final class MemberChanges {
     return new Plan(
         after,
         place.name(),
+        info.getAppliedRaftIndex(),
         fetched
             ? ""
             : place.name()
@@ -196,6 +227,7 @@ public final class MemberChanges {
     return new Plan(
         after,
         "",
+        0,
         behind <= FEW_ENTRIES ? "" : reader.name() + " is " + behind + " entries behind");
   }
 

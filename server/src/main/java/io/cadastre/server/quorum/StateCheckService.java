@@ -11,6 +11,7 @@ import io.cadastre.journal.record.proto.CheckState;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.StateVerdict;
 import io.cadastre.journal.snapshot.StateHash;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.server.namespace.LeadershipSource;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -34,6 +35,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,13 +115,25 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
    * not hashed: its result is FAILED.
    */
   public void hash(AppliedView view) {
+    hash(view, () -> 0);
+  }
+
+  /**
+   * As above.
+   *
+   * @param estimate of the rows of the whole state, for the progress
+   */
+  public void hash(AppliedView view, LongSupplier estimate) {
     long index = view.stateIndex();
     put(index, StateHashResult.newBuilder().setState("PENDING"));
     try {
       hasher.execute(
           () -> {
             try (view) {
-              StateHash hash = StateHash.of(view, rows -> hashed(index, rows));
+              long expected = estimate.getAsLong();
+              StateHash hash =
+                  StateHash.of(
+                      view, Workers.halfOfTheCores(), rows -> hashed(index, rows, expected));
               put(
                   index,
                   StateHashResult.newBuilder()
@@ -140,12 +154,14 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     }
   }
 
-  private void hashed(long index, long rows) {
+  private void hashed(long index, long rows, long expected) {
     if (closed) {
       throw new CancellationException("this master is stopping");
     }
     progress.incrementAndGet();
-    put(index, StateHashResult.newBuilder().setState("PENDING").setRows(rows));
+    put(
+        index,
+        StateHashResult.newBuilder().setState("PENDING").setRows(rows).setExpectedRows(expected));
   }
 
   private void put(long index, StateHashResult.Builder result) {
@@ -180,8 +196,11 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
 
   @Override
   public CheckStateResult check(long timeoutMillis) {
+    return follow(0, timeoutMillis, timeoutMillis);
+  }
+
+  private Check start(long timeoutMillis, long deadline) {
     Leadership leadership = leaderships.require();
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     if (!collectors.tryAcquire()) {
       throw new MetadataException(
           ErrorCode.BUSY, "Too many state checks are running. Try again when one has ended");
@@ -191,23 +210,29 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
         new Thread(() -> run(leadership, timeoutMillis, started), node + "-state-check");
     thread.setDaemon(true);
     thread.start();
-    Check check =
-        await(started, deadline)
-            .orElseThrow(
-                () ->
-                    new MetadataException(
-                        ErrorCode.DEADLINE_EXCEEDED,
-                        "The check was not journaled in time; make sure that a majority of the"
-                            + " masters is running"));
-    return await(check, deadline);
+    return await(started, deadline)
+        .orElseThrow(
+            () ->
+                new MetadataException(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "The check was not journaled in time; make sure that a majority of the"
+                        + " masters is running"));
   }
 
   @Override
   public CheckStateResult resume(long stateIndex, long timeoutMillis) {
-    Check check = checks.get(stateIndex);
-    return check == null || check.end().isCompletedExceptionally()
-        ? check(timeoutMillis)
-        : await(check, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+    return follow(stateIndex, timeoutMillis, timeoutMillis);
+  }
+
+  @Override
+  public CheckStateResult follow(long stateIndex, long timeoutMillis, long progressMillis) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    Check check = stateIndex == 0 ? null : checks.get(stateIndex);
+    if (check == null || check.end().isCompletedExceptionally()) {
+      check = start(timeoutMillis, deadline);
+    }
+    long report = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(progressMillis);
+    return await(check, report - deadline < 0 ? report : deadline);
   }
 
   private static CheckStateResult await(Check check, long deadline) {

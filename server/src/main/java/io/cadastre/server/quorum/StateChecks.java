@@ -17,6 +17,16 @@ public interface StateChecks {
     return check(timeoutMillis);
   }
 
+  /**
+   * As {@link #check} or {@link #resume}, but returns a check that is still running early.
+   *
+   * @param stateIndex 0 starts a new check
+   * @param progressMillis how long to wait for the end of a check that has been journaled
+   */
+  default CheckStateResult follow(long stateIndex, long timeoutMillis, long progressMillis) {
+    return stateIndex == 0 ? check(timeoutMillis) : resume(stateIndex, timeoutMillis);
+  }
+
   /** This master's hash at a CheckState record, as far as it is known. */
   StateHashResult result(long stateIndex);
 }

@@ -187,9 +187,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         "check_state",
         "",
         () ->
-            request.getResumeIndex() == 0
-                ? checks.check(within(millis))
-                : checks.resume(request.getResumeIndex(), within(millis)),
+            checks.follow(
+                request.getResumeIndex(),
+                within(millis),
+                request.getProgressMillis() > 0 ? request.getProgressMillis() : millis),
         error -> CheckStateResult.newBuilder().setError(ErrorInfos.toProto(error)).build());
   }
 

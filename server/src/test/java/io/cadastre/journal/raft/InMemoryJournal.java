@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -287,6 +288,14 @@ final class InMemoryJournal implements JournalMember {
 
   @Override
   public void archived(long index) {}
+
+  @Override
+  public boolean isArchiveBacklogHigh() {
+    return false;
+  }
+
+  @Override
+  public void scaleLogHold(LongSupplier wantedBytes, LongSupplier spareDiskBytes) {}
 
   @Override
   public List<FollowerProgress> followers() {

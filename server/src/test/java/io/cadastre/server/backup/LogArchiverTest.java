@@ -1,20 +1,27 @@
 package io.cadastre.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.journal.backup.DirectoryFiles;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
+import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -35,13 +42,7 @@ class LogArchiverTest {
     try (TestMaster master = TestMaster.in(directory.resolve("master")).start();
         Repositories repositories =
             new Repositories(store.stores(), Duration.ofMinutes(2), place, 1 << 30);
-        LogArchiver archiver =
-            new LogArchiver(
-                repositories,
-                new RepositoryClaim(repositories, group, group.toString()),
-                group.toString(),
-                master.raft(),
-                Duration.ofSeconds(5))) {
+        LogArchiver archiver = archiver(repositories, group, master)) {
       MetadataClient client = master.client();
       client.createDirectory("/first");
       AtomicInteger changes = new AtomicInteger();
@@ -63,6 +64,98 @@ class LogArchiverTest {
     }
   }
 
+  /** Adds about so many megabytes to the log. */
+  private static void grow(TestMaster master, int megabytes) {
+    MetadataClient client = master.client();
+    Random random = new Random(1);
+    byte[] value = new byte[30_000];
+    for (int i = 0; i < megabytes * 35; i++) {
+      random.nextBytes(value);
+      client.setAttributes("/", AttributeChanges.NONE.xattr("a", ByteString.copyFrom(value)));
+    }
+  }
+
+  @Test
+  void aNewLeaderFillsTheHoleThatAFailedConcurrentWriteHasLeft() throws Exception {
+    Path root = Files.createDirectory(directory.resolve("backups"));
+    UUID group = UUID.randomUUID();
+    ObservedRepository store = new ObservedRepository();
+    Repositories.Place place = new Repositories.Place(root.toString(), Map.of());
+    LogArchive archive = new LogArchive(new DirectoryFiles(root), group + "/");
+    try (TestMaster master = TestMaster.in(directory.resolve("master")).start();
+        Repositories repositories =
+            new Repositories(store.stores(), Duration.ofMinutes(2), place, 1 << 30);
+        LogArchiver first = archiver(repositories, group, master);
+        LogArchiver second = archiver(repositories, group, master)) {
+      master.client().createDirectory("/first");
+      await()
+          .atMost(MasterCluster.PATIENCE)
+          .until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
+      first.runOnce(master.leadership());
+      long hole = archive.newest().orElseThrow().last() + 1;
+      grow(master, 5);
+      store.beforeEachRequest(
+          (request, path) -> {
+            if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
+              await()
+                  .atMost(MasterCluster.PATIENCE)
+                  .until(() -> archive.newest().orElseThrow().first() > hole);
+              throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
+            }
+          });
+
+      first.runOnce(master.leadership());
+      assertThat(archive.newest().orElseThrow().first()).isGreaterThan(hole);
+      assertThat(archive.resumePoint(0).orElseThrow().end()).isEqualTo(hole - 1);
+      assertThat(archive.resumePoint(Long.MAX_VALUE).orElseThrow().end())
+          .as("for a master that has purged the hole")
+          .isEqualTo(archive.newest().orElseThrow().last());
+
+      store.beforeEachRequest((request, path) -> {});
+      long applied = master.raft().appliedRaftIndex();
+      second.runOnce(master.leadership());
+      assertThat(LogRun.of(archive.files(0), -1).end()).isGreaterThanOrEqualTo(applied);
+    }
+  }
+
+  @Test
+  void loadsWaitWhileTheArchiveIsFarBehind() throws Exception {
+    Path root = Files.createDirectory(directory.resolve("backups"));
+    UUID group = UUID.randomUUID();
+    Repositories.Place place = new Repositories.Place(root.toString(), Map.of());
+    try (TestMaster master =
+            TestMaster.in(directory.resolve("master"))
+                .withRatis()
+                .with("cadastre.master.raft.segment.size", "1MB")
+                .start();
+        Repositories repositories =
+            new Repositories(new UnderFileSystems(), Duration.ofMinutes(2), place, 1 << 30);
+        LogArchiver archiver = archiver(repositories, group, master, Duration.ofHours(1))) {
+      master.raft().waitForArchive(4 << 20, () -> false);
+      master.client().createDirectory("/first");
+      archiver.runOnce(master.leadership());
+      assertThat(archiver.isFarBehind()).isFalse();
+
+      grow(master, 3);
+      await().atMost(MasterCluster.PATIENCE).until(archiver::isFarBehind);
+
+      // The backlog starts a round long before the interval has passed.
+      archiver.runOnce(master.leadership());
+      await().atMost(MasterCluster.PATIENCE).until(() -> !archiver.isFarBehind());
+      assertThat(archiver.gaps()).isZero();
+    }
+  }
+
+  private static LogArchiver archiver(Repositories repositories, UUID group, TestMaster master) {
+    return archiver(repositories, group, master, Duration.ofSeconds(5));
+  }
+
+  private static LogArchiver archiver(
+      Repositories repositories, UUID group, TestMaster master, Duration interval) {
+    RepositoryClaim claim = new RepositoryClaim(repositories, group, group.toString());
+    return new LogArchiver(repositories, claim, group.toString(), master.raft(), interval);
+  }
+
   /** The archive is longer than the leader's log, or has another term at the same index. */
   @ParameterizedTest
   @ValueSource(longs = {1, 500})
@@ -77,13 +170,7 @@ class LogArchiverTest {
     try (TestMaster master = TestMaster.in(directory.resolve("master")).start();
         Repositories repositories =
             new Repositories(new UnderFileSystems(), Duration.ofMinutes(2), place, 1 << 30);
-        LogArchiver archiver =
-            new LogArchiver(
-                repositories,
-                new RepositoryClaim(repositories, group, group.toString()),
-                group.toString(),
-                master.raft(),
-                Duration.ofSeconds(5))) {
+        LogArchiver archiver = archiver(repositories, group, master)) {
       master.client().createDirectory("/of-this-history");
       archiver.runOnce(master.leadership());
       assertThat(archive.files(0)).hasSize(2);

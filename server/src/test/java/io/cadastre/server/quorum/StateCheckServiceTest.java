@@ -111,6 +111,9 @@ class StateCheckServiceTest {
           .atMost(MasterCluster.PATIENCE)
           .until(() -> checks.result(first.getIndex()).getState().equals("READY"));
 
+      assertThat(checks.follow(first.getIndex(), Integer.MAX_VALUE, 1).getRunning())
+          .as("the progress, long before the timeout")
+          .isTrue();
       slow.complete(null);
       CheckStateResult last = checks.resume(first.getIndex(), 50_000);
       assertThat(last.getIndex()).isEqualTo(first.getIndex());

@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Logging for a master. It writes two files to -Dcadastre.logs.dir (default: logs), named after the master: the server log
-  NAME.log, and NAME-audit.log with one line per call. Both rotate at 64 MB; 10 old server logs and 20 old audit logs are kept.
+  NAME.log, and NAME-audit.log with one line per call. Both rotate at 64 MB. 10 old server logs are kept, and as many old
+  audit logs as fit in cadastre.master.audit.log.max; the master passes their number as cadastre.logs.audit.files.
   -Dcadastre.logs.console=INFO also logs to standard error. -Dcadastre.logs.level=DEBUG enables Cadastre's debug messages.
 -->
 <Configuration status="warn">
@@ -29,7 +30,7 @@
                              filePattern="${dir}/${node}-audit.%i.log">
       <PatternLayout pattern="%msg%n" charset="UTF-8"/>
       <SizeBasedTriggeringPolicy size="64 MB"/>
-      <DefaultRolloverStrategy max="20"/>
+      <DefaultRolloverStrategy max="${sys:cadastre.logs.audit.files:-20}"/>
     </RollingRandomAccessFile>
   </Appenders>
 

@@ -117,6 +117,8 @@ spec:
               scheme: HTTPS
             periodSeconds: 2
             timeoutSeconds: 2
+          # The master sizes its heap, caches and threads for the memory limit; see docs/operating/resources.md. Without a limit,
+          # it would size itself for the whole node.
           resources:
             requests:
               cpu: "1"

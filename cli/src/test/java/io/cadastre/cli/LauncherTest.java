@@ -2,6 +2,7 @@ package io.cadastre.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.config.MasterJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,6 +110,34 @@ class LauncherTest {
     command.addAll(List.of(line.split(" ")));
     assertThat(run(0, command).contains("log4j.simple.SimpleLoggerContextFactory"))
         .isEqualTo(light);
+  }
+
+  /** Starts a master with a java that sizes it with the real class, and otherwise echoes. */
+  private String sized(int exit, String memory) throws IOException, InterruptedException {
+    String java =
+        """
+        #!/bin/sh
+        for word; do case $word in -Dcadastre.memory=*) memory=$word ;; esac; done
+        [ "$word" != %1$s ] || exec '%2$s/bin/java' "$memory" -cp '%3$s' %1$s
+        echo "$@"
+        """
+            .formatted(
+                MasterJvm.class.getName(),
+                System.getProperty("java.home"),
+                System.getProperty("java.class.path"));
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "CADASTRE_MASTER_OPTS=", "CADASTRE_MASTER_MEMORY=" + memory));
+    command.addAll(List.of("/bin/sh", SCRIPT.toString(), "master", "start"));
+    return run(exit, java, command);
+  }
+
+  @Test
+  void aMasterIsSizedForTheMemoryThatItIsGiven() throws IOException, InterruptedException {
+    assertThat(sized(0, "1 GB")).startsWith("-Xms384m -Xmx384m ").contains("cadastre.memory=1 GB");
+    assertThat(sized(2, "4"))
+        .contains("CADASTRE_MASTER_MEMORY", "'4'", "512MB")
+        .doesNotContain("io.cadastre.cli.Main");
   }
 
   /** With a java that makes the archive it is asked for, unless it fails. */

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.appender.RollingRandomAccessFileAppender;
+import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,5 +101,18 @@ class LogConfigurationTest {
               }
             });
     assertThat(output).isEqualToIgnoringNewLines("cadastre: ERROR i.c.c.Some - lost");
+  }
+
+  @Test
+  void theMasterSetsTheNumberOfAuditLogs() {
+    System.setProperty("cadastre.logs.dir", dir.toString());
+    System.setProperty("cadastre.logs.audit.files", "77");
+    try (LoggerContext context = start("log4j2.xml")) {
+      RollingRandomAccessFileAppender audit = context.getConfiguration().getAppender("audit");
+      assertThat(((DefaultRolloverStrategy) audit.getManager().getRolloverStrategy()).getMaxIndex())
+          .isEqualTo(77);
+    } finally {
+      System.clearProperty("cadastre.logs.audit.files");
+    }
   }
 }

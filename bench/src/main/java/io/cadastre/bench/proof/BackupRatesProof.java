@@ -170,7 +170,7 @@ public final class BackupRatesProof extends Proof {
   /** Only the time in RocksDB's writer counts, not that of reading the rows. */
   private static Rate write(RocksInodeStore store, Path directory) throws IOException {
     RocksInodeLoader loader =
-        new RocksInodeLoader(directory, StoreSettings.defaults(), 0, FormatVersion.LEVEL);
+        new RocksInodeLoader(directory, StoreSettings.defaults(), FormatVersion.LEVEL);
     long rows = 0;
     long nanos = 0;
     try (RocksInodeLoader.SortedFile file = loader.file(Family.CHILDREN);

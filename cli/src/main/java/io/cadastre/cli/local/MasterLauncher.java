@@ -84,6 +84,7 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
         environment
             .variable("CADASTRE_MASTER_OPTS")
             .map(options -> List.of(options.strip().split("\\s+")))
+            .map(MasterLauncher::small)
             .orElse(MasterJvm.DEFAULT_OPTIONS));
     command.addAll(archive().options());
     command.add("-Dfile.encoding=UTF-8");
@@ -99,6 +100,13 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
     command.add("--conf");
     command.add(directory.configFile().toString());
     return command;
+  }
+
+  /** Keeps the caches small, whatever heap the options choose. */
+  private static List<String> small(List<String> options) {
+    List<String> all = new ArrayList<>(List.of(MasterJvm.SMALL_MEMORY));
+    all.addAll(options);
+    return all;
   }
 
   private Optional<Path> logConfiguration() {

@@ -47,7 +47,7 @@ public interface CallKeys {
 
   ConfigKey<Integer> PLANNER_THREADS =
       key("cadastre.master.planner.threads", ValueTypes.integer(1, 1024, "threads"))
-          .computedDefault("max(2, cores)", () -> ComputedDefaults.perCore(2, 1))
+          .machineDefault(MachineDefault.PLANNER_THREADS)
           .doc(
               "The number of threads that plan operations and serve reads. They never wait for"
                   + " a store.");

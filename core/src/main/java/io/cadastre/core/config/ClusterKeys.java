@@ -42,9 +42,16 @@ public interface ClusterKeys {
 
   ConfigKey<Long> MASTER_DISK_FREE_MIN =
       key("cadastre.master.disk.free.min", ByteSizeType.between("0", "1TB"))
-          .defaultValue("256MB")
+          .machineDefault(MachineDefault.DISK_FREE_MIN)
           .doc(
               "When the disk of the storage directory has less free space than this, the master"
                   + " steps down and refuses writes, so that the disk cannot fill up in the middle of"
                   + " a write.");
+
+  ConfigKey<Long> AUDIT_LOG_MAX =
+      key("cadastre.master.audit.log.max", ByteSizeType.between("64MB", "1TB"))
+          .machineDefault(MachineDefault.AUDIT_LOG)
+          .doc(
+              "The disk space for rotated audit logs, which are 64MB each. The master deletes the"
+                  + " oldest ones beyond it.");
 }

@@ -4,13 +4,9 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.security.CodeSource;
 
-/** Defaults that depend on the machine or the installation. */
+/** Defaults that depend on the installation. */
 final class ComputedDefaults {
   private ComputedDefaults() {}
-
-  static String perCore(int minimum, int perCore) {
-    return String.valueOf(Math.max(minimum, perCore * Runtime.getRuntime().availableProcessors()));
-  }
 
   /** The directory {@code ufs} beside the jar of this class. */
   static String pluginsDirectory() {

@@ -20,6 +20,7 @@ public final class ConfigKey<T> {
   private final ValueType<T> type;
   private final Supplier<String> defaultText;
   private final String defaultDoc;
+  private final Optional<MachineDefault> machineDefault;
   private final Set<ConfigScope> scopes;
   private final String doc;
   private final boolean secret;
@@ -31,6 +32,7 @@ public final class ConfigKey<T> {
       ValueType<T> type,
       Supplier<String> defaultText,
       String defaultDoc,
+      Optional<MachineDefault> machineDefault,
       String doc,
       boolean secret) {
     this.formerNames = List.copyOf(formerNames);
@@ -39,6 +41,7 @@ public final class ConfigKey<T> {
     this.type = type;
     this.defaultText = defaultText;
     this.defaultDoc = defaultDoc;
+    this.machineDefault = machineDefault;
     this.doc = doc;
     this.secret = secret;
   }
@@ -87,8 +90,18 @@ public final class ConfigKey<T> {
   }
 
   public T defaultValue() {
+    return parseDefault(defaultText());
+  }
+
+  /** The formula of the default, if the default follows the machine. */
+  Optional<MachineDefault> machineDefault() {
+    return machineDefault;
+  }
+
+  /** The value of a default's text. */
+  T parseDefault(String text) {
     // Skips the rules for typed text: the installation's directory may have any name.
-    return type.parse(defaultText.get());
+    return type.parse(text);
   }
 
   /** The text as it may be shown: itself, or three stars if it is a secret. */

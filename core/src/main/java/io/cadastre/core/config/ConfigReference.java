@@ -34,6 +34,19 @@ public final class ConfigReference {
       For a POLICY key, the first of these that sets it wins: the call or `-D`, the nearest path policy, the client's file, the master's
       file, the default.
 
+      ## Defaults that follow the machine
+
+      Some defaults are formulas. A master logs their inputs and results when it starts. A value that you set always wins.
+
+      | term | meaning |
+      |---|---|
+      | memory | The machine's memory, or the limit of the container or systemd unit. `CADASTRE_MASTER_MEMORY=4GB` in the environment lowers it, for a master that shares its machine. `local start` uses 1536MB. |
+      | cores | The processors that the JVM may use, which respects a container's CPU limit. |
+      | usable cores | The cores, but at most one per 256MB of memory. |
+      | heap | The JVM's `-Xmx`. By default memory / 16, at least 512MB (or 3/8 of the memory if that is less), at most 8GB and 1GB per core. Above 2GB the collector is G1. `CADASTRE_MASTER_OPTS` replaces these options. |
+      | open files | The hard limit on file descriptors (`ulimit -Hn`), to which the JVM raises its soft limit. |
+      | disk, log disk | The sizes of the file systems of the storage directory and of the log files. |
+
       ## Syntax
 
       - **Durations**: `500ms`, `10s`, `5m`, `24h`, `7d`, also `1.5h`, `1m30s` and `10 seconds`. A bare number is milliseconds. Where -1 is

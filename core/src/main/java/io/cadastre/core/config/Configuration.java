@@ -19,6 +19,9 @@ public final class Configuration {
   private final Map<ConfigKey<?>, Setting> settings;
   private final List<String> formerNames;
 
+  /** Detected on first use, because clients never need it. */
+  private volatile Machine machine;
+
   Configuration(Map<ConfigKey<?>, Setting> settings, List<String> formerNames) {
     this.settings = Map.copyOf(settings);
     this.formerNames = List.copyOf(formerNames);
@@ -33,12 +36,31 @@ public final class Configuration {
   public <T> T get(ConfigKey<T> key) {
     Setting setting = settings.get(key);
     if (setting == null) {
-      return key.defaultValue();
+      return key.parseDefault(defaultText(key));
     }
     // Put there by key.parse of the same key.
     @SuppressWarnings("unchecked")
     T value = (T) setting.value();
     return value;
+  }
+
+  private String defaultText(ConfigKey<?> key) {
+    return key.machineDefault().map(formula -> formula.text(machine())).orElseGet(key::defaultText);
+  }
+
+  /** The resources that the defaults follow. */
+  Machine machine() {
+    if (machine == null) {
+      machine = Machine.detect(get(ClusterKeys.MASTER_STORAGE_DIR));
+    }
+    return machine;
+  }
+
+  /** The same settings, with the defaults of another machine. */
+  Configuration on(Machine other) {
+    Configuration moved = new Configuration(settings, formerNames);
+    moved.machine = other;
+    return moved;
   }
 
   /** Where the value in force comes from: "conf/x.properties:12", "-D" or "default". */
@@ -80,7 +102,7 @@ public final class Configuration {
   /** The value in force as it may be shown: as it was written, secrets as three stars. */
   public String shown(ConfigKey<?> key) {
     Setting setting = settings.get(key);
-    return key.shown(setting == null ? key.defaultText() : setting.text());
+    return key.shown(setting == null ? defaultText(key) : setting.text());
   }
 
   /** The values that were set, sorted by the name or alias that set them; secrets are masked. */

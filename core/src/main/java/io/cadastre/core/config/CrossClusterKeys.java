@@ -10,7 +10,7 @@ public interface CrossClusterKeys {
   ConfigKey<Integer> STORE_CHANGES_MAX =
       key("cadastre.master.ufs.changes.max", ValueTypes.integer(1, 100_000_000, "changes"))
           .formerly("cadastre.master.store.changes.max")
-          .defaultValue("1000000")
+          .machineDefault(MachineDefault.STORE_CHANGES)
           .doc(
               "The maximum number of store changes that are retained in the inode store for"
                   + " peer clusters to read.");

@@ -2,6 +2,7 @@ package io.cadastre.core.config;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ final class KeyBuilder<T> {
   private boolean secret;
   private String defaultDoc;
   private Supplier<String> defaultText;
+  private Optional<MachineDefault> machineDefault = Optional.empty();
 
   private KeyBuilder(String name, ValueType<T> type) {
     this.name = name;
@@ -45,16 +47,27 @@ final class KeyBuilder<T> {
     return computedDefault(text, () -> text);
   }
 
-  /** A default that depends on the machine, and how the reference page describes it. */
+  /**
+   * A default that depends on the installation or the user, and how the reference page describes
+   * it.
+   */
   KeyBuilder<T> computedDefault(String doc, Supplier<String> text) {
     defaultDoc = doc;
     defaultText = text;
     return this;
   }
 
+  /** A default that follows the machine's resources. */
+  KeyBuilder<T> machineDefault(MachineDefault formula) {
+    machineDefault = Optional.of(formula);
+    return computedDefault(
+        formula.formula(), () -> formula.text(Configuration.defaults().machine()));
+  }
+
   /** Completes the key with its description. */
   ConfigKey<T> doc(String doc) {
     Objects.requireNonNull(defaultText, () -> name + " has no default");
-    return new ConfigKey<>(name, formerNames, scopes, type, defaultText, defaultDoc, doc, secret);
+    return new ConfigKey<>(
+        name, formerNames, scopes, type, defaultText, defaultDoc, machineDefault, doc, secret);
   }
 }

@@ -33,7 +33,7 @@ public interface NamespaceKeys {
       key(
               "cadastre.master.directory.cache.entries",
               ValueTypes.integer(0, 1_000_000_000, "entries"))
-          .defaultValue("200000")
+          .machineDefault(MachineDefault.DIRECTORY_CACHE)
           .doc(
               "The number of directories that are cached for path resolution, at about 150"
                   + " bytes each. The sync marks of as many mounted directories are cached too, at"

@@ -11,8 +11,10 @@ public interface StoreKeys {
   ConfigKey<Integer> UFS_THREADS =
       key("cadastre.master.ufs.threads", ValueTypes.integer(1, 4096, "threads"))
           .formerly("cadastre.master.store.threads")
-          .defaultValue("32")
-          .doc("The number of threads for calls that wait for a store.");
+          .machineDefault(MachineDefault.UFS_THREADS)
+          .doc(
+              "The number of threads for calls that wait for a store. One mount may use a quarter"
+                  + " of them.");
 
   ConfigKey<Duration> UFS_DEADLINE =
       key("cadastre.master.ufs.deadline", DurationType.between("10ms", "1h"))
@@ -58,7 +60,7 @@ public interface StoreKeys {
 
   ConfigKey<Long> UFS_LISTING_SORT_MEMORY =
       key("cadastre.ufs.listing.sort.memory", ByteSizeType.between("64KB", "16GB"))
-          .defaultValue("64MB")
+          .machineDefault(MachineDefault.HEAP_BUFFER)
           .doc(
               "The memory for sorting one directory listing from a store that returns entries"
                   + " unordered. A larger listing spills to disk.");
@@ -79,4 +81,12 @@ public interface StoreKeys {
           .doc(
               "How often mounts that receive store events are fully compared with their stores,"
                   + " to find and count changes that no event reported. 0 disables this audit.");
+
+  ConfigKey<Integer> EVENTS_SOURCES_MAX =
+      key("cadastre.master.ufs.events.sources.max", ValueTypes.integer(1, 1_000, "sources"))
+          .defaultValue("100")
+          .doc(
+              "The maximum number of event sources, each of which takes a thread and a connection"
+                  + " on the leader. A mount that needs one more is refused. Use the same value on"
+                  + " every master.");
 }

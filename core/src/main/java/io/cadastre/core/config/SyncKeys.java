@@ -64,7 +64,7 @@ public interface SyncKeys {
       key(
               "cadastre.master.metadata.sync.executor.pool.size",
               ValueTypes.integer(1, 4096, "threads"))
-          .computedDefault("max(4, cores)", () -> ComputedDefaults.perCore(4, 1))
+          .machineDefault(MachineDefault.SYNC_THREADS)
           .doc(
               "The number of threads that compare entries, shared by all recursive syncs. One"
                   + " mount never takes all threads, and takes at most half of the free ones while"
@@ -72,7 +72,7 @@ public interface SyncKeys {
 
   ConfigKey<Integer> SYNC_ACCESS_POOL_SIZE =
       key("cadastre.master.metadata.sync.access.pool.size", ValueTypes.integer(1, 4096, "threads"))
-          .computedDefault("max(32, 10 x cores)", () -> ComputedDefaults.perCore(32, 10))
+          .machineDefault(MachineDefault.SYNC_WAITING_THREADS)
           .doc(
               "The number of threads for syncs of a single path or directory, which reads and"
                   + " writes wait for. These threads mostly wait for the store and the journal. One"
@@ -83,7 +83,7 @@ public interface SyncKeys {
       key(
               "cadastre.master.metadata.sync.ufs.prefetch.pool.size",
               ValueTypes.integer(0, 4096, "threads"))
-          .computedDefault("max(32, 10 x cores)", () -> ComputedDefaults.perCore(32, 10))
+          .machineDefault(MachineDefault.SYNC_WAITING_THREADS)
           .doc(
               "The number of threads that prefetch store listings, shared by all syncs. 0"
                   + " disables prefetching.");
@@ -126,7 +126,7 @@ public interface SyncKeys {
       key(
               "cadastre.master.metadata.sync.absent.cache.max.entries",
               ValueTypes.integer(0, 1_000_000_000, "entries"))
-          .defaultValue("100000")
+          .machineDefault(MachineDefault.ABSENT_CACHE)
           .doc(
               "The size of the cache of paths that a store does not have, which saves repeated"
                   + " lookups. Each entry takes about 250 bytes. 0 disables the cache.");

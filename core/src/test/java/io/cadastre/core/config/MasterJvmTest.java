@@ -9,9 +9,20 @@ import org.junit.jupiter.api.Test;
 
 class MasterJvmTest {
   @Test
-  void theScriptStartsMastersAlike() throws IOException {
-    assertThat(Files.readString(Path.of("../dist/src/dist/bin/cadastre")))
-        .contains("${CADASTRE_MASTER_OPTS:-" + String.join(" ", MasterJvm.DEFAULT_OPTIONS) + "}\n");
+  void localMastersAreSmallOnEveryMachine() {
+    assertThat(String.join(" ", MasterJvm.DEFAULT_OPTIONS))
+        .isEqualTo(
+            "-Xms512m -Xmx512m -XX:+UseParallelGC -XX:NewRatio=1 -XX:+AlwaysPreTouch"
+                + " -XX:CompileThresholdScaling=4 -XX:+ExitOnOutOfMemoryError"
+                + " -Dcadastre.memory=1536MB");
+  }
+
+  @Test
+  void aHeapAboveTwoGigabytesGetsG1() {
+    assertThat(MasterJvm.options(8, 32L << 30)).contains("-Xmx2048m", "-XX:+UseParallelGC");
+    assertThat(MasterJvm.options(8, 64L << 30))
+        .contains("-Xmx4096m", "-XX:+UseG1GC")
+        .doesNotContain("-XX:+UseParallelGC", "-XX:NewRatio=1");
   }
 
   @Test

@@ -122,11 +122,7 @@ public final class BackupReader {
   public RocksInodeStore load(Path directory, StoreSettings settings)
       throws IOException, InterruptedException {
     RocksInodeLoader loader =
-        new RocksInodeLoader(
-            directory,
-            settings,
-            backup.manifest().plainBytes() / 2,
-            backup.manifest().source().formatLevel());
+        new RocksInodeLoader(directory, settings, backup.manifest().source().formatLevel());
     boolean loaded = false;
     try {
       loadAll(loader);

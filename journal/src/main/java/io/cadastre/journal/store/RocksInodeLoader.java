@@ -30,13 +30,11 @@ public final class RocksInodeLoader {
    * Makes the store.
    *
    * @param directory must be empty or missing
-   * @param expectedBytes what its files will take, about: a large store has other filters
    * @param formatLevel of the rows: says which families there are
    */
-  public RocksInodeLoader(
-      Path directory, StoreSettings settings, long expectedBytes, long formatLevel)
+  public RocksInodeLoader(Path directory, StoreSettings settings, long formatLevel)
       throws IOException {
-    store = RocksInodeStore.create(directory, settings, expectedBytes);
+    store = RocksInodeStore.open(directory, settings);
     store.provide(formatLevel);
     files = Files.createDirectories(directory.resolve("loading"));
   }

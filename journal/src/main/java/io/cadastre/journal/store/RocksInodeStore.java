@@ -82,15 +82,13 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   private int openViews;
   private boolean closing;
 
-  private RocksInodeStore(
-      Path directory, StoreSettings settings, boolean readOnly, long expectedBytes) {
+  private RocksInodeStore(Path directory, StoreSettings settings, boolean readOnly) {
     this.directory = directory;
     try {
       if (!readOnly) {
         Files.createDirectories(directory);
       }
-      rocksOptions =
-          keep(new RocksOptions(settings, Math.max(expectedBytes, fileBytes(directory))));
+      rocksOptions = keep(new RocksOptions(settings));
       List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
       descriptors.add(rocksOptions.defaultFamily());
       List<Family> families = families(directory);
@@ -143,16 +141,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
               + " back, or see \"Lost disk\" in docs/operating/recovery.md");
     }
     syncLogs(directory);
-    return new RocksInodeStore(directory, settings, false, 0);
-  }
-
-  /**
-   * Makes a new store for rows that come in files.
-   *
-   * @param expectedBytes of all these files, about
-   */
-  static RocksInodeStore create(Path directory, StoreSettings settings, long expectedBytes) {
-    return new RocksInodeStore(directory, settings, false, expectedBytes);
+    return new RocksInodeStore(directory, settings, false);
   }
 
   /** Whether a directory is a store, whole or not: what was never written to counts for none. */
@@ -196,20 +185,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
    * @throws StoreException if it cannot be opened
    */
   public static RocksInodeStore openReadOnly(Path directory, StoreSettings settings) {
-    return new RocksInodeStore(directory, settings, true, 0);
-  }
-
-  /** Bytes of the store's files of rows. */
-  private static long fileBytes(Path directory) throws IOException {
-    long bytes = 0;
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.sst")) {
-        for (Path file : files) {
-          bytes += Files.size(file);
-        }
-      }
-    }
-    return bytes;
+    return new RocksInodeStore(directory, settings, true);
   }
 
   /** Those that every store has, and what else this one has. */
@@ -482,6 +458,13 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     } finally {
       released();
     }
+  }
+
+  /** The size of the data files. */
+  public long diskBytes() {
+    return Arrays.stream(Family.values())
+        .mapToLong(family -> property(family, "rocksdb.total-sst-files-size"))
+        .sum();
   }
 
   /** The flushes and compactions that are outstanding now. */

@@ -29,23 +29,25 @@ final class RocksOptions implements AutoCloseable {
   /** It stops them when this many write buffers of a family are full. */
   static final int WRITE_BUFFERS = 3;
 
-  private static final int CACHE_SHARD_BITS = 2;
+  /** A shard must hold the whole filters, of several MB, in files that older releases wrote. */
+  private static final long MIN_SHARD_BYTES = 16L << 20;
 
-  /** Filters and indexes take about a tenth of what the rows take, which are compressed. */
-  private static final int LARGE_STORE = 4;
+  private static final int MIN_SHARD_BITS = 2;
+  private static final int MAX_SHARD_BITS = 6;
+  private static final int MAX_SUBCOMPACTIONS = 4;
 
   private final List<AbstractNativeReference> owned = new ArrayList<>();
   private final StoreSettings settings;
   private final Cache cache;
   private final BloomFilter bloom;
 
-  /** Whether the filters and indexes of all files together outgrow the block cache. */
-  private final boolean large;
-
-  RocksOptions(StoreSettings settings, long storeBytes) {
+  RocksOptions(StoreSettings settings) {
     this.settings = settings;
-    cache = own(new LRUCache(settings.blockCacheBytes(), CACHE_SHARD_BITS, false, 0.5));
-    large = storeBytes > LARGE_STORE * settings.blockCacheBytes();
+    long shards = Math.max(1, settings.blockCacheBytes() / MIN_SHARD_BYTES);
+    int bits = Long.SIZE - 1 - Long.numberOfLeadingZeros(shards);
+    int shardBits = Math.max(MIN_SHARD_BITS, Math.min(MAX_SHARD_BITS, bits));
+    // Filters and indexes have priority in half of the cache.
+    cache = own(new LRUCache(settings.blockCacheBytes(), shardBits, false, 0.5));
     bloom = own(new BloomFilter(10, false));
   }
 
@@ -57,9 +59,10 @@ final class RocksOptions implements AutoCloseable {
         .setMaxTotalWalSize(settings.maxWalBytes())
         // A start need not write, and then compact, what the logs hold already.
         .setAvoidFlushDuringRecovery(true)
-        .setMaxBackgroundJobs(2)
+        .setMaxBackgroundJobs(settings.backgroundThreads())
+        .setMaxSubcompactions(Math.min(MAX_SUBCOMPACTIONS, settings.backgroundThreads() / 2))
         .setBytesPerSync(1 << 20)
-        .setMaxOpenFiles(512)
+        .setMaxOpenFiles(settings.openFiles())
         .setKeepLogFileNum(3)
         .setMaxLogFileSize(8 << 20)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -89,14 +92,12 @@ final class RocksOptions implements AutoCloseable {
             .setFormatVersion(6)
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
-            .setPinL0FilterAndIndexBlocksInCache(true);
-    if (large) {
-      table
-          .setIndexType(IndexType.kTwoLevelIndexSearch)
-          .setPartitionFilters(true)
-          .setMetadataBlockSize(32 << 10)
-          .setPinTopLevelIndexAndFilter(true);
-    }
+            .setPinL0FilterAndIndexBlocksInCache(true)
+            // Partitioned, so that a cache miss reads one block however large the store has grown.
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setMetadataBlockSize(32 << 10)
+            .setPinTopLevelIndexAndFilter(true);
     return own(new ColumnFamilyOptions())
         .setWriteBufferSize(writeBuffer)
         // The first read after a range delete sorts all range deletes of the memtable again.

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 
 /** The storage directory of a master that does not run, locked while a tool looks at it. */
 final class StoppedStorage implements AutoCloseable {
-  static final StoreSettings SETTINGS = new StoreSettings(32 << 20, 8 << 20, 64 << 20);
+  static final StoreSettings SETTINGS = StoreSettings.offline();
 
   private final StorageDirectory directory;
   private final NodeIdentity identity;

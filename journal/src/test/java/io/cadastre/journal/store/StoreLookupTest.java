@@ -30,11 +30,6 @@ class StoreLookupTest {
       fill(store);
       assertThat(microsOfALookup(store)).isLessThan(150);
     }
-    // Opened again it is a large store for its cache, and cuts filters into blocks.
-    try (RocksInodeStore store = RocksInodeStore.open(directory, SMALL)) {
-      fill(store);
-      assertThat(microsOfALookup(store)).isLessThan(150);
-    }
   }
 
   private void fill(RocksInodeStore store) {

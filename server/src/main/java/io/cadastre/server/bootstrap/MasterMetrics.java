@@ -138,7 +138,7 @@ final class MasterMetrics {
   }
 
   private static void store(Metrics metrics, RocksInodeStore store) {
-    metrics.gauge(MetricNames.STORE_DISK_BYTES, () -> sum(store, "rocksdb.total-sst-files-size"));
+    metrics.gauge(MetricNames.STORE_DISK_BYTES, store::diskBytes);
     metrics.gauge(
         MetricNames.STORE_MEMTABLE_BYTES, () -> sum(store, "rocksdb.cur-size-all-mem-tables"));
     // One cache for all families.

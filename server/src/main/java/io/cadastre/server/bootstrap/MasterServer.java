@@ -276,7 +276,9 @@ public final class MasterServer implements AutoCloseable {
 
   private DiskWatch disk(Configuration configuration, LongSupplier space) {
     return new DiskWatch(
-        storage.directory().path(), configuration.get(ConfigKeys.MASTER_DISK_FREE_MIN), space);
+        storage.directory().path(),
+        DiskWatch.minimum(configuration, storage.store()::diskBytes),
+        space);
   }
 
   private StateCheckService stateChecks(String name) {

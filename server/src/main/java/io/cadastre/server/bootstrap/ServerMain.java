@@ -5,18 +5,22 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.ConfigurationLoader;
+import io.cadastre.core.config.MachineReport;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.HostLookups;
 import io.cadastre.journal.raft.storage.StorageDirectory;
 import io.cadastre.journal.store.StoreException;
 import java.io.UncheckedIOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.logging.log4j.LogManager;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -39,6 +43,9 @@ public final class ServerMain {
 
   /** The log stays open until the master has stopped; {@link #stop} closes it then. */
   private static final String LOG_CLOSES_ITSELF = "log4j2.shutdownHookEnabled";
+
+  /** The size at which conf/log4j2.xml rotates the audit log. */
+  private static final long AUDIT_FILE_BYTES = 64L << 20;
 
   private ServerMain() {}
 
@@ -72,11 +79,14 @@ public final class ServerMain {
       Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, file, parsed);
       // The logging configuration names its files after the node: before the first logger is made.
       System.setProperty("cadastre.node", configuration.get(ConfigKeys.MASTER_NAME));
+      long auditFiles = configuration.get(ConfigKeys.AUDIT_LOG_MAX) / AUDIT_FILE_BYTES;
+      System.setProperty("cadastre.logs.audit.files", Long.toString(auditFiles));
       System.setProperty(LOG_CLOSES_ITSELF, "false");
       LibraryLogs.install();
       NettyLibraries.fallBackTo(
           new StorageDirectory(configuration.get(ConfigKeys.MASTER_STORAGE_DIR)).nativeLibraries());
       configuration.formerNames().forEach(LoggerFactory.getLogger(ServerMain.class)::warn);
+      logSizing(configuration);
       MasterLifecycle lifecycle =
           new MasterLifecycle(
               () -> new MasterServer(configuration, ServerMain::halt), ServerMain::halt);
@@ -98,6 +108,17 @@ public final class ServerMain {
       LogManager.getLogger(ServerMain.class).error("Cannot start", e);
       fail(FAILED, "Cannot start: " + e.getMessage() + " (the log has the details)");
     }
+  }
+
+  private static void logSizing(Configuration configuration) {
+    Logger log = LoggerFactory.getLogger(ServerMain.class);
+    MachineReport.lines(configuration).forEach(log::info);
+    log.info(
+        "Garbage collectors: {}. The formulas of all defaults are in docs/reference/configuration.md",
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .map(GarbageCollectorMXBean::getName)
+            .toList());
+    MachineReport.overcommitment(configuration).ifPresent(log::warn);
   }
 
   /**

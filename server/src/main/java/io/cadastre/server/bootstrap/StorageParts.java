@@ -47,12 +47,7 @@ record StorageParts(
     }
     NativeLibrary.load(directory.nativeLibraries());
     RocksInodeStore store =
-        RocksInodeStore.open(
-            directory.store(),
-            new StoreSettings(
-                configuration.get(ConfigKeys.STORE_BLOCK_CACHE),
-                configuration.get(ConfigKeys.STORE_WRITE_BUFFER),
-                configuration.get(ConfigKeys.STORE_MAX_WAL)));
+        RocksInodeStore.open(directory.store(), StoreSettings.of(configuration));
     store.onFailure(
         failure ->
             fatal.halt(

@@ -46,7 +46,8 @@ record UfsParts(
                 deadline,
                 configuration.get(ConfigKeys.UFS_LISTING_SORT_MEMORY),
                 spillDirectory,
-                breaker(configuration)),
+                breaker(configuration),
+                configuration.get(ConfigKeys.EVENTS_SOURCES_MAX)),
             MasterMetrics.stores(metrics));
     return new UfsParts(
         mounted,

@@ -48,13 +48,15 @@ public final class MountedFileSystems implements AutoCloseable {
    * @param sortMemoryBytes for listings of stores that have no order
    * @param spillDirectory where longer listings are sorted
    * @param breaker when a store that does not answer is left alone
+   * @param maxEventSources see {@link EventSourceLimit}
    */
   public record Settings(
       int threadsPerMount,
       Duration deadline,
       long sortMemoryBytes,
       Path spillDirectory,
-      BreakerSettings breaker) {}
+      BreakerSettings breaker,
+      int maxEventSources) {}
 
   /**
    * One open store.
@@ -147,7 +149,11 @@ public final class MountedFileSystems implements AutoCloseable {
     return openEvents(mount.storeUri(), mount.options());
   }
 
-  private Optional<StoreEvents> openEvents(String uri, List<MountOption> options) {
+  public int maxEventSources() {
+    return settings.maxEventSources();
+  }
+
+  Optional<StoreEvents> openEvents(String uri, List<MountOption> options) {
     try {
       return registry.openEvents(uri, settings(SecretOptions.resolve(options)));
     } catch (MetadataException e) {

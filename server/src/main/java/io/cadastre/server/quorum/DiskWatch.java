@@ -1,5 +1,7 @@
 package io.cadastre.server.quorum;
 
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
@@ -45,30 +47,43 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   private final Path directory;
-  private final long min;
+  private final LongSupplier minimum;
   private final LongSupplier space;
   private final Thread thread;
   private Quorum quorum;
   private long pauseNanos;
   private long notBeforeNanos;
   private int turn;
+  private volatile long min;
   private volatile long free;
   private volatile long used;
   private volatile boolean low;
 
   /**
-   * @param min bytes; 0 turns the watch off
+   * @param minimum the bytes that must stay free; 0 turns the watch off
    * @param space usable bytes of the disk
    */
-  public DiskWatch(Path directory, long min, LongSupplier space) {
+  public DiskWatch(Path directory, LongSupplier minimum, LongSupplier space) {
     this.directory = directory;
-    this.min = min;
+    this.minimum = minimum;
+    this.min = minimum.getAsLong();
     this.space = space;
     this.free = space.getAsLong();
     this.used = usedOf(directory);
     this.low = free < min;
     this.thread = new Thread(this::run, "disk-watch");
     thread.setDaemon(true);
+  }
+
+  /**
+   * The bytes that must stay free. Unless the key is set, they grow with the inode store, because
+   * compactions write their output before they delete their input.
+   */
+  public static LongSupplier minimum(Configuration configuration, LongSupplier storeBytes) {
+    long min = configuration.get(ConfigKeys.MASTER_DISK_FREE_MIN);
+    return configuration.isSet(ConfigKeys.MASTER_DISK_FREE_MIN)
+        ? () -> min
+        : () -> Math.max(min, storeBytes.getAsLong() / 10);
   }
 
   /** Usable bytes of the disk that a directory is on. */
@@ -121,6 +136,7 @@ public final class DiskWatch implements AutoCloseable {
 
   /** Looks once; called by its own thread, and by tests before it is started. */
   void look(long nowNanos) {
+    min = minimum.getAsLong();
     free = space.getAsLong();
     used = usedOf(directory);
     boolean lowNow = low ? free < min + min / MARGIN : free < min;

@@ -10,6 +10,8 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.ReportLine;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.badinput.Shell;
@@ -65,7 +67,7 @@ class DiskWatchTest {
     ThreeMasters masters = new ThreeMasters();
     masters.refuse = true;
     // Closed before it begins to look by itself.
-    try (DiskWatch watch = new DiskWatch(directory, MIN, space::get)) {
+    try (DiskWatch watch = new DiskWatch(directory, () -> MIN, space::get)) {
       watch.start(masters);
       watch.close();
       watch.look(0);
@@ -175,5 +177,20 @@ class DiskWatchTest {
         .mapToLong(line -> Long.parseLong(line.getValue()))
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void theDefaultMinimumGrowsWithTheStoreAndAnExplicitOneDoesNot(@TempDir Path directory) {
+    Configuration defaults = Configuration.defaults();
+    AtomicLong store = new AtomicLong();
+    try (DiskWatch watch =
+        new DiskWatch(directory, DiskWatch.minimum(defaults, store::get), () -> 20L << 30)) {
+      assertThat(watch.min()).isEqualTo(defaults.get(ConfigKeys.MASTER_DISK_FREE_MIN));
+      store.set(100L << 30);
+      watch.look(0);
+      assertThat(watch.min()).isEqualTo(10L << 30);
+    }
+    Configuration set = defaults.with(ConfigKeys.MASTER_DISK_FREE_MIN, "1MB", "test");
+    assertThat(DiskWatch.minimum(set, store::get).getAsLong()).isEqualTo(1 << 20);
   }
 }

@@ -17,6 +17,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
@@ -127,6 +128,7 @@ public final class MountOperation implements Operation {
       if (!request.getShared()) {
         checkIntersections(location);
       }
+      EventSourceLimit.check(stores, List.copyOf(mounts.all()), location.uri(), options);
       StoreDeadline deadline = stores.deadline(call.callerDeadlineNanos());
       try (UnderFileSystem store = stores.openUnmounted(location.uri(), options)) {
         store.checkMount(request.getWritable(), deadline);

@@ -6,6 +6,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
@@ -14,6 +15,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Invalidations;
@@ -114,11 +116,13 @@ public final class UpdateMountOperation implements Operation {
       // What is known is as old as the backup.
       JournalRecord invalidation =
           Invalidations.ofDirectory(context.view(), context.resolve(path).id());
-      return new Plan.ThroughStore(new RootLook(mount.mountId(), row, List.of(invalidation)));
+      return new Plan.ThroughStore(
+          new RootLook(context.view().mounts(), mount.mountId(), row, List.of(invalidation)));
     }
     boolean asks = elsewhere || asksForEvents() || (row.getWritable() && !mount.writable());
     if (asks && !mount.inactive()) {
-      return new Plan.ThroughStore(new RootLook(mount.mountId(), row, List.of()));
+      return new Plan.ThroughStore(
+          new RootLook(context.view().mounts(), mount.mountId(), row, List.of()));
     }
     StoreChange.Effect effect = effect(row, List.of());
     return new Plan.Commit(effect.records(), effect.done());
@@ -149,6 +153,7 @@ public final class UpdateMountOperation implements Operation {
 
   /** Asks the store whether its root may be mounted so, and which root that is. */
   private final class RootLook implements StoreChange {
+    private final MountTable mounts;
     private final long mountId;
     private final PutMount.Builder row;
     private final List<JournalRecord> others;
@@ -156,7 +161,8 @@ public final class UpdateMountOperation implements Operation {
     /**
      * @param others records that go with the mount's
      */
-    RootLook(long mountId, PutMount.Builder row, List<JournalRecord> others) {
+    RootLook(MountTable mounts, long mountId, PutMount.Builder row, List<JournalRecord> others) {
+      this.mounts = mounts;
       this.mountId = mountId;
       this.row = row;
       this.others = others;
@@ -184,6 +190,11 @@ public final class UpdateMountOperation implements Operation {
           row.getOptionsList().stream()
               .map(option -> new MountOption(option.getName(), option.getValue()))
               .toList();
+      if (asksForEvents() || request.getActivate()) {
+        List<MountPoint> rest =
+            mounts.all().stream().filter(mount -> mount.mountId() != mountId).toList();
+        EventSourceLimit.check(stores, rest, row.getStoreUri(), options);
+      }
       try (UnderFileSystem store = stores.openUnmounted(row.getStoreUri(), options)) {
         store.checkMount(row.getWritable(), deadline);
         if (request.getAcceptRoot()) {

@@ -12,6 +12,7 @@ import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.transaction.LeaderTask;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class EventSources implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(EventSources.class);
   private static final long PERIOD_MILLIS = 500;
-
-  /** Each source takes a thread and a connection. */
-  static final int MAX_SOURCES = 100;
 
   /** What keeps a source from being opened may be mended: a file with a secret, or a plug-in. */
   private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
@@ -124,7 +122,7 @@ public final class EventSources implements LeaderTask {
             mount.inactive() ? Optional.empty() : stores.openEvents(mount);
         if (events.isPresent()) {
           String name = events.get().name();
-          boolean read = wanted.containsKey(name) || wanted.size() < MAX_SOURCES;
+          boolean read = wanted.containsKey(name) || wanted.size() < stores.maxEventSources();
           (read ? wanted : excess).computeIfAbsent(name, unknown -> new ArrayList<>()).add(mount);
           if (!read || opened.putIfAbsent(name, events.get()) != null) {
             events.get().close();
@@ -165,12 +163,12 @@ public final class EventSources implements LeaderTask {
     return all;
   }
 
-  /** The row of a source that is not read. It has no position, so a later reader has a gap. */
-  private static JournalRecord overLimit(String name, List<MountPoint> mounts) {
-    String problem =
-        "a cluster can read at most "
-            + MAX_SOURCES
-            + " event sources; let mounts share a source, or set a sync interval instead";
+  /**
+   * The row of a source that is not read, as after the limit was lowered. It has no position, so a
+   * later reader has a gap.
+   */
+  private JournalRecord overLimit(String name, List<MountPoint> mounts) {
+    String problem = EventSourceLimit.explained(stores.maxEventSources());
     LOG.warn("Not reading the event source {}: {}", name, problem);
     return Records.of(
         PutEventSource.newBuilder()

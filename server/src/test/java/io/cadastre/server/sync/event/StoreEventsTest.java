@@ -10,6 +10,7 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.journal.apply.AppliedView;
@@ -314,26 +315,27 @@ class StoreEventsTest {
   }
 
   @Test
-  void aSourceOverTheLimitIsReportedAndReadOnceThereIsRoom() {
-    List<String> names =
-        IntStream.range(0, EventSources.MAX_SOURCES).mapToObj(i -> name + "-" + i).toList();
-    MountOptions watched =
-        MountOptions.DEFAULT.withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true"));
+  @Tag("bad-input:events.limit")
+  void aSourceOverTheLimitIsRefusedOrReportedAndReadOnceThereIsRoom() {
+    List<String> names = List.of(name + "-second", name + "-third");
+    Map<String, String> events = Map.of(MemoryUnderFileSystemFactory.EVENTS, "true");
+    MountOptions watched = MountOptions.DEFAULT.withProperties(events);
+    String third = MemoryStore.named(names.get(1)).uri();
     try {
-      names.forEach(other -> client.mount("/" + other, MemoryStore.named(other).uri(), watched));
-      String last = names.get(names.size() - 1);
-      await()
-          .atMost(PATIENCE)
-          .until(
-              () ->
-                  master
-                      .http("/health")
-                      .contains(last + " cannot be read: a cluster can read at most 100"));
-      assertThat(mounted().getCondition()).isEmpty();
+      client.mount("/second", MemoryStore.named(names.get(0)).uri(), watched);
+      master.with("cadastre.master.ufs.events.sources.max", "1").restart();
+      client = master.client();
+      String unread = names.get(0) + " cannot be read: a cluster reads at most 1 event sources";
+      await().atMost(PATIENCE).until(() -> master.http("/health").contains(unread));
+
+      assertThatThrownBy(() -> client.mount("/third", third, watched))
+          .hasMessageContainingAll(names.get(1), "cadastre.master.ufs.events.sources.max");
+      client.mount("/third", third, MountOptions.DEFAULT);
+      assertThatThrownBy(() -> client.updateMount("/third", MountChanges.NONE.withSet(events)))
+          .hasMessageContaining("cadastre.master.ufs.events.sources.max");
 
       client.unmount("/m");
-
-      await().atMost(PATIENCE).until(() -> !master.http("/health").contains("at most 100"));
+      await().atMost(PATIENCE).until(() -> !master.http("/health").contains(unread));
     } finally {
       names.forEach(MemoryStore::forget);
     }

@@ -99,11 +99,12 @@ final class FindCommand extends EachPathCommand {
   private FindRange sizes;
   private FindRange times;
 
-  /** Takes the next argument even if it looks like an option, as {@code -0} does. */
+  /** Takes a negative number as the value, even {@code -0}, which is also an option. */
   static final class SignedArgument implements IParameterConsumer {
     @Override
     public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
-      option.<List<String>>getValue().add(arguments.isEmpty() ? "" : arguments.pop());
+      boolean missing = arguments.isEmpty() || arguments.peek().matches("--?[a-z].*");
+      option.<List<String>>getValue().add(missing ? "" : arguments.pop());
     }
   }
 

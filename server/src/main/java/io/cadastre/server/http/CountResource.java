@@ -45,7 +45,14 @@ record CountResource(ApiCalls calls) implements Route.Resource {
   private static Json json(NamespacePath directory, Count request, CountResult.Entry entry) {
     // Not NamespacePath.child, which refuses a path that a rename above has made too long.
     String path = (directory.isRoot() ? "/" : directory + "/") + entry.getName();
-    return totals(path, request, entry.getCount())
+    CountResult count =
+        CountResult.newBuilder()
+            .setFiles(entry.getFiles())
+            .setDirectories(entry.getDirectories())
+            .setBytes(entry.getBytes())
+            .setUnreadable(entry.getUnreadable())
+            .build();
+    return totals(path, request, count)
         .put("type", StatusJson.type(FileStatus.newBuilder().setKind(entry.getKind()).build()));
   }
 

@@ -59,7 +59,10 @@ public final class LargestEntries {
                 CountResult.Entry.newBuilder()
                     .setName(KeyLayout.nameOf(entry.key()))
                     .setKind(entry.kind())
-                    .setCount(entry.count())
+                    .setFiles(entry.count().getFiles())
+                    .setDirectories(entry.count().getDirectories())
+                    .setBytes(entry.count().getBytes())
+                    .setUnreadable(entry.count().getUnreadable())
                     .build())
         .toList();
   }

@@ -127,6 +127,7 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "find", "/", "-size", "+1MB").refuses(2, "-size", "'+1MB'", "k, M or G");
     shell.run("fs", "find", "/", "-mtime", "2h").refuses(2, "-mtime", "'2h'", "--newer");
     shell.run("fs", "find", "/", "-mtime").refuses(2, "-mtime", "number of days");
+    shell.run("fs", "find", "/", "-size", "-type", "f").refuses(2, "-size", "got ''");
   }
 
   @Test

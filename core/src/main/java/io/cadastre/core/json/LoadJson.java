@@ -1,6 +1,5 @@
 package io.cadastre.core.json;
 
-import io.cadastre.core.api.LoadEstimate;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;

@@ -1,4 +1,4 @@
-package io.cadastre.core.api;
+package io.cadastre.core.json;
 
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import java.util.Optional;

@@ -63,7 +63,7 @@ public interface JournalTools {
   Verification verify(Path storageDir, Consumer<String> progress);
 
   /** Names and figures: first and last index, bytes, snapshots, store rows, ... in order. */
-  Figures stat(Path storageDir);
+  Figures stat(Path storageDir, Consumer<String> progress);
 
   /** Hands over each entry of the log in the range as one line of JSON, in order. */
   void dump(Path storageDir, DumpRange range, Consumer<String> line);
@@ -79,7 +79,11 @@ public interface JournalTools {
    * @param configured the members in the master's configuration file; its entry is its new address
    */
   BackupTools.Restore recovery(
-      Path storageDir, BackupTools.Place backups, long skip, Optional<ClusterMembers> configured);
+      Path storageDir,
+      BackupTools.Place backups,
+      long skip,
+      Optional<ClusterMembers> configured,
+      Consumer<String> progress);
 
   /** Looks at what was moved aside in a storage, to put it back; changes nothing yet. */
   BackupTools.Restore undo(Path storageDir);

@@ -15,7 +15,9 @@ final class JournalStatCommand extends CliCommand {
 
   @Override
   protected ExitCodes run() {
-    JournalTools.Figures figures = context().journalTools().stat(storage.path(context()));
+    JournalTools.Figures figures =
+        context().journalTools().stat(storage.path(context()), output()::progressAnywhere);
+    output().clearProgress();
     if (json()) {
       Json json = figures.json().put("dir", storage.path(context()));
       // The lines for people are members, too: there are programs that read them.

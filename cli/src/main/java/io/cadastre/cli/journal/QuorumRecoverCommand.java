@@ -59,7 +59,8 @@ public final class QuorumRecoverCommand extends CliCommand {
                 storage.path(context()),
                 repository == null ? null : place.existing(context(), repository),
                 skip,
-                storage.isConfigured() ? configuredMembers() : Optional.empty());
+                storage.isConfigured() ? configuredMembers() : Optional.empty(),
+                output()::progressAnywhere);
     return StorageWork.carryOut(context(), recovery, dryRun, yes, "Recover it?");
   }
 

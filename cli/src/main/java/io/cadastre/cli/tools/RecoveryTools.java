@@ -6,6 +6,7 @@ import io.cadastre.cli.base.BackupTools.Restore;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.json.Json;
+import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.tools.QuorumRecovery;
 import java.nio.file.Path;
@@ -21,10 +22,14 @@ final class RecoveryTools {
   private RecoveryTools() {}
 
   static Restore of(
-      Path storageDir, BackupTools.Place backups, long skip, Optional<ClusterMembers> configured) {
+      Path storageDir,
+      BackupTools.Place backups,
+      long skip,
+      Optional<ClusterMembers> configured,
+      Progress progress) {
     QuorumRecovery recovery =
         new QuorumRecovery(
-            storageDir, backups == null ? null : RepositoryTools.open(backups), skip);
+            storageDir, backups == null ? null : RepositoryTools.open(backups), skip, progress);
     Optional<NodeIdentity> interrupted =
         StorageTools.local("recover", storageDir, recovery::completeInterrupted);
     if (interrupted.isPresent()) {

@@ -66,8 +66,9 @@ public final class StorageTools implements JournalTools {
   }
 
   @Override
-  public Figures stat(Path storageDir) {
-    return StorageFigures.of(local("read", storageDir, () -> JournalStat.of(storageDir)));
+  public Figures stat(Path storageDir, Consumer<String> progress) {
+    return StorageFigures.of(
+        local("read", storageDir, () -> JournalStat.of(storageDir, new ProgressText(progress))));
   }
 
   @Override
@@ -77,8 +78,12 @@ public final class StorageTools implements JournalTools {
 
   @Override
   public BackupTools.Restore recovery(
-      Path storageDir, BackupTools.Place backups, long skip, Optional<ClusterMembers> configured) {
-    return RecoveryTools.of(storageDir, backups, skip, configured);
+      Path storageDir,
+      BackupTools.Place backups,
+      long skip,
+      Optional<ClusterMembers> configured,
+      Consumer<String> progress) {
+    return RecoveryTools.of(storageDir, backups, skip, configured, new ProgressText(progress));
   }
 
   @Override

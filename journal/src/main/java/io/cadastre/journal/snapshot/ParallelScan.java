@@ -4,9 +4,12 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
  * Reads all rows that {@link StateHash} covers on several threads, and hands them to the calling
@@ -64,6 +67,22 @@ public final class ParallelScan {
     this.reader = reader;
     this.workers = workers;
     this.blockBytes = blockBytes;
+  }
+
+  /**
+   * Scans on new threads, for a caller that does no I/O of its own.
+   *
+   * @throws CancellationException if the calling thread is interrupted
+   */
+  public static void forEach(RowReader reader, int threads, Consumer<RowBlock> sink) {
+    try (Workers workers = new Workers("state-scan", threads)) {
+      new ParallelScan(reader, workers).run(sink::accept);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while reading the inode store");
+    }
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.cadastre.journal.snapshot;
 
 import io.cadastre.journal.store.RowReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,19 +36,13 @@ public record StateHash(String hash, long rows) {
   public static StateHash of(RowReader reader, int threads, LongConsumer progress) {
     MessageDigest digest = Sha256.digest();
     AtomicLong rows = new AtomicLong();
-    try (Workers workers = new Workers("state-scan", threads)) {
-      new ParallelScan(reader, workers)
-          .run(
-              block -> {
-                Sha256.update(digest, block.bytes(), block.length());
-                progress.accept(rows.addAndGet(block.rows()));
-              });
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("interrupted while hashing the state");
-    }
+    ParallelScan.forEach(
+        reader,
+        threads,
+        block -> {
+          Sha256.update(digest, block.bytes(), block.length());
+          progress.accept(rows.addAndGet(block.rows()));
+        });
     return new StateHash(Sha256.hex(digest.digest()), rows.get());
   }
 }

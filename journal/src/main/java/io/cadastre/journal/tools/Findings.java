@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a verification collects: figures in order, and problems up to a limit. */
+/** What a verification collects: figures in order, and problems up to a limit. Thread-safe. */
 final class Findings {
   private static final int LIMIT = 100;
 
@@ -13,7 +13,7 @@ final class Findings {
   private final List<VerifyReport.Finding> findings = new ArrayList<>();
   private long left;
 
-  void figure(String name, Object value) {
+  synchronized void figure(String name, Object value) {
     checked.put(name, String.valueOf(value));
   }
 
@@ -25,7 +25,7 @@ final class Findings {
     add(VerifyReport.Severity.WARNING, what, advice);
   }
 
-  private void add(VerifyReport.Severity severity, String what, String advice) {
+  private synchronized void add(VerifyReport.Severity severity, String what, String advice) {
     if (findings.size() < LIMIT) {
       findings.add(new VerifyReport.Finding(severity, what, advice));
     } else {
@@ -33,7 +33,7 @@ final class Findings {
     }
   }
 
-  VerifyReport report() {
+  synchronized VerifyReport report() {
     if (left > 0) {
       findings.add(
           new VerifyReport.Finding(

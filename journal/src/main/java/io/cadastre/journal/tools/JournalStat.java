@@ -2,9 +2,12 @@ package io.cadastre.journal.tools;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.raft.storage.LogEnd;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.NodeIdentity;
+import io.cadastre.journal.snapshot.ParallelScan;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.RowCursor;
@@ -14,6 +17,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Figures of a stopped master's storage.
@@ -44,12 +48,17 @@ public record JournalStat(
   /** A file of the log; the end is -1 for the one that is still written. */
   public record SegmentFile(String name, long start, long end, long bytes) {}
 
+  /** As below, without progress. */
+  public static JournalStat of(Path storage) {
+    return of(storage, Progress.NONE);
+  }
+
   /**
-   * Reads a storage. Counts rows, so it takes about a second per million inodes.
+   * Reads a storage, and counts its rows on all cores.
    *
    * @throws MetadataException BUSY if a master runs on it; CORRUPT if it cannot be read
    */
-  public static JournalStat of(Path storage) {
+  public static JournalStat of(Path storage, Progress progress) {
     try (StoppedStorage stopped = StoppedStorage.open(storage)) {
       LogSegments log = stopped.log();
       Map<Family, Long> rows = new EnumMap<>(Family.class);
@@ -58,8 +67,8 @@ public record JournalStat(
       if (stopped.hasStore()) {
         try (RocksInodeStore store = stopped.openStore()) {
           state = StoredState.of(store);
+          rows.putAll(count(store, progress));
           for (Family family : Family.values()) {
-            rows.put(family, count(store, family));
             bytes.put(family, store.property(family, "rocksdb.total-sst-files-size"));
           }
         }
@@ -96,13 +105,25 @@ public record JournalStat(
     }
   }
 
-  private static long count(RocksInodeStore store, Family family) {
-    long rows = 0;
-    try (RowCursor cursor = store.scan(family, FIRST, null)) {
+  private static Map<Family, Long> count(RocksInodeStore store, Progress progress) {
+    Map<Family, Long> rows = new EnumMap<>(Family.class);
+    for (Family family : Family.values()) {
+      rows.put(family, 0L);
+    }
+    try (RowCursor cursor = store.scan(Family.STATE, FIRST, null)) {
       for (; cursor.valid(); cursor.next()) {
-        rows++;
+        rows.merge(Family.STATE, 1L, Long::sum);
       }
     }
+    long expected = store.rows();
+    AtomicLong done = new AtomicLong();
+    ParallelScan.forEach(
+        store,
+        Workers.allCores(),
+        block -> {
+          rows.merge(block.family(), (long) block.rows(), Long::sum);
+          progress.at("counting", done.addAndGet(block.rows()), expected);
+        });
     return rows;
   }
 }

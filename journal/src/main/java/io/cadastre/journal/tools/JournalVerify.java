@@ -3,9 +3,16 @@ package io.cadastre.journal.tools;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.snapshot.StateHash;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Checks the storage of a stopped master, reading all of it and changing nothing: the log's
@@ -79,13 +86,36 @@ public final class JournalVerify {
             "The inode store belongs to another cluster (" + state.groupId() + ")",
             "put this master's own files back");
       }
-      new StoreVerify(store, state, findings).verify();
-      long expected = store.rows();
-      StateHash hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
+      StateHash hash = verifyRows(store, state, findings, progress);
       findings.figure("rows", hash.rows());
       findings.figure("state hash", hash.hash());
     } catch (StoreException | MetadataException e) {
       findings.error(e.getMessage(), REBUILD);
+    }
+  }
+
+  /** Checks the structure of the store, and returns its hash. */
+  static StateHash verifyRows(
+      RocksInodeStore store, StoredState state, Findings findings, Progress progress) {
+    long expected = store.rows();
+    AtomicLong checked = new AtomicLong();
+    StoreVerify structure =
+        new StoreVerify(
+            store,
+            state,
+            findings,
+            rows -> progress.at("checking", checked.addAndGet(rows), expected));
+    try (Workers beside = new Workers("verify-rest", 1)) {
+      structure.verifyDirectories();
+      Future<?> rest = beside.submit(Executors.callable(structure::verifyRest));
+      StateHash hash = StateHash.of(store, rows -> progress.at("hashing", rows, expected));
+      Workers.await(rest);
+      return hash;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("interrupted while checking the inode store");
     }
   }
 }

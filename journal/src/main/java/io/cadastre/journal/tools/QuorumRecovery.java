@@ -76,6 +76,7 @@ public final class QuorumRecovery {
   private final Path storage;
   private final RepositoryFiles backups;
   private final long skip;
+  private final Progress progress;
 
   /** Of what the storage has, and all of it. */
   public QuorumRecovery(Path storage) {
@@ -87,6 +88,14 @@ public final class QuorumRecovery {
    * @param skip Raft index of an entry that is left out; -1 for none
    */
   public QuorumRecovery(Path storage, RepositoryFiles backups, long skip) {
+    this(storage, backups, skip, Progress.NONE);
+  }
+
+  /**
+   * @param progress of the restore from the backups
+   */
+  public QuorumRecovery(Path storage, RepositoryFiles backups, long skip, Progress progress) {
+    this.progress = progress;
     this.storage = storage;
     this.backups = backups;
     this.skip = skip;
@@ -342,7 +351,7 @@ public final class QuorumRecovery {
     if (preview.restorePlan().isPresent()) {
       String group = preview.identity().groupId().toString();
       return Replay.load(
-          new Repository(backups, group), preview.restorePlan().get(), target, Progress.NONE);
+          new Repository(backups, group), preview.restorePlan().get(), target, progress);
     }
     copy(directory.store(), target);
     return RocksInodeStore.open(target, StoppedStorage.SETTINGS);

@@ -14,43 +14,84 @@ import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.PutToken;
 import io.cadastre.journal.record.proto.StoreChanged;
+import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.SyncRow;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Reads every row of a store and checks that they belong together: each parses; each directory
  * hangs where it says, holds as many entries as it says, and is below the root; nothing else has
- * entries but subtrees that wait to be reclaimed. Memory does not grow with the store.
+ * entries but subtrees that wait to be reclaimed. The directories are checked on all cores, in
+ * batches. Memory does not grow with the store.
  */
 final class StoreVerify {
   private static final byte[] FIRST = new byte[0];
   private static final byte[] ROOT_NAME = new byte[0];
   private static final String ADVICE = JournalVerify.REBUILD;
 
+  private static final int BATCH_DIRECTORIES = 16;
+  private static final int PROGRESS_ROWS = 1 << 14;
+
+  /** A row of `directories`. */
+  private record Directory(long id, byte[] row) {}
+
   private final RowReader store;
   private final StoredState state;
   private final Findings findings;
   private final TotalsVerify totals;
+  private final LongConsumer checked;
   private long files;
   private long directories;
   private long detachedEntries;
   private long largestId;
   private long staleNames;
 
-  StoreVerify(RowReader store, StoredState state, Findings findings) {
+  /**
+   * @param checked gets the number of entries that were checked since its last call, on any thread
+   */
+  StoreVerify(RowReader store, StoredState state, Findings findings, LongConsumer checked) {
     this.store = store;
     this.state = state;
     this.findings = findings;
+    this.checked = checked;
     this.totals = new TotalsVerify(store, state, findings);
   }
 
-  void verify() {
-    verifyDirectories();
+  /** Checks one batch of directories, with its own counters. */
+  private StoreVerify(StoreVerify whole) {
+    this.store = whole.store;
+    this.state = whole.state;
+    this.findings = whole.findings;
+    this.checked = whole.checked;
+    this.totals = new TotalsVerify(whole.totals);
+  }
+
+  /** Checks all directories and their entries. Call it first. */
+  void verifyDirectories() throws IOException, InterruptedException {
+    try (RowCursor rows = store.scan(Family.DIRECTORIES, FIRST, null)) {
+      Workers.drain(
+          "verify",
+          Workers.allCores(),
+          () -> nextBatch(rows),
+          batch -> add(new StoreVerify(this).verifyBatch(batch)));
+    }
+    if (directories > 0 && store.get(Family.DIRECTORIES, KeyLayout.id(InodeRow.ROOT_ID)) == null) {
+      findings.error("The root directory is missing", ADVICE);
+    }
+  }
+
+  /** Checks everything else. */
+  void verifyRest() {
     verifyParents();
     verifyOperations();
     verifyAll(Family.MOUNTS, PutMount.parser());
@@ -77,21 +118,31 @@ final class StoreVerify {
     findings.figure("entries to reclaim", detachedEntries);
   }
 
-  private void verifyDirectories() {
-    try (RowCursor rows = store.scan(Family.DIRECTORIES, FIRST, null)) {
-      for (; rows.valid(); rows.next()) {
-        long id = KeyLayout.idOf(rows.key());
-        directories++;
-        try {
-          verifyDirectory(id, DirectoryRow.decode(rows.value()));
-        } catch (MetadataException e) {
-          findings.error("Directory " + id + ": " + e.getMessage(), ADVICE);
-        }
+  private static Optional<List<Directory>> nextBatch(RowCursor rows) {
+    List<Directory> batch = new ArrayList<>();
+    for (; rows.valid() && batch.size() < BATCH_DIRECTORIES; rows.next()) {
+      batch.add(new Directory(KeyLayout.idOf(rows.key()), rows.value()));
+    }
+    return batch.isEmpty() ? Optional.empty() : Optional.of(batch);
+  }
+
+  private StoreVerify verifyBatch(List<Directory> batch) {
+    for (Directory directory : batch) {
+      directories++;
+      try {
+        verifyDirectory(directory.id(), DirectoryRow.decode(directory.row()));
+      } catch (MetadataException e) {
+        findings.error("Directory " + directory.id() + ": " + e.getMessage(), ADVICE);
       }
     }
-    if (directories > 0 && store.get(Family.DIRECTORIES, KeyLayout.id(InodeRow.ROOT_ID)) == null) {
-      findings.error("The root directory is missing", ADVICE);
-    }
+    return this;
+  }
+
+  private synchronized void add(StoreVerify part) {
+    directories += part.directories;
+    files += part.files;
+    largestId = Math.max(largestId, part.largestId);
+    totals.add(part.totals);
   }
 
   private void verifyDirectory(long id, DirectoryRow directory) {
@@ -122,7 +173,9 @@ final class StoreVerify {
     long entries = 0;
     try (RowCursor rows = store.children(id)) {
       for (; rows.valid(); rows.next()) {
-        entries++;
+        if (++entries % PROGRESS_ROWS == 0 && !detached) {
+          checked.accept(PROGRESS_ROWS);
+        }
         try {
           byte[] key = rows.key();
           byte[] row = InodeRow.check(rows.value());
@@ -137,6 +190,8 @@ final class StoreVerify {
     }
     if (detached) {
       detachedEntries += entries;
+    } else {
+      checked.accept(entries % PROGRESS_ROWS);
     }
     return entries;
   }

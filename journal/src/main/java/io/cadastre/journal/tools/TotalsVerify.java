@@ -39,6 +39,18 @@ final class TotalsVerify {
     }
   }
 
+  /** Checks some of the directories on another thread; {@link #add} takes its result. */
+  TotalsVerify(TotalsVerify whole) {
+    this.store = whole.store;
+    this.findings = whole.findings;
+    this.active = whole.active;
+    this.uncounted = whole.uncounted;
+  }
+
+  void add(TotalsVerify part) {
+    incompleteFiles += part.incompleteFiles;
+  }
+
   /** Takes one entry of the current directory. */
   void entry(byte[] key, byte[] row) {
     if (!active) {

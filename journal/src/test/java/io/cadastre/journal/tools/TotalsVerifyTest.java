@@ -131,7 +131,7 @@ class TotalsVerifyTest {
     try (RocksInodeStore store = open(storage)) {
       assertThat(TotalsWalk.differencesAfterUpgrade(store)).isEmpty();
       Findings findings = new Findings();
-      new StoreVerify(store, StoredState.of(store), findings).verify();
+      JournalVerify.verifyRows(store, StoredState.of(store), findings, Progress.NONE);
       assertThat(findings.report().findings()).isEmpty();
       assertThat(findings.report().checked()).containsEntry("directory totals", "complete");
     }

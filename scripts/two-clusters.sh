@@ -14,10 +14,11 @@ stop_neighbours() {
 }
 trap 'stop_neighbours; clean' EXIT
 
-start_both() {
+# shellcheck disable=SC2120
+start_both() { # options of the second cluster...
   say "Starting two clusters"
   cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/a" --base-port "$PORT" >/dev/null
-  cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/b" --base-port $((PORT + 20)) >/dev/null
+  cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/b" --base-port $((PORT + 20)) "$@" >/dev/null
 }
 # Once both have mounted what they share.
 join_both() {
@@ -28,6 +29,8 @@ join_both() {
 }
 is_connected() { "$1" cross-cluster list | grep CONNECTED >/dev/null; }
 
+# With this option, b sends its stores only the requests that reads need.
+ONLY_ON_ACCESS=-Dcadastre.master.metadata.sync.invalidated.rate=0
 # Lookups and listings so far, of all stores, by the first master of b.
 asked() {
   metrics_at $((PORT + 22)) | awk '/^cadastre_ufs_micros_count{.*op="(status|list)"/ { sum += $2 } END { print sum + 0 }'

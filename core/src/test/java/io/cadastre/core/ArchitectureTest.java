@@ -35,7 +35,8 @@ class ArchitectureTest {
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 
   @ArchTest
-  static final ArchRule CONFIG = onlyImports("io.cadastre.core.config", "io.cadastre.core.error");
+  static final ArchRule CONFIG =
+      onlyImports("io.cadastre.core.config", "io.cadastre.core.error", "com.sun.management");
 
   @ArchTest
   static final ArchRule TLS =

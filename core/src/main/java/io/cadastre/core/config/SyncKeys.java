@@ -37,6 +37,16 @@ public interface SyncKeys {
                   + " not they are read, so that none is older than this. -1 disables scheduled syncs."
                   + " As a path policy, it applies to the path and to each mount below it.");
 
+  ConfigKey<Integer> SYNC_INVALIDATED_RATE =
+      key(
+              "cadastre.master.metadata.sync.invalidated.rate",
+              ValueTypes.integer(0, 1_000_000, "requests/s"))
+          .defaultValue("50")
+          .doc(
+              "The average rate of store requests, for all mounts together, with which the leader"
+                  + " compares invalidated paths in loaded directories in the background. 0 leaves"
+                  + " them to the next access.");
+
   ConfigKey<Integer> SYNC_TASKS_RUNNING =
       key("cadastre.master.metadata.sync.tasks.running", ValueTypes.integer(1, 1024, "loads"))
           .defaultValue("2")

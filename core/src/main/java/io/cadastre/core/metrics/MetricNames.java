@@ -510,6 +510,20 @@ public final class MetricNames {
           .help("Sync marks that wait for the journal.");
   public static final MetricName SYNC_THREADS_BUSY =
       SYNC.gauge("cadastre.sync.threads.busy", "kind").unit("threads").help("Busy sync threads.");
+  public static final MetricName SYNC_INVALIDATED_RUNS =
+      SYNC.counter("cadastre.sync.invalidated.runs", "result")
+          .unit("syncs")
+          .advice("If `failed` rises, the leader's log names the mount and the reason.")
+          .help("Background syncs of an invalidated directory or subtree: `ok` or `failed`.");
+  public static final MetricName SYNC_INVALIDATED_LAG =
+      SYNC.gauge("cadastre.sync.invalidated.lag.seconds")
+          .unit("seconds")
+          .advice(
+              "If it keeps rising, a store fails, or"
+                  + " `cadastre.master.metadata.sync.invalidated.rate` is too low.")
+          .help(
+              "On the leader: how far the background sync of invalidated paths is behind, on the"
+                  + " slowest mount. It is 0 to 2 when nothing is waiting.");
   public static final MetricName BACK_PRESSURE =
       SYNC.gauge("cadastre.back.pressure", "cause")
           .unit("0 or 1")

@@ -47,6 +47,7 @@ class ConfigKeysTest {
       cadastre.user.file.metadata.sync.interval = -1
       cadastre.user.file.metadata.load.type = ONCE
       cadastre.user.file.metadata.sync.schedule = -1
+      cadastre.master.metadata.sync.invalidated.rate = 50
       cadastre.master.metadata.sync.tasks.running = 2
       cadastre.master.metadata.sync.tasks.kept = 100
       cadastre.master.metadata.sync.concurrency.level = 6

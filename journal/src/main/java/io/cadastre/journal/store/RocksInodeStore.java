@@ -460,11 +460,9 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
-  /** The size of the data files. */
+  /** The size of the data files, including replaced ones that a cursor still holds. */
   public long diskBytes() {
-    return Arrays.stream(Family.values())
-        .mapToLong(family -> property(family, "rocksdb.total-sst-files-size"))
-        .sum();
+    return sum("rocksdb.total-sst-files-size");
   }
 
   /** The flushes and compactions that are outstanding now. */

@@ -171,6 +171,29 @@ class JournalWriterTest {
     assertThat(ofOlderRelease.isBetterOff(9, false)).isTrue();
   }
 
+  @Test
+  void theLeaderKnowsWhatAFollowerHasAppliedAndNotJustLogged() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+      TestNode leader = cluster.leader();
+      TestNode slow = cluster.followers().get(0);
+      assertThat(slow.journal.followers()).isEmpty();
+      CountDownLatch hold = new CountDownLatch(1);
+      slow.journal.engine().afterAll(() -> hold(hold));
+      try {
+        cluster.writeMany("a", 3);
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(leader.journal.followers())
+                        .extracting(FollowerProgress::index)
+                        .containsExactlyInAnyOrder(leader.applied(), slow.applied()));
+        assertThat(slow.applied()).isLessThan(leader.applied());
+      } finally {
+        hold.countDown();
+      }
+    }
+  }
+
   private static JournalWriter impatientWriter(TestNode node, Journal journal) {
     return new JournalWriter(
         journal,

@@ -18,6 +18,7 @@ import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.PreferredLeader;
 import io.cadastre.server.sync.event.EventSources;
+import io.cadastre.server.sync.event.InvalidatedPaths;
 import io.cadastre.server.sync.task.MarkFlusher;
 import io.cadastre.server.transaction.LeaderTask;
 import java.util.HashMap;
@@ -74,6 +75,10 @@ final class LeaderWork {
             syncs.sync(),
             configuration.get(ConfigKeys.EVENTS_GAP_PAUSE),
             configuration.get(ConfigKeys.EVENTS_COMPARE_INTERVAL),
+            metrics),
+        new InvalidatedPaths(
+            syncs.sync().invalidations(),
+            configuration.get(ConfigKeys.SYNC_INVALIDATED_RATE),
             metrics),
         new MarkFlusher(syncs.sync(), configuration.get(ConfigKeys.SYNC_MARK_DELAY).toMillis()),
         syncs.tasks(),

@@ -277,7 +277,7 @@ public final class MasterServer implements AutoCloseable {
   private DiskWatch disk(Configuration configuration, LongSupplier space) {
     return new DiskWatch(
         storage.directory().path(),
-        DiskWatch.minimum(configuration, storage.store()::diskBytes),
+        DiskWatch.minimum(configuration, storage.store()::bytes),
         space);
   }
 

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 /** Syncs: the pools they run on, those that callers wait for, and those of the background. */
 record SyncParts(
     SyncPace pace, SyncService sync, SyncTasks tasks, TreeChanger trees, SyncSchedules schedules) {
+  private static final int INVALIDATED_THREADS = 8;
   private static final int BATCHES_IN_FLIGHT = 4;
   private static final long BUSY_WAIT_MILLIS = 5_000;
 
@@ -99,7 +100,8 @@ record SyncParts(
         new SyncPace(
             configuration.get(ConfigKeys.SYNC_REST), machine::getCpuLoad, TimeSource.system());
     metrics.gauge(MetricNames.SYNC_REST, pace::rest);
-    return new SyncService.Pools(single, recursive, listings, pace);
+    SyncPool invalidated = new SyncPool(executors.syncs, INVALIDATED_THREADS, SYNCS_WAITING);
+    return new SyncService.Pools(single, recursive, invalidated, listings, pace);
   }
 
   /** Has the tasks looked at when an entry has changed one. */

@@ -12,6 +12,7 @@ import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.flat.FlatSync;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.run.StoreRetries;
 import io.cadastre.server.sync.run.SyncContext;
@@ -61,6 +62,15 @@ final class SyncRuns {
   }
 
   SyncContext context(Leadership leadership, SyncProgress progress, How how) {
+    return context(leadership, progress, how, pools.recursive(), SyncPace.Throttle.NONE);
+  }
+
+  SyncContext context(
+      Leadership leadership,
+      SyncProgress progress,
+      How how,
+      SyncPool helpers,
+      SyncPace.Throttle throttle) {
     return new SyncContext(
         leadership,
         resolver,
@@ -71,9 +81,10 @@ final class SyncRuns {
         settings,
         how,
         system,
-        pools.recursive(),
+        helpers,
         pools.listings(),
         pools.pace(),
+        throttle,
         new UnsettledDirectories(),
         new StoreRetries(
             leadership, progress, settings.retryMillis(), how.deadlineNanos(), metrics.retries));
@@ -86,10 +97,21 @@ final class SyncRuns {
       NamespacePath path,
       SyncDepth depth,
       FreshDirectories fresh) {
+    SyncPool pool = depth == SyncDepth.ALL ? pools.recursive() : pools.single();
+    return run(pool, context, user, mount, path, depth, fresh);
+  }
+
+  CompletableFuture<SyncProgress> run(
+      SyncPool pool,
+      SyncContext context,
+      User user,
+      MountResolution mount,
+      NamespacePath path,
+      SyncDepth depth,
+      FreshDirectories fresh) {
     CompletableFuture<SyncProgress> done = new CompletableFuture<>();
     long mountId = mount.mount().mountId();
     try {
-      SyncPool pool = depth == SyncDepth.ALL ? pools.recursive() : pools.single();
       pool.run(
           mountId,
           user,

@@ -76,10 +76,17 @@ public final class SyncService {
    *
    * @param single runs over a path or a directory: short, asked for by readers who wait
    * @param recursive runs over subtrees, which may take hours
+   * @param invalidated background runs over invalidated paths, which mostly wait for their rate
+   *     limit and must not hold the threads of others
    * @param listings pages that runs ask for ahead
    * @param pace of the recursive ones
    */
-  public record Pools(SyncPool single, SyncPool recursive, ListingsAhead listings, SyncPace pace) {}
+  public record Pools(
+      SyncPool single,
+      SyncPool recursive,
+      SyncPool invalidated,
+      ListingsAhead listings,
+      SyncPace pace) {}
 
   /**
    * @param admission throws a {@link MetadataException} while nothing is to be written
@@ -122,6 +129,11 @@ public final class SyncService {
   /** Comparisons that nobody's read or change needs. */
   public Loads loads() {
     return loads;
+  }
+
+  /** Background comparisons of invalidated paths. */
+  public InvalidationRuns invalidations() {
+    return new InvalidationRuns(runs, pools.invalidated(), memory, admission);
   }
 
   public KnownAnswers knownAnswers() {

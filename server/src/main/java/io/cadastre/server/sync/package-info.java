@@ -15,8 +15,9 @@
  *   <li>{@code freshness}: decides whether a path is due for a sync
  * </ol>
  *
- * <p>{@code task} (background loads and schedules) and {@code event} (change events of stores) are
- * built on this package. {@code pool}, {@code buffer} and {@code table} support the stages.
+ * <p>{@code task} (background loads and schedules) and {@code event} (change events of stores, and
+ * the background sync of what they invalidate) are built on this package. {@code pool}, {@code
+ * buffer} and {@code table} support the stages.
  *
  * <p>Invariants: a sync never undoes a change that was made while it ran, and it never treats a
  * failed store request as a deletion.

@@ -58,6 +58,8 @@ final class SimulatedCluster implements AutoCloseable {
           Map.entry("cadastre.master.ufs.breaker.failures", "0"),
           // Resting depends on the real CPU load.
           Map.entry("cadastre.master.metadata.sync.rest", "0"),
+          // The model changes only at its steps, so it cannot predict a background sync.
+          Map.entry("cadastre.master.metadata.sync.invalidated.rate", "0"),
           // Nothing is loaded unless a step asks for it, so the model knows what is loaded.
           Map.entry("cadastre.user.file.metadata.load.type", "NEVER"));
 

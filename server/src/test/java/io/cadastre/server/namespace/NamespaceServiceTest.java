@@ -31,7 +31,7 @@ class NamespaceServiceTest {
             null,
             configuration,
             null,
-            new SyncService.Pools(null, null, null, pace),
+            new SyncService.Pools(null, null, null, null, pace),
             new Metrics(),
             () -> {});
     NamespaceService namespace =
@@ -49,7 +49,7 @@ class NamespaceServiceTest {
           .isInstanceOf(MetadataException.class);
     }
     time.advance(Duration.ofMillis(100));
-    pace.worker().worked(() -> {});
+    pace.worker(SyncPace.Throttle.NONE).worked(() -> {});
     assertThat(pace.rest()).isPositive();
   }
 }

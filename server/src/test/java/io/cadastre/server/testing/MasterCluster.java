@@ -208,6 +208,8 @@ public final class MasterCluster implements AutoCloseable {
     settings.put("cadastre.master.store.max.wal", "16MB");
     settings.put("cadastre.master.list.page.entries", "50");
     settings.put("cadastre.master.metadata.sync.mark.delay", "10ms");
+    // Tests count the store requests of reads.
+    settings.put("cadastre.master.metadata.sync.invalidated.rate", "0");
     settings.put("cadastre.security.superuser", SUPERUSER);
     settings.putAll(more);
     return settings;

@@ -76,6 +76,8 @@ public final class TestMaster implements AutoCloseable {
     // Even a lone leader steps down after a pause of its process of three times this.
     settings.put("cadastre.master.raft.election.timeout.max", "2s");
     settings.put("cadastre.master.raft.segment.size", "1MB");
+    // Tests count the store requests of reads.
+    settings.put("cadastre.master.metadata.sync.invalidated.rate", "0");
     settings.put("cadastre.security.superuser", "admin");
   }
 

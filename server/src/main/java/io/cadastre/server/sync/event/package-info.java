@@ -1,6 +1,7 @@
 /**
- * Reads what stores tell of their own changes, and makes just that due. Open {@link
- * io.cadastre.server.sync.event.EventSources} first. An event never creates, alters or deletes
- * anything: the store decides, when somebody reads there.
+ * Reads the change events of stores, and invalidates the paths that they name. Open {@link
+ * io.cadastre.server.sync.event.EventSources} first. An event never creates, changes or deletes an
+ * entry: a sync does, at the next access or in the background ({@link
+ * io.cadastre.server.sync.event.InvalidatedPaths}).
  */
 package io.cadastre.server.sync.event;

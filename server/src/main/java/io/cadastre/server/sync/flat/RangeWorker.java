@@ -27,7 +27,7 @@ final class RangeWorker implements Crew.Worker<RangeSync> {
     this.run = run;
     this.queue = queue;
     this.found = found;
-    this.pace = context.pace().worker();
+    this.pace = context.pace().worker(context.throttle());
   }
 
   @Override

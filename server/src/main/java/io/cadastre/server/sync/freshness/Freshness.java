@@ -176,6 +176,12 @@ public final class Freshness {
     return freshest(found.marks, found.all).comparedMillis();
   }
 
+  /** Whether a directory was ever loaded to this depth, whatever was invalidated since. */
+  public boolean wasLoaded(
+      AppliedView view, Resolution directory, NamespacePath mountPoint, SyncDepth depth) {
+    return !find(view, directory, mountPoint, depth).marks.isEmpty();
+  }
+
   /** The marks and invalidations of the path and its ancestors; nothing of what is inside it. */
   private Found find(
       AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {

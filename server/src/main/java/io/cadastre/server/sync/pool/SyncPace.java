@@ -98,14 +98,27 @@ public final class SyncPace {
   }
 
   /** For one thread of a run. */
-  public Worker worker() {
-    return new Worker();
+  public Worker worker(Throttle throttle) {
+    return new Worker(throttle);
+  }
+
+  /** The rate limit of one run. */
+  public interface Throttle {
+    Throttle NONE = () -> {};
+
+    /** Called after each page, by any thread of the run; waits as long as the limit requires. */
+    void await() throws InterruptedException;
   }
 
   /** One thread's. */
   public final class Worker {
     private long sinceNanos = time.nanoTime();
     private long owedNanos;
+    private final Throttle throttle;
+
+    private Worker(Throttle throttle) {
+      this.throttle = throttle;
+    }
 
     /**
      * A page was compared, or an entry journaled: rests if it is time to.
@@ -113,6 +126,7 @@ public final class SyncPace {
      * @param journaled is waited for first, as it is work too
      */
     public void worked(Journaled journaled) throws InterruptedException {
+      throttle.await();
       sample();
       double share = rest;
       if (share > 0) {

@@ -26,6 +26,7 @@ import io.cadastre.ufs.spi.UfsListing;
  * @param pool where a run finds helpers
  * @param listings what keeps the pages that were asked for ahead
  * @param pace how fast recursive runs go
+ * @param throttle the rate limit of this run, if it is recursive
  * @param unsettled ids of directories in which something is left as it was; thread-safe
  * @param retries decides which failed requests are repeated
  */
@@ -42,6 +43,7 @@ public record SyncContext(
     SyncPool pool,
     ListingsAhead listings,
     SyncPace pace,
+    SyncPace.Throttle throttle,
     UnsettledDirectories unsettled,
     StoreRetries retries) {
 

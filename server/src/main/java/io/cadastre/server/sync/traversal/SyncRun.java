@@ -96,7 +96,8 @@ public final class SyncRun {
 
   /** Only recursive runs rest. */
   private SyncWriter newWriter() {
-    return new SyncWriter(context, isRecursive() ? context.pace().worker() : null);
+    return new SyncWriter(
+        context, isRecursive() ? context.pace().worker(context.throttle()) : null);
   }
 
   public SyncTarget target() {

@@ -16,7 +16,7 @@ class SyncPaceTest {
   private final ManualTimeSource time = new ManualTimeSource();
   private double processors = 1;
   private final SyncPace pace = new SyncPace(MAX_SHARE, () -> processors, time);
-  private final SyncPace.Worker worker = pace.worker();
+  private final SyncPace.Worker worker = pace.worker(SyncPace.Throttle.NONE);
   private int awaited;
 
   @AfterEach
@@ -98,7 +98,7 @@ class SyncPaceTest {
       never.called();
     }
     time.advance(Duration.ofMillis(100));
-    never.worker().worked(() -> awaited++);
+    never.worker(SyncPace.Throttle.NONE).worked(() -> awaited++);
     assertThat(never.rest()).isZero();
     assertThat(awaited).isZero();
   }

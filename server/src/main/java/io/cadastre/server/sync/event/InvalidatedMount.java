@@ -1,0 +1,183 @@
+package io.cadastre.server.sync.event;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.sync.InvalidationRuns;
+import io.cadastre.server.sync.pool.RequestBudget;
+import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The background comparison of one mount in one term: passes of an {@link InvalidationWalk}, with
+ * one run at a time, and a growing pause after each failure. Used by one thread.
+ */
+final class InvalidatedMount {
+  private static final Logger LOG = LoggerFactory.getLogger(InvalidatedMount.class);
+
+  /** Between passes, so that a burst of events in one directory takes one listing. */
+  private static final long PASS_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final Leadership leadership;
+  private final InvalidationRuns runs;
+  private final RequestBudget budget;
+  private final Metrics metrics;
+  private final Runnable runEnded;
+
+  /** All invalidations up to this state index were handled. */
+  private long handledIndex;
+
+  /** When the last pass without a failure began, or nothing was invalid. */
+  private long handledNanos = System.nanoTime();
+
+  private boolean loaded;
+  private long resumeNanos = System.nanoTime();
+  private long failurePauseNanos;
+
+  // The current pass; walk is null between passes.
+  private InvalidationWalk walk;
+  private long passIndex;
+  private long passNanos;
+  private boolean passFailed;
+  private InvalidationRuns.Run run;
+
+  /**
+   * @param runEnded called on any thread when a step is possible again
+   */
+  InvalidatedMount(
+      Leadership leadership,
+      InvalidationRuns runs,
+      RequestBudget budget,
+      Metrics metrics,
+      Runnable runEnded) {
+    this.leadership = leadership;
+    this.runs = runs;
+    this.budget = budget;
+    this.metrics = metrics;
+    this.runEnded = runEnded;
+  }
+
+  long handledNanos() {
+    return handledNanos;
+  }
+
+  /**
+   * Does a bounded amount of work, and never waits for the store.
+   *
+   * @return whether another step is possible immediately
+   */
+  boolean step(MountPoint mount) throws InterruptedException {
+    if (run != null) {
+      if (!run.done().isDone()) {
+        return false;
+      }
+      endRun(mount);
+    }
+    if (System.nanoTime() - resumeNanos < 0 || (walk == null && !beginPass(mount))) {
+      return false;
+    }
+    if (walk.isDone()) {
+      endPass();
+      return false;
+    }
+    walk.step().ifPresent(due -> startRun(mount, due));
+    return true;
+  }
+
+  private boolean beginPass(MountPoint mount) {
+    passNanos = System.nanoTime();
+    resumeNanos = passNanos + PASS_PAUSE_NANOS;
+    SyncRow root;
+    try (AppliedView view = leadership.view()) {
+      root = runs.rootRow(view, mount);
+      passIndex = view.stateIndex();
+    }
+    if (!loaded && root.allIndex() > 0) {
+      // Passes during the first load have left out what requires a completely loaded mount.
+      loaded = true;
+      handledIndex = 0;
+    }
+    if (root.belowIndex() <= handledIndex) {
+      handledNanos = passNanos;
+      return false;
+    }
+    resumeNanos = passNanos;
+    passFailed = false;
+    walk = new InvalidationWalk(leadership, runs, budget, mount, handledIndex);
+    return true;
+  }
+
+  private void endPass() {
+    walk = null;
+    resumeNanos = System.nanoTime() + PASS_PAUSE_NANOS;
+    if (!passFailed) {
+      handledIndex = passIndex;
+      handledNanos = passNanos;
+      failurePauseNanos = 0;
+    }
+  }
+
+  private void startRun(MountPoint mount, InvalidationWalk.Due due) {
+    try {
+      run = runs.start(leadership, due.path(), due.finding(), budget);
+      var unused = run.done().whenComplete((progress, failure) -> runEnded.run());
+    } catch (MetadataException e) {
+      failed(mount, e.getMessage());
+    }
+  }
+
+  private void endRun(MountPoint mount) throws InterruptedException {
+    InvalidationRuns.Run ended = run;
+    run = null;
+    Optional<String> failure = failureOf(ended);
+    metrics.counter(MetricNames.SYNC_INVALIDATED_RUNS, failure.isEmpty() ? "ok" : "failed").inc();
+    ended.pay();
+    failure.ifPresent(reason -> failed(mount, reason));
+  }
+
+  /**
+   * A failure that is worth another attempt. What the store refuses, and deletes that a guard
+   * holds, are left to the next access, which reports them.
+   */
+  private static Optional<String> failureOf(InvalidationRuns.Run ended) {
+    try {
+      SyncProgress progress = ended.done().join();
+      return progress.isBlocked() && progress.blockedCode() != ErrorCode.STORE_REFUSED
+          ? Optional.of(progress.firstFailure())
+          : Optional.empty();
+    } catch (CompletionException e) {
+      return Optional.of(MetadataExceptions.unwrap(e).getMessage());
+    }
+  }
+
+  /** The pass continues after the pause, so that one bad directory does not block the others. */
+  private void failed(MountPoint mount, String reason) {
+    passFailed = true;
+    failurePauseNanos =
+        Math.min(MAX_PAUSE_NANOS, Math.max(PASS_PAUSE_NANOS, 2 * failurePauseNanos));
+    resumeNanos = System.nanoTime() + failurePauseNanos;
+    LOG.info(
+        "Pausing the comparison of invalidated paths in {} for {} s: {}",
+        mount.path(),
+        TimeUnit.NANOSECONDS.toSeconds(failurePauseNanos),
+        reason);
+  }
+
+  void cancel() {
+    if (run != null) {
+      run.cancel();
+    }
+  }
+}

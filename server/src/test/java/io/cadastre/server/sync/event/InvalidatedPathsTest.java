@@ -1,0 +1,238 @@
+package io.cadastre.server.sync.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
+import io.cadastre.ufs.testing.StoreOperation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The leader compares what events have invalidated, without any reader. */
+class InvalidatedPathsTest {
+  private static final String RATE = "cadastre.master.metadata.sync.invalidated.rate";
+  private static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
+
+  private final String name = "invalidated-" + UUID.randomUUID();
+  private final MemoryStore store = MemoryStore.named(name);
+  private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  private TestMaster master;
+  private MetadataClient client;
+
+  @BeforeEach
+  void fill(@TempDir Path directory) {
+    for (String path : List.of("a/b/file", "a/other", "y/file", "z/file")) {
+      store.write(path, 1);
+    }
+    master =
+        TestMaster.in(directory)
+            .withInMemoryJournal()
+            .with(RATE, "1000")
+            .with("cadastre.master.ufs.events.gap.pause", "0")
+            .with("cadastre.master.metadata.sync.delete.guard.count", "3");
+  }
+
+  private void start() {
+    master.start();
+    client = master.client();
+    Map<String, String> events = Map.of(MemoryUnderFileSystemFactory.EVENTS, "true");
+    client.mount("/m", store.uri(), MountOptions.DEFAULT.withProperties(events));
+    await().until(this::isFirstGapJournaled);
+  }
+
+  private boolean isFirstGapJournaled() throws Exception {
+    try (AppliedView view = master.view()) {
+      byte[] row = view.get(Family.EVENTS, KeyLayout.eventSource("memory:" + name));
+      PutEventSource source = PutEventSource.parseFrom(row == null ? new byte[0] : row);
+      return source.getGaps() == 1 && !source.getGapPending();
+    }
+  }
+
+  private void startLoaded() {
+    start();
+    client.loadMetadata("/m", ALL, progress -> {});
+    watch();
+  }
+
+  private void watch() {
+    for (StoreOperation operation : List.of(StoreOperation.STATUS, StoreOperation.LIST)) {
+      store
+          .faults()
+          .on(operation)
+          .matching(path -> asked.add(operation + " " + path))
+          .run(() -> {});
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    master.close();
+    MemoryStore.forget(name);
+  }
+
+  private void announce(String path) {
+    int before = store.events().taken();
+    store.events().changed(path, Scope.ENTRY);
+    await().until(() -> store.events().taken() > before);
+  }
+
+  private void write(String path) {
+    store.write(path, 1);
+    announce(path);
+  }
+
+  /** Reads the rows directly, because any call would sync the path. */
+  private boolean isKnown(String path) {
+    try (AppliedView view = master.view()) {
+      long id = InodeRow.ROOT_ID;
+      for (String component : ("m/" + path).split("/", -1)) {
+        byte[] row = view.get(Family.CHILDREN, KeyLayout.child(id, component));
+        if (row == null) {
+          return false;
+        }
+        id = InodeRow.id(row);
+      }
+      return true;
+    }
+  }
+
+  private MountPoint mount() {
+    try (AppliedView view = master.view()) {
+      return view.mounts().at(NamespacePath.of("/m")).orElseThrow();
+    }
+  }
+
+  private List<String> list(String path, boolean recursive) {
+    List<String> paths = new ArrayList<>();
+    try (ListStream pages = client.list(path, ListOptions.DEFAULT.withRecursive(recursive))) {
+      pages.forEachRemaining(page -> page.entries().forEach(entry -> paths.add(entry.getPath())));
+    }
+    return paths;
+  }
+
+  /** A walk is in name order, so this returns after it has dealt with all other directories. */
+  private void awaitAPass() {
+    String last = "z/" + UUID.randomUUID();
+    write(last);
+    await().until(() -> isKnown(last));
+  }
+
+  @Test
+  void changedEntriesAndNewDirectoriesAreSyncedBeforeTheFirstReader() {
+    startLoaded();
+    write("a/b/new");
+    write("a/partition/hour/new");
+    store.remove("a/other");
+    announce("a/other");
+    awaitAPass();
+
+    assertThat(List.of("a/b/new", "a/partition/hour/new")).allMatch(this::isKnown);
+    assertThat(isKnown("a/other")).isFalse();
+    assertThat(asked).contains("STATUS a/b/new").doesNotContain("LIST a", "LIST a/b", "LIST y");
+    asked.clear();
+    assertThat(list("/m/a", true)).hasSize(6);
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void directoriesThatWereNeverListedStayUnloaded() {
+    start();
+    list("/m/z", false);
+    client.getStatus("/m/a");
+    watch();
+    write("a/new");
+    write("y/new");
+    awaitAPass();
+    assertThat(asked).allMatch(request -> request.contains(" z"));
+  }
+
+  @Test
+  void aGapIsComparedAsAWholeAndTheGuardHoldsItsDeletes() {
+    startLoaded();
+    store.write("y/unannounced", 1);
+    store.events().lose("test");
+    await().until(() -> isKnown("y/unannounced"));
+
+    // Each directory alone would pass the guard.
+    List.of("a/b/file", "a/other", "y/file", "y/unannounced", "z/file").forEach(store::remove);
+    store.events().lose("test");
+    await().until(() -> mount().guarded());
+    assertThat(List.of("a/b/file", "a/other", "y/file", "z/file")).allMatch(this::isKnown);
+  }
+
+  @Test
+  void aFailingDirectoryIsRetriedAndDoesNotBlockTheOthers() {
+    startLoaded();
+    store.faults().clear();
+    store.faults().on(StoreOperation.STATUS).under("a").fail(Kind.UNKNOWN);
+    write("a/b/new");
+    awaitAPass();
+    assertThat(isKnown("a/b/new")).isFalse();
+    assertThat(isKnown("a/b/file")).isTrue();
+
+    store.faults().clear();
+    await().until(() -> isKnown("a/b/new"));
+  }
+
+  @Test
+  void aNewLeaderSyncsWhatIsLeftWithinTheRate() {
+    master.with(RATE, "0");
+    startLoaded();
+    List<String> paths = List.of("a/1", "a/2", "a/3", "a/4", "a/b/1", "y/1");
+    paths.forEach(this::write);
+    assertThat(asked).isEmpty();
+
+    master.stop();
+    long begin = System.nanoTime();
+    master.with(RATE, "2").start();
+    await().until(() -> paths.stream().allMatch(this::isKnown));
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(2_500));
+  }
+
+  @Test
+  void anInactiveMountIsComparedOnlyAfterItsActivation() {
+    master.with(RATE, "0");
+    startLoaded();
+    write("a/new");
+    setInactive(true);
+    master.with(RATE, "1000").restart();
+    await().until(() -> master.leadership() != null);
+    await().during(Duration.ofMillis(1_200)).until(asked::isEmpty);
+    setInactive(false);
+    await().until(() -> isKnown("a/new"));
+  }
+
+  private void setInactive(boolean inactive) {
+    try (AppliedView view = master.view()) {
+      var row = view.storedMount(mount().mountId()).toBuilder().setInactive(inactive);
+      master.journal(List.of(Records.of(row.build())));
+    }
+  }
+}

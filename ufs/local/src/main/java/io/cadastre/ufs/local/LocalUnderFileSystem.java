@@ -11,6 +11,7 @@ import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -213,7 +214,16 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   @Override
   public void deleteRecursive(String path, StoreDeadline deadline) {
     Path top = change(path, "delete", deadline);
-    new TreeDeleter(tree, calls, path, deadline).delete(top);
+    new TreeDeleter(tree, calls, path, () -> true, deadline).delete(top);
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    if (step.action() != UfsStep.Action.DELETE) {
+      return UnderFileSystem.super.step(step, deadline);
+    }
+    Path top = change(step.path(), "delete", deadline);
+    return new TreeDeleter(tree, calls, step.path(), step.proceed(), deadline).delete(top);
   }
 
   @Override

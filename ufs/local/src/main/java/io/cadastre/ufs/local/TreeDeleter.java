@@ -3,6 +3,7 @@ package io.cadastre.ufs.local;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsStep;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -13,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +32,32 @@ final class TreeDeleter {
   private final String top;
   private final StoreDeadline deadline;
   private final NameCalls calls;
-  private boolean changed;
+  private final BooleanSupplier proceed;
+  private long deleted;
 
-  TreeDeleter(StoreTree tree, NameCalls calls, String top, StoreDeadline deadline) {
+  /** Unwinds the walk when the step is over. */
+  private static final class StepOver extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /**
+   * @param proceed asked before each removal; if it returns false, the rest stays for another call
+   */
+  TreeDeleter(
+      StoreTree tree,
+      NameCalls calls,
+      String top,
+      BooleanSupplier proceed,
+      StoreDeadline deadline) {
+    this.proceed = proceed;
     this.tree = tree;
     this.calls = calls;
     this.top = top;
     this.deadline = deadline;
   }
 
-  void delete(Path path) {
+  /** Needs no position: each call starts at the top, and finds only what is left. */
+  UfsStep.Result delete(Path path) {
     try (DirectoryStream<Path> parent = Files.newDirectoryStream(path.getParent())) {
       if (!(parent instanceof SecureDirectoryStream<Path> open)) {
         throw new UfsException(
@@ -49,8 +67,11 @@ final class TreeDeleter {
                 + ": this system does not support a safe recursive delete");
       }
       deleteEntry(open, path.getFileName());
+      return new UfsStep.Result(true, "", deleted, 0, 0);
+    } catch (StepOver e) {
+      return new UfsStep.Result(false, "", deleted, 0, 0);
     } catch (NoSuchFileException e) {
-      if (!changed) {
+      if (deleted == 0) {
         throw tree.explain("delete", top, e);
       }
       throw half(e);
@@ -59,12 +80,12 @@ final class TreeDeleter {
     } catch (IOException e) {
       throw failed(e);
     } catch (UfsException e) {
-      throw changed ? half(new IOException(e.getMessage(), e)) : e;
+      throw deleted > 0 ? half(new IOException(e.getMessage(), e)) : e;
     }
   }
 
   private UfsException failed(IOException failure) {
-    return changed ? half(failure) : StoreErrors.failed("delete", tree.uriOf(top), failure);
+    return deleted > 0 ? half(failure) : StoreErrors.failed("delete", tree.uriOf(top), failure);
   }
 
   private UfsException half(IOException failure) {
@@ -101,12 +122,15 @@ final class TreeDeleter {
   /** What was there and is gone counts as deleted: it may have been by a request sent twice. */
   private void remove(SecureDirectoryStream<Path> parent, Path name, boolean directory)
       throws IOException {
+    if (!proceed.getAsBoolean()) {
+      throw new StepOver();
+    }
     try {
       calls.deleteIn(parent, name, directory);
     } catch (NoSuchFileException e) {
       LOG.debug("{} was already deleted", name, e);
     }
-    changed = true;
+    deleted++;
   }
 
   private void empty(SecureDirectoryStream<Path> parent, Path name) throws IOException {

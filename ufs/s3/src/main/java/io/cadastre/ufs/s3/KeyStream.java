@@ -49,6 +49,21 @@ final class KeyStream {
             prefix, delimited, agreed.isEmpty() ? null : prefix + agreed, null, PAGE_KEYS);
   }
 
+  /**
+   * The keys after exactly this one. Each step of a change opens a new stream, and {@link #cut}
+   * could make it list all earlier keys again. A step never deletes a key that it has not seen, so
+   * a store with another order costs no data.
+   *
+   * @param last without the prefix; null to begin with the first key
+   */
+  static KeyStream after(S3Bucket bucket, String prefix, String last) {
+    KeyStream keys = new KeyStream(bucket, prefix, false, null);
+    if (last != null) {
+      keys.query = new S3Bucket.Query(prefix, false, prefix + last, null, PAGE_KEYS);
+    }
+    return keys;
+  }
+
   /** As much of a text as all orders agree on. */
   static String cut(String text) {
     for (int i = 0; i < text.length(); i++) {

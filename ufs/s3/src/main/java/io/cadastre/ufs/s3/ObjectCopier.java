@@ -1,11 +1,13 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -19,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 final class ObjectCopier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ObjectCopier.class);
 
-  private static final long PART_BYTES = 512L << 20;
+  static final long PART_BYTES = 512L << 20;
   private static final int ABORT_MILLIS = 10_000;
 
   /** Most parts of an upload. */
@@ -80,17 +82,22 @@ final class ObjectCopier implements AutoCloseable {
 
   private String copyInParts(
       ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
-    HeadObjectResponse head = source(source, deadline);
-    String upload = begin(source, head, destination, stamp, deadline);
-    List<CompletedPart> parts;
+    Upload upload = begin(source, destination, stamp, deadline);
     try {
-      parts = copyParts(source, destination, upload, deadline);
+      upload = copyParts(source, upload, () -> true, deadline);
     } catch (UfsException e) {
-      abort(destination, upload);
+      abort(upload);
       // Parts are nothing that anybody sees.
       throw e.beforeChange();
     }
-    return complete(destination, upload, parts, deadline);
+    return complete(upload, deadline);
+  }
+
+  /** Starts a multipart copy. The caller completes or aborts it. */
+  Upload begin(
+      ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
+    String id = begin(source, source(source, deadline), destination, stamp, deadline);
+    return new Upload(destination, id, source.etag(), List.of());
   }
 
   /** Nobody sees an upload that was begun: if this fails, nothing has changed. */
@@ -136,67 +143,81 @@ final class ObjectCopier implements AutoCloseable {
             () -> new UfsException(Kind.PRECONDITION, "The object has changed: " + source.key()));
   }
 
-  private List<CompletedPart> copyParts(
-      ObjectStatus source, String destination, String upload, StoreDeadline deadline) {
-    long length =
-        Math.max(
-            Math.min(PART_BYTES, bucket.options().singleCopyMaxBytes()),
-            (source.size() + MAX_PARTS - 1) / MAX_PARTS);
-    List<Callable<CompletedPart>> parts = new ArrayList<>();
-    for (long from = 0; from < source.size(); from += length) {
-      int number = parts.size() + 1;
+  /** Copies the next parts, for as long as `proceed` allows. */
+  Upload copyParts(
+      ObjectStatus source, Upload upload, BooleanSupplier proceed, StoreDeadline deadline) {
+    long length = partBytes(source);
+    List<Callable<String>> parts = new ArrayList<>();
+    for (long from = copiedBytes(source, upload); from < source.size(); from += length) {
+      int number = upload.parts().size() + parts.size() + 1;
       String range = "bytes=" + from + "-" + (Math.min(from + length, source.size()) - 1);
-      parts.add(() -> copyPart(source, range, destination, upload, number, deadline));
+      parts.add(() -> copyPart(source, range, upload.key(), upload.id(), number, deadline));
     }
-    return threads.all(parts);
+    List<String> etags = new ArrayList<>(upload.parts());
+    etags.addAll(threads.first(parts, proceed));
+    return new Upload(upload.key(), upload.id(), upload.etag(), etags);
   }
 
-  private CompletedPart copyPart(
+  long copiedBytes(ObjectStatus source, Upload upload) {
+    return Math.min(source.size(), upload.parts().size() * partBytes(source));
+  }
+
+  private long partBytes(ObjectStatus source) {
+    return Math.max(
+        Math.min(PART_BYTES, bucket.options().singleCopyMaxBytes()),
+        (source.size() + MAX_PARTS - 1) / MAX_PARTS);
+  }
+
+  /** Returns the part's ETag. */
+  private String copyPart(
       ObjectStatus source,
       String range,
       String destination,
       String upload,
       int number,
       StoreDeadline deadline) {
-    String etag =
-        bucket.change(
-            "copy",
-            source.key(),
-            deadline,
-            limits ->
-                bucket
-                    .client()
-                    .uploadPartCopy(
-                        request ->
-                            request
-                                .sourceBucket(bucket.name())
-                                .sourceKey(source.key())
-                                .copySourceIfMatch(source.condition())
-                                .copySourceRange(range)
-                                .destinationBucket(bucket.name())
-                                .destinationKey(destination)
-                                .uploadId(upload)
-                                .partNumber(number)
-                                .overrideConfiguration(limits))
-                    .copyPartResult()
-                    .eTag());
-    return CompletedPart.builder().partNumber(number).eTag(etag).build();
+    return bucket.change(
+        "copy",
+        source.key(),
+        deadline,
+        limits ->
+            bucket
+                .client()
+                .uploadPartCopy(
+                    request ->
+                        request
+                            .sourceBucket(bucket.name())
+                            .sourceKey(source.key())
+                            .copySourceIfMatch(source.condition())
+                            .copySourceRange(range)
+                            .destinationBucket(bucket.name())
+                            .destinationKey(destination)
+                            .uploadId(upload)
+                            .partNumber(number)
+                            .overrideConfiguration(limits))
+                .copyPartResult()
+                .eTag());
   }
 
-  private String complete(
-      String destination, String upload, List<CompletedPart> parts, StoreDeadline deadline) {
+  /** Returns the copy's ETag. */
+  String complete(Upload upload, StoreDeadline deadline) {
+    List<CompletedPart> parts = new ArrayList<>();
+    for (String etag : upload.parts()) {
+      parts.add(CompletedPart.builder().partNumber(parts.size() + 1).eTag(etag).build());
+    }
     try {
-      return bucket.complete(destination, upload, parts, deadline);
+      return bucket.complete(upload.key(), upload.id(), parts, deadline);
     } catch (UfsException e) {
       if (e.kind().changedNothing()) {
-        abort(destination, upload);
+        abort(upload);
       }
       throw e;
     }
   }
 
   /** With time of its own: mostly it is the deadline that has ended the copy. */
-  private void abort(String destination, String upload) {
+  void abort(Upload upload) {
+    String destination = upload.key();
     StoreDeadline deadline = StoreDeadline.afterMillis(ABORT_MILLIS);
     boolean interrupted = Thread.interrupted();
     try {
@@ -212,9 +233,12 @@ final class ObjectCopier implements AutoCloseable {
                           request
                               .bucket(bucket.name())
                               .key(destination)
-                              .uploadId(upload)
+                              .uploadId(upload.id())
                               .overrideConfiguration(limits)));
     } catch (UfsException e) {
+      if (e.kind() == Kind.ABSENT) {
+        return;
+      }
       LOG.warn(
           "An incomplete multipart upload to {} remains in the store: {}",
           destination,

@@ -45,6 +45,11 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
     return etag.isEmpty() ? null : etag;
   }
 
+  /** Whether it was uploaded in parts. Its ETag then depends on the parts' sizes. */
+  boolean isMultipart() {
+    return etag.contains("-");
+  }
+
   /** Whether both hold the same bytes, as far as size and etag tell. */
   boolean hasContentOf(ObjectStatus other) {
     return other != null && size == other.size && etag.equals(other.etag);

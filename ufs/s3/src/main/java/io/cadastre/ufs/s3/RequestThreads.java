@@ -6,19 +6,24 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** A few threads for requests of one call that need not wait for each other. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
   private static final long IDLE_SECONDS = 30;
 
   private final ExecutorService threads;
+  private final int most;
 
   /**
    * @param most requests under way at once, for all calls
@@ -34,6 +39,7 @@ final class RequestThreads implements AutoCloseable {
             DaemonThreads.named(name));
     pool.allowCoreThreadTimeOut(true);
     this.threads = pool;
+    this.most = most;
   }
 
   /**
@@ -68,6 +74,54 @@ final class RequestThreads implements AutoCloseable {
       throw failure;
     }
     return answers;
+  }
+
+  /**
+   * Sends the first requests, for as long as `proceed` allows and none fails, and waits for their
+   * responses. No more are queued than there are threads, so concurrent callers take turns.
+   *
+   * @return the responses of those that were sent, in order
+   * @throws UfsException of a request that failed; one that is UNKNOWN, if there is any
+   */
+  <T> List<T> first(List<Callable<T>> requests, BooleanSupplier proceed) {
+    CompletionService<T> ended = new ExecutorCompletionService<>(threads);
+    List<Future<T>> sent = new ArrayList<>();
+    UfsException failure = null;
+    boolean open = true;
+    try {
+      for (int running = 0; open || running > 0; ) {
+        if (open && running < most) {
+          open = sent.size() < requests.size() && proceed.getAsBoolean();
+          if (open) {
+            sent.add(ended.submit(requests.get(sent.size())));
+            running++;
+          }
+          continue;
+        }
+        try {
+          running--;
+          ended.take().get();
+        } catch (ExecutionException e) {
+          open = false;
+          UfsException next = failed(e.getCause());
+          failure = failure == null || next.kind() == Kind.UNKNOWN ? next : failure;
+        }
+      }
+      if (failure != null) {
+        throw failure;
+      }
+      List<T> responses = new ArrayList<>();
+      for (Future<T> request : sent) {
+        responses.add(request.get());
+      }
+      return responses;
+    } catch (InterruptedException | ExecutionException | RejectedExecutionException e) {
+      sent.forEach(request -> request.cancel(true));
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new UfsException(Kind.UNKNOWN, "Interrupted while requests were in flight", e);
+    }
   }
 
   private static UfsException failed(Throwable cause) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -450,22 +451,34 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Deletes up to 1,000 keys.
+   * Deletes up to 1,000 keys, with one request if the store and the keys allow it.
    *
+   * @param proceed asked before each request
+   * @return how many were deleted; fewer than all only if `proceed` returned false
    * @throws UfsException as {@link #change}; UNKNOWN if some may be gone and others are not
    */
-  void deleteAll(List<String> keys, StoreDeadline deadline) {
+  int deleteAll(List<String> keys, BooleanSupplier proceed, StoreDeadline deadline) {
     Map<Boolean, List<String>> sayable =
         keys.stream().collect(Collectors.partitioningBy(S3Bucket::isSayable));
-    boolean begun = sayable.get(true).size() > 1 && deletedTogether(sayable.get(true), deadline);
-    for (String key : begun ? sayable.get(false) : keys) {
+    List<String> batch = sayable.get(true);
+    boolean together =
+        batch.size() > 1
+            && manyDeletes
+            && proceed.getAsBoolean()
+            && deletedTogether(batch, deadline);
+    int deleted = together ? batch.size() : 0;
+    for (String key : together ? sayable.get(false) : keys) {
+      if (!proceed.getAsBoolean()) {
+        break;
+      }
       try {
         delete(key, null, deadline);
       } catch (UfsException e) {
-        throw begun ? new UfsException(Kind.UNKNOWN, e.getMessage(), e) : e;
+        throw deleted > 0 ? new UfsException(Kind.UNKNOWN, e.getMessage(), e.retryable(), e) : e;
       }
-      begun = true;
+      deleted++;
     }
+    return deleted;
   }
 
   /** Whether XML 1.0 can say a key: it has no way to write most control characters. */
@@ -514,10 +527,9 @@ final class S3Bucket implements AutoCloseable {
   }
 
   private UfsException notDeleted(List<S3Error> errors, int asked) {
-    boolean allDenied =
-        errors.size() == asked && errors.stream().allMatch(error -> DENIED.equals(error.code()));
+    boolean denied = errors.stream().allMatch(error -> DENIED.equals(error.code()));
     return new UfsException(
-        allDenied ? Kind.DENIED : Kind.UNKNOWN,
+        denied && errors.size() == asked ? Kind.DENIED : Kind.UNKNOWN,
         "Cannot delete "
             + errors.size()
             + " of "
@@ -525,7 +537,9 @@ final class S3Bucket implements AutoCloseable {
             + " objects, first "
             + uri(errors.get(0).key())
             + ": "
-            + errors.get(0).code());
+            + errors.get(0).code(),
+        !denied,
+        null);
   }
 
   /**

@@ -13,6 +13,8 @@ import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
+import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 
@@ -29,7 +31,8 @@ import java.util.List;
  *   <li>A file's time is the object's last modification, in seconds, and cannot be set; a rename
  *       changes it. Directories have none: 0. Owner, group and mode are not the store's: files show
  *       0644, directories 0755. A file's fingerprint is size and etag; a directory has none.
- *   <li>A rename copies, checks the copy's size, and deletes: see {@link ObjectMover}.
+ *   <li>A rename copies, checks the copy's size, and deletes: see {@link ObjectMover} and {@link
+ *       TreeMover}.
  * </ul>
  *
  * <p>Known limits: where the endpoint keeps conditions, a new object replaces none and a delete
@@ -45,7 +48,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
   private final S3Lookup lookup;
   private final DisputedChange disputed;
   private final BucketIdentity identity;
+  private final ObjectCopier copier;
   private final ObjectMover mover;
+  private final TreeMover trees;
   private final RequestThreads probes;
   private final int pageEntries;
 
@@ -57,7 +62,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
     this.lookup = new S3Lookup(bucket);
     this.identity = new BucketIdentity(bucket);
     this.disputed = new DisputedChange(bucket, lookup);
-    this.mover = new ObjectMover(bucket, lookup, disputed);
+    this.copier = new ObjectCopier(bucket);
+    this.mover = new ObjectMover(bucket, lookup, disputed, copier);
+    this.trees = new TreeMover(bucket, copier);
     this.probes = new RequestThreads("s3-probe " + bucket.name(), PROBE_THREADS);
     this.pageEntries = pageEntries;
   }
@@ -200,19 +207,33 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public void deleteRecursive(String path, StoreDeadline deadline) {
-    refuseRoot(path, "delete");
-    Found found = findPresent(path, deadline);
-    mover.keepParent(path, deadline);
-    if (found.directory()) {
-      new TreeDeleter(bucket, lookup, path, deadline).run();
-    } else {
-      mover.delete(path, bucket.keyOf(path), found.file(), null, deadline);
+    UfsStep.Result first = step(whole(Action.DELETE, path, "", ""), deadline);
+    try {
+      if (!first.finished()) {
+        finish(Action.DELETE, path, "", first.position(), deadline);
+      }
+    } catch (UfsException e) {
+      throw new UfsException(
+          Kind.UNKNOWN, "Deleted only part of " + uriOf(path) + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
+    Found found = checkRename(source, destination, deadline);
+    if (found.directory()) {
+      moveDirectory(source, destination, deadline);
+      return ObjectStatus.directory(UfsPath.name(destination));
+    }
+    mover.checkExpected(source, found.file(), expectedFingerprint);
+    return mover
+        .moveFile(source, found.file(), destination, deadline)
+        .toFile(UfsPath.name(destination));
+  }
+
+  /** Returns what is at the source. */
+  private Found checkRename(String source, String destination, StoreDeadline deadline) {
     refuseRoot(source, "rename");
     refuseRoot(destination, "rename to");
     if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
@@ -221,14 +242,73 @@ final class S3UnderFileSystem implements UnderFileSystem {
     }
     Found found = findPresent(source, deadline);
     checkFree(destination, deadline);
-    if (found.directory()) {
-      mover.moveDirectory(source, destination, deadline);
-      return ObjectStatus.directory(UfsPath.name(destination));
+    return found;
+  }
+
+  private void moveDirectory(String source, String destination, StoreDeadline deadline) {
+    mover.keepParent(source, deadline);
+    try {
+      String position = finish(Action.COPY, source, destination, "", deadline);
+      finish(Action.DELETE_ORIGINALS, source, destination, position, deadline);
+    } catch (UfsException e) {
+      throw new UfsException(
+          Kind.UNKNOWN,
+          "Moved only part of "
+              + uriOf(source)
+              + " to "
+              + uriOf(destination)
+              + ": "
+              + e.getMessage(),
+          e);
     }
-    mover.checkExpected(source, found.file(), expectedFingerprint);
-    return mover
-        .moveFile(source, found.file(), destination, deadline)
-        .toFile(UfsPath.name(destination));
+  }
+
+  /** Runs all steps of an action within one deadline, and returns the last position. */
+  private String finish(
+      Action action, String path, String destination, String position, StoreDeadline deadline) {
+    UfsStep.Result result = step(whole(action, path, destination, position), deadline);
+    while (!result.finished()) {
+      result = step(whole(action, path, destination, result.position()), deadline);
+    }
+    return result.position();
+  }
+
+  private static UfsStep whole(Action action, String path, String destination, String position) {
+    return new UfsStep(action, path, destination, position, false, () -> true);
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    refuseRoot(step.path(), step.action() == Action.DELETE ? "delete" : "rename");
+    if (step.action() != Action.DELETE) {
+      refuseRoot(step.destination(), "rename to");
+    }
+    return switch (step.action()) {
+      case DELETE -> deleteStep(step, deadline);
+      case PREPARE -> prepareStep(step, deadline);
+      case COPY -> trees.copy(step, deadline);
+      case DELETE_ORIGINALS, DELETE_COPIES -> trees.delete(step, deadline);
+    };
+  }
+
+  private UfsStep.Result deleteStep(UfsStep step, StoreDeadline deadline) {
+    String path = step.path();
+    if (step.position().isEmpty()) {
+      Found found = findPresent(path, deadline);
+      mover.keepParent(path, deadline);
+      if (!found.directory()) {
+        mover.delete(path, bucket.keyOf(path), found.file(), null, deadline);
+        return new UfsStep.Result(true, "", 1, 0, 0);
+      }
+    }
+    return new TreeDeleter(bucket, step, deadline).deleteAll(lookup);
+  }
+
+  private UfsStep.Result prepareStep(UfsStep step, StoreDeadline deadline) {
+    Found found = checkRename(step.path(), step.destination(), deadline);
+    mover.keepParent(step.path(), deadline);
+    return new UfsStep.Result(
+        true, StepPosition.start(Action.PREPARE, !found.directory()).text(), 0, 0, 0);
   }
 
   @Override
@@ -275,6 +355,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
     return false;
   }
 
+  @Override
+  public boolean supportsRenameInSteps() {
+    return true;
+  }
+
   /** For files; directories have nothing to compare. */
   @Override
   public boolean supportsConditionalMutations() {
@@ -298,7 +383,8 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public void close() {
-    mover.close();
+    trees.close();
+    copier.close();
     probes.close();
     bucket.close();
   }

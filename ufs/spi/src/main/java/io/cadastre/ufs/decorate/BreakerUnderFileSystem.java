@@ -10,6 +10,7 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.function.Supplier;
@@ -164,6 +165,11 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     return guarded(
         deadline, () -> store.rename(source, destination, expectedFingerprint, deadline));
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return guarded(deadline, () -> store.step(step, deadline));
   }
 
   @Override

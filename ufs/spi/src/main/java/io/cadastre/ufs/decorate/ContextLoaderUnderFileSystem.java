@@ -7,6 +7,7 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.function.Supplier;
@@ -122,6 +123,11 @@ public final class ContextLoaderUnderFileSystem extends ForwardingUnderFileSyste
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     return within(() -> store.rename(source, destination, expectedFingerprint, deadline));
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return within(() -> store.step(step, deadline));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -162,6 +163,12 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     mutations.increment();
     return store.rename(source, destination, expectedFingerprint, deadline);
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    mutations.increment();
+    return store.step(step, deadline);
   }
 
   @Override

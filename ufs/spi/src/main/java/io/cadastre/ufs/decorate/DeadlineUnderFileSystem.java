@@ -8,6 +8,7 @@ import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.function.Supplier;
@@ -134,6 +135,11 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     return pool.call(
         () -> store.rename(source, destination, expectedFingerprint, deadline), deadline);
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return pool.call(() -> store.step(step, deadline), deadline);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.StorePrices;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsFlatListing;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
@@ -78,6 +79,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean supportsRenameInSteps() {
+    return store.supportsRenameInSteps();
+  }
+
+  @Override
   public boolean supportsConditionalMutations() {
     return store.supportsConditionalMutations();
   }
@@ -94,6 +100,9 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
 
   @Override
   public abstract List<String> splitPoints(String path, int ranges, StoreDeadline deadline);
+
+  @Override
+  public abstract UfsStep.Result step(UfsStep step, StoreDeadline deadline);
 
   @Override
   public boolean isOnThisHost() {

@@ -6,6 +6,7 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.function.Supplier;
@@ -115,6 +116,11 @@ public final class ObservedUnderFileSystem extends ForwardingUnderFileSystem {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     return observed(
         "rename", () -> store.rename(source, destination, expectedFingerprint, deadline));
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return observed(step.operation(), () -> store.step(step, deadline));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
@@ -130,6 +131,12 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
     checkBeforeChange(deadline);
     return store.rename(source, destination, expectedFingerprint, deadline);
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    checkBeforeChange(deadline);
+    return store.step(step, deadline);
   }
 
   @Override

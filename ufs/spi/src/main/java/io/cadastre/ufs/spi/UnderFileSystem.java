@@ -187,6 +187,27 @@ public interface UnderFileSystem extends AutoCloseable {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline);
 
   /**
+   * Runs one step of a recursive delete, or of a rename if {@link #supportsRenameInSteps()} holds.
+   * A step can be repeated from its position, whatever became of it. The default deletes everything
+   * in one step, which suits a store that does so with one request.
+   *
+   * <p>A failed step of a rename may have done a part of its work, whatever the kind of the error.
+   * UNKNOWN means that one of its requests may still take effect.
+   *
+   * @throws UfsException which is {@linkplain UfsException#retryable retryable} unless repeating
+   *     the step cannot help
+   */
+  default UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    if (step.action() != UfsStep.Action.DELETE) {
+      throw new UfsException(
+          UfsException.Kind.UNSUPPORTED,
+          "A store of type '" + type() + "' does not rename in steps: " + uriOf(step.path()));
+    }
+    deleteRecursive(step.path(), deadline);
+    return new UfsStep.Result(true, "", 0, 0, 0);
+  }
+
+  /**
    * Sets the attributes that are given and leaves the others. Not atomic across attributes: a
    * failure after the first is UNKNOWN. Symbolic links are not followed and not changed:
    * UNSUPPORTED.
@@ -236,6 +257,11 @@ public interface UnderFileSystem extends AutoCloseable {
   /** Whether a rename happens in one step, for a crash and for other programs. */
   default boolean supportsAtomicRename() {
     return true;
+  }
+
+  /** Whether a rename copies its source, and {@link #step} can do that in parts. */
+  default boolean supportsRenameInSteps() {
+    return false;
   }
 
   /** Whether `expectedFingerprint` is checked in the same step as the change. */

@@ -1,0 +1,77 @@
+package io.cadastre.ufs.s3;
+
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.spi.StoreDeadline;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The objects that a step works on: all keys below a directory that follow a position, or the one
+ * object of a file. An object's <em>name</em> is its key without the prefix, so the name of a file
+ * and of the directory's marker is empty.
+ */
+record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
+
+  /**
+   * @param objects in key order; empty only in the last page
+   */
+  record Page(List<ObjectStatus> objects, boolean last) {}
+
+  static ObjectRange of(S3Bucket bucket, String path, StepPosition at) {
+    return new ObjectRange(bucket, at.file() ? bucket.keyOf(path) : bucket.directoryKey(path), at);
+  }
+
+  String name(ObjectStatus object) {
+    return object.key().substring(prefix.length());
+  }
+
+  Page firstPage(StoreDeadline deadline) {
+    if (at.file()) {
+      return new Page(
+          bucket.head(prefix, deadline).map(head -> ObjectStatus.of(prefix, head)).stream()
+              .toList(),
+          true);
+    }
+    KeyStream keys = KeyStream.after(bucket, prefix, at.after());
+    List<ObjectStatus> objects;
+    do {
+      objects = next(keys, deadline);
+    } while (objects.isEmpty() && !keys.ended());
+    return new Page(objects, keys.ended());
+  }
+
+  private List<ObjectStatus> next(KeyStream keys, StoreDeadline deadline) {
+    return keys.next(deadline).stream()
+        .map(KeyStream.Item::object)
+        .filter(o -> at.after() == null || NamespacePath.compareNames(name(o), at.after()) > 0)
+        .toList();
+  }
+
+  /**
+   * The objects that have one of these names, by name.
+   *
+   * @param names in ascending order; at least one
+   */
+  Map<String, ObjectStatus> find(List<String> names, StoreDeadline deadline) {
+    Map<String, ObjectStatus> found = new HashMap<>();
+    if (at.file()) {
+      firstPage(deadline).objects().forEach(object -> found.put("", object));
+      return found;
+    }
+    Set<String> wanted = new HashSet<>(names);
+    String last = names.get(names.size() - 1);
+    KeyStream keys = KeyStream.after(bucket, prefix, at.after());
+    for (boolean more = true; more && !keys.ended(); ) {
+      for (ObjectStatus object : next(keys, deadline)) {
+        if (wanted.contains(name(object))) {
+          found.put(name(object), object);
+        }
+        more = NamespacePath.compareNames(name(object), last) < 0;
+      }
+    }
+    return found;
+  }
+}

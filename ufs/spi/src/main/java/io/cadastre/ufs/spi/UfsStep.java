@@ -1,0 +1,61 @@
+package io.cadastre.ufs.spi;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * One bounded step of a change that can take longer than any deadline; see {@link
+ * UnderFileSystem#step}. The caller repeats an action until it is finished, and passes each step
+ * the position that the previous step returned. The store keeps no state between steps, so another
+ * process can resume from a saved position.
+ *
+ * <p>A recursive delete is the action {@link Action#DELETE}. A rename by copying is {@link
+ * Action#PREPARE}, {@link Action#COPY} and {@link Action#DELETE_ORIGINALS}, in that order. To undo
+ * it before its last action, the caller runs {@link Action#DELETE_COPIES}.
+ *
+ * @param path what to delete, or the source of a rename
+ * @param destination of a rename; empty for a delete
+ * @param position empty for the first step of a change. Otherwise the position of the previous
+ *     step, or of an earlier step of the same action if the later ones were not saved
+ * @param repeated whether an earlier step of this change has failed or was interrupted, so that the
+ *     store may already have some work from after the position
+ * @param proceed the store asks this before each request that changes something, on the calling
+ *     thread. If it returns false, the store waits for its requests in flight and returns
+ */
+public record UfsStep(
+    Action action,
+    String path,
+    String destination,
+    String position,
+    boolean repeated,
+    BooleanSupplier proceed) {
+
+  /** What a step works on. */
+  public enum Action {
+    /** Deletes as {@link UnderFileSystem#deleteRecursive} does, with the same errors. */
+    DELETE,
+    /** Checks a rename, with the errors of {@link UnderFileSystem#rename}. Changes no entry. */
+    PREPARE,
+    /** Copies the source to the destination, and verifies the copies. */
+    COPY,
+    /** Deletes each entry of the source whose copy is at the destination. */
+    DELETE_ORIGINALS,
+    /** Deletes each entry of the destination whose original is at the source. */
+    DELETE_COPIES
+  }
+
+  /**
+   * What one step did.
+   *
+   * @param finished whether the action is complete
+   * @param position opaque text for the next step, also if that step has another action
+   * @param entries how many entries it copied or deleted
+   * @param bytes how many bytes it copied
+   * @param kept how many entries it did not delete, because they have no equal on the other side
+   */
+  public record Result(boolean finished, String position, long entries, long bytes, long kept) {}
+
+  /** The name of the whole change in metrics. */
+  public String operation() {
+    return action == Action.DELETE ? "delete_recursive" : "rename";
+  }
+}

@@ -26,6 +26,7 @@ class Refusal(NamedTuple):
     text: str
     retry: str
     outcome: str
+    progress_id: str = ""  # Set while the change is still running. It differs whenever the change has advanced.
 
     @staticmethod
     def read(status: int, reason: str, body: bytes) -> "Refusal":
@@ -38,10 +39,12 @@ class Refusal(NamedTuple):
     def of(error: dict[str, Any], status: int) -> "Refusal":
         code = error["code"]
         text = f"{error['message']} ({code})"
-        if "stale" in (error.get("context") or {}):
+        context = error.get("context") or {}
+        if "stale" in context:
             text += ". To compare with the store first, pass sync_interval=0"
         final = status in (400, 403, 404, 409, 412, 413) and code not in UNSETTLED
-        return Refusal(code, text, error.get("retry", _retry_for(status)), error.get("outcome", "failed" if final else "unknown"))
+        outcome = error.get("outcome", "failed" if final else "unknown")
+        return Refusal(code, text, error.get("retry", _retry_for(status)), outcome, context.get("progress id", ""))
 
     def exception(self) -> OSError:
         error = ERRORS.get(self.code, OSError)(self.text)

@@ -25,6 +25,7 @@ HEALTH_CHECK = "/v1/status?path=/&sync-interval=-1&load-type=NEVER&timeout=3s"
 _HEALTH_CHECK_SECONDS = 5
 _SLACK_SECONDS = 5
 _MAX_LIMITED_ATTEMPTS = 3
+_REPORTS_PER_TIMEOUT = 4
 _LEADER_HEADER = "Cadastre-Leader"
 
 
@@ -57,9 +58,10 @@ class Masters:
         return self._ask(f"{route}?{parse.urlencode(query)}", None, headers, read)
 
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
-        """Sends a change, which takes effect at most once."""
+        """Sends a change, which takes effect at most once. The timeout restarts whenever a master reports that it has advanced."""
+        progress = f"{max(1000, round(self._timeout * 1000 / _REPORTS_PER_TIMEOUT))}ms"
         with this_process().operation_ids.change() as operation:
-            headers = headers | operation | {"Content-Type": "application/json"}
+            headers = headers | operation | {"Content-Type": "application/json", "Cadastre-Progress": progress}
             return self._ask(route, json.dumps(body).encode(), headers, json.load)
 
     def _identity(self) -> dict[str, str]:
@@ -83,6 +85,7 @@ class Masters:
         self._epochs.survey()
         sent = False
         limited = 0
+        progress_id = ""
         for attempt, master in enumerate(itertools.cycle(self._routing.order(change=bool(data))), 1):
             try:
                 result = self._send(master, route, data, headers, read)
@@ -111,6 +114,10 @@ class Masters:
                 self._lost(master)
                 why = "not the HTTP port of a master" if type(failure) is BadStatusLine else f"no complete response: {failure}"
                 refusal = Refusal("", why, "elsewhere", "unknown")
+            if refusal.progress_id not in ("", progress_id):
+                progress_id = refusal.progress_id
+                end = time.monotonic() + self._timeout
+                continue
             limited += refusal.retry == "limited"
             if refusal.retry not in RETRIES or limited == _MAX_LIMITED_ATTEMPTS:
                 break

@@ -101,6 +101,22 @@ def test_a_change_without_an_answer_has_an_unknown_outcome(serve: Serve) -> None
     assert server.changes[-1]["Operations-Answered-Below"] == server.changes[-1]["Operation-Id"].split("-")[2] != "1"
 
 
+def running(progress_id: int) -> bytes:
+    return error(504, "OUTCOME_UNKNOWN", retry="later", outcome="unknown", context={"progress id": str(progress_id)})
+
+
+def test_a_change_outlasts_the_timeout_while_it_advances(serve: Serve) -> None:
+    server = serve(*map(running, range(5)), OK + b"{}")
+    CadastreFileSystem(server.address, timeout=0).rm_file("/t")
+    assert len({change["Operation-Id"] for change in server.changes}) == 1
+    assert server.changes[0]["Cadastre-Progress"] == "1000ms"
+
+
+def test_a_change_that_does_not_advance_has_an_unknown_outcome(serve: Serve) -> None:
+    with pytest.raises(NoAnswer, match=UNKNOWN):
+        CadastreFileSystem(serve(running(1)).address, timeout=0).rm_file("/t")
+
+
 def test_a_change_that_was_never_sent_has_no_unknown_outcome() -> None:
     with socket.socket() as unused:
         unused.bind(("127.0.0.1", 0))

@@ -17,7 +17,8 @@ import org.apache.hadoop.security.AccessControlException;
 /**
  * The cluster's HTTP API. A request tries the masters in the order of {@link Routing}, while they
  * fail or advise a retry, until {@link Settings#TIMEOUT} has passed. A change keeps its operation
- * id on the way, so that it takes effect once. Thread-safe.
+ * id on the way, so that it takes effect once. The timeout restarts whenever a master reports that
+ * the change has advanced. Thread-safe.
  */
 final class Masters {
   private static final String LEADER_HEADER = "Cadastre-Leader";
@@ -29,6 +30,9 @@ final class Masters {
   private static final int SLACK_MILLIS = 5_000;
 
   private static final long PAUSE_MILLIS = 200;
+
+  /** So many reports of a change's progress fit into the timeout. */
+  private static final int REPORTS_PER_TIMEOUT = 4;
 
   /** The number of answers with the advice "limited" after which a request fails. */
   private static final int MAX_LIMITED_ANSWERS = 3;
@@ -102,6 +106,7 @@ final class Masters {
   Map<String, Object> post(String route, Map<String, ?> body) throws IOException {
     Map<String, String> headers = headers();
     headers.put("Content-Type", "application/json");
+    headers.put("Cadastre-Progress", Math.max(1_000, timeoutMillis / REPORTS_PER_TIMEOUT) + "ms");
     long sequence = operationIds.open(headers);
     try {
       byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
@@ -117,6 +122,7 @@ final class Masters {
     request.headers().putAll(syncHeaders);
     List<Integer> order = routing.order(request.isChange());
     int limitedAnswers = 0;
+    String progressId = null;
     for (int attempt = 1; ; attempt++) {
       int master = order.get((attempt - 1) % order.size());
       IOException failure;
@@ -126,6 +132,14 @@ final class Masters {
         return result;
       } catch (IOException e) {
         failure = e;
+      }
+      String reported = failure instanceof Refusal ? ((Refusal) failure).progressId() : null;
+      if (reported != null && !reported.equals(progressId)) {
+        progressId = reported;
+        start = System.nanoTime();
+        // The same master again.
+        attempt--;
+        continue;
       }
       Refusal.Retry retry = advice(failure);
       noteFailure(master, request, failure);

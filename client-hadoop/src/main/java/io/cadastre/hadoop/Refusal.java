@@ -33,6 +33,7 @@ final class Refusal extends IOException {
   private final String code;
   private final Retry retry;
   private final boolean isFinal;
+  private String progressId;
 
   private Refusal(String code, String message, Retry retry, boolean isFinal) {
     super(message);
@@ -71,11 +72,15 @@ final class Refusal extends IOException {
       return new Refusal(
           code, message, retryWithoutAdvice(httpStatus), isFinalWithoutAdvice(httpStatus, code));
     }
-    return new Refusal(
-        code,
-        message,
-        retry(String.valueOf(error.get("retry"))),
-        "failed".equals(error.get("outcome")));
+    Refusal refusal =
+        new Refusal(
+            code,
+            message,
+            retry(String.valueOf(error.get("retry"))),
+            "failed".equals(error.get("outcome")));
+    Object progress = context instanceof Map ? ((Map<?, ?>) context).get("progress id") : null;
+    refusal.progressId = progress == null ? null : progress.toString();
+    return refusal;
   }
 
   private static Retry retry(String advice) {
@@ -119,6 +124,11 @@ final class Refusal extends IOException {
 
   boolean is(String expected) {
     return code.equals(expected);
+  }
+
+  /** Null unless the change is still running. Then it differs whenever the change has advanced. */
+  String progressId() {
+    return progressId;
   }
 
   Retry retry() {

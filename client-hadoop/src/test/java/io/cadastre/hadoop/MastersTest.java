@@ -217,6 +217,22 @@ class MastersTest {
   }
 
   @Test
+  void aChangeOutlastsTheTimeoutOnlyWhileItAdvances() throws IOException {
+    String[] reports = new String[20];
+    for (int i = 0; i < reports.length; i++) {
+      reports[i] =
+          "{\"error\":{\"code\":\"OUTCOME_UNKNOWN\",\"retry\":\"later\",\"outcome\":\"unknown\","
+              + ("\"message\":\"copied " + i + "\",\"context\":{\"progress id\":\"" + i + "\"}}}");
+    }
+    FileSystem files = fileSystem(master(504, reports));
+
+    assertThatThrownBy(() -> files.mkdirs(TABLE))
+        .hasMessageStartingWith("It is not known whether the change took effect")
+        .hasMessageEndingWith("copied 19");
+    assertThat(operations).containsOnly(operations.get(0));
+  }
+
+  @Test
   void aChangeAcknowledgesOnlyThoseThatAreOver() {
     OperationIds ids = new OperationIds();
     Map<String, String> headers = new HashMap<>();

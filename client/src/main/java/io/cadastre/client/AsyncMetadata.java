@@ -109,6 +109,10 @@ public final class AsyncMetadata {
     return client.submit(Operation.cancelTask(taskId));
   }
 
+  public CompletableFuture<Answer<Done>> cancelChange(String path) {
+    return client.submit(Operation.cancelChange(path));
+  }
+
   public CompletableFuture<Answer<TaskList>> listTasks(long taskId, int endedMax) {
     return client.submit(Operation.listTasks(taskId, endedMax));
   }

@@ -300,6 +300,13 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
       call.maybeExecuted |=
           call.operation.mutation()
               && (superseded || advice.outcome() == RetryAdvice.Outcome.UNKNOWN);
+      if (call.followsProgress() && error.context().containsKey(ErrorInfos.PROGRESS_ID)) {
+        call.running(error.context().get(ErrorInfos.PROGRESS_ID), System.nanoTime());
+        route(call);
+        String progress = error.context().get(ErrorInfos.PROGRESS);
+        loop.later(() -> settings.retry().waiting().listener().running(progress));
+        return;
+      }
       if (advice.retry() == RetryAdvice.Retry.ELSEWHERE && call.settings.pin() == null) {
         finder.lost(master, error.context().getOrDefault(ErrorInfos.LEADER, ""));
         refusedIfReplica(call, master, error.code());

@@ -128,6 +128,15 @@ final class CallErrors {
         last);
   }
 
+  static MetadataException stalled(String progress) {
+    return new MetadataException(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "The change has not advanced within the call's timeout ("
+                + progress
+                + "). The cluster keeps trying; `cadastre fs tasks` shows its progress")
+        .with(ErrorInfos.PROGRESS, progress);
+  }
+
   static MetadataException interrupted(boolean mutation) {
     return mutation
         ? new MetadataException(

@@ -343,6 +343,16 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
+   * Asks a rename or recursive delete that is running in a store to stop; {@link #listTasks} lists
+   * them. The call that started the change gets the outcome.
+   *
+   * @param path what is deleted, or the source or destination of the rename
+   */
+  public Answer<Done> cancelChange(String path) {
+    return call(Operation.cancelChange(path));
+  }
+
+  /**
    * Loads that wait, run or have ended, schedules, and mounts whose deletes are held back.
    *
    * @param taskId one load in the background, with its failures; 0: all

@@ -300,6 +300,12 @@ public final class Operation<T> {
         CallRequest.newBuilder().setCancelTask(CancelTask.newBuilder().setTaskId(taskId)));
   }
 
+  /** See {@link MetadataClient#cancelChange}. */
+  public static Operation<Done> cancelChange(String path) {
+    Checks.require(!path.isEmpty(), "path", "a path expected");
+    return mutation(CallRequest.newBuilder().setCancelTask(CancelTask.newBuilder().setPath(path)));
+  }
+
   /**
    * Loads that wait, run or have ended, schedules, and mounts whose deletes are held back.
    *

@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.OperationId;
@@ -13,9 +14,19 @@ import java.util.concurrent.TimeUnit;
  * changes on the I/O thread only.
  */
 final class PendingCall<T> {
+  private static final long PROGRESS_MILLIS = 1_000;
+
+  /** So many reports of progress fit into a call's timeout, at least. */
+  private static final int REPORTS_PER_TIMEOUT = 4;
+
   final Operation<T> operation;
   final CallSettings settings;
-  final long deadlineNanos;
+
+  /** Moves whenever a master reports that the change has advanced. */
+  long deadlineNanos;
+
+  private String progressId = "";
+
   final CompletableFuture<Answer<T>> future = new CompletableFuture<>();
 
   /** The call id within the client; 0: not admitted yet. */
@@ -74,10 +85,28 @@ final class PendingCall<T> {
     connection = null;
   }
 
+  /** Whether a master should report the progress of this call, which is then sent again. */
+  boolean followsProgress() {
+    return settings.retries()
+        && (operation.request().hasRename() || operation.request().hasDelete());
+  }
+
+  /** A master has reported that the change is running. If it has advanced, the timeout restarts. */
+  void running(String id, long nowNanos) {
+    attempts = 0;
+    if (!id.equals(progressId)) {
+      progressId = id;
+      deadlineNanos = nowNanos + settings.timeout().toNanos();
+    }
+  }
+
   /** The error of a call whose time is up. */
   MetadataException timeUp() {
     if (!operation.mutation()) {
       return CallErrors.readDeadline(lastError);
+    }
+    if (lastError != null && lastError.context().containsKey(ErrorInfos.PROGRESS)) {
+      return CallErrors.stalled(lastError.context().get(ErrorInfos.PROGRESS));
     }
     return sent || maybeExecuted
         ? CallErrors.outcomeUnknown(lastError)
@@ -118,6 +147,10 @@ final class PendingCall<T> {
                   .setSequence(id.sequence()))
           .setAckedBelow(ackedBelow)
           .setOnlyAttempt(!maybeExecuted);
+      if (followsProgress()) {
+        long millis = settings.timeout().toMillis() / REPORTS_PER_TIMEOUT;
+        request.setProgressMillis((int) Math.max(1, Math.min(millis, PROGRESS_MILLIS)));
+      }
       if (settings.changeSync().getSerializedSize() > 0) {
         request.setChangeSync(settings.changeSync());
       }

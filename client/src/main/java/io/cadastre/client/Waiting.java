@@ -18,6 +18,14 @@ public record Waiting(Duration patience, Listener listener) {
      * @param refused whether every address refuses connections, so that the patience counts
      */
     void noLeaderYet(boolean answered, boolean refused);
+
+    /**
+     * A rename or recursive delete is still running in its store. Called about once a second, on
+     * the client's I/O thread.
+     *
+     * @param progress one line for a user
+     */
+    default void running(String progress) {}
   }
 
   /** Tries on, and tells nobody. */

@@ -1,6 +1,9 @@
 package io.cadastre.stores;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +14,8 @@ import java.util.function.Supplier;
  * A bucket behind s3proxy and a directory of a minicluster, each with the same small tree, as a
  * process of its own, for checks and measurements. Prints, for each, `STORE uri URI` and `STORE
  * option NAME=VALUE`, for HDFS `hdfs webhdfs-port PORT`, once for both `entry PATH` of all that is
- * in them, and `ready`; then it serves until its standard input is closed.
+ * in them, and `ready`; then it serves until its standard input is closed. Each line of that input
+ * is one of the {@link BucketCommands}; the reply is printed as `reply TEXT`.
  */
 final class StoresMain {
   private static final List<String> NAMES =
@@ -44,8 +48,11 @@ final class StoresMain {
           .forEach(
               entry -> System.out.println("entry " + entry.substring(0, entry.lastIndexOf(' '))));
       System.out.println("ready");
-      while (System.in.read() >= 0) {
-        // Nothing is meant for us.
+      BufferedReader input =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        S3StoreFixture bucket = (S3StoreFixture) stores.get("s3");
+        System.out.println("reply " + new BucketCommands(bucket.server()).run(line));
       }
     } finally {
       stores.values().forEach(ReadableStore::close);

@@ -67,6 +67,7 @@ public enum ExitCodes {
           OPERATION_ID_REUSED,
           VIEW_EXPIRED,
           EPOCH_CHANGED,
+          CANCELLED,
           STORE_ROOT_CHANGED ->
           CONFLICT;
       case NOT_LEADER, BUSY, LOCK_TIMEOUT, UNAVAILABLE, DEADLINE_EXCEEDED, STORE_UNAVAILABLE ->

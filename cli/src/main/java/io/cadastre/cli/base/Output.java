@@ -153,6 +153,13 @@ public final class Output {
     }
   }
 
+  /** A remark that is printed only the first time. */
+  synchronized void noteOnce(String text) {
+    if (warned.add(text)) {
+      note(text);
+    }
+  }
+
   /** Selects the format of warnings, once the options are parsed. */
   synchronized void warnInJson(boolean json) {
     jsonWarnings = json;

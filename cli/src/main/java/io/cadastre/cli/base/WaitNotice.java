@@ -1,5 +1,6 @@
 package io.cadastre.cli.base;
 
+import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.client.Waiting;
 import io.cadastre.core.json.Json;
 import java.time.Duration;
@@ -8,7 +9,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * Tells the user, on standard error, that a command waits for a cluster, and until when.
+ * Tells the user, on standard error, that a command waits for a cluster, and until when, or for a
+ * rename or delete that is still running.
  *
  * @param timeout how long a call may take
  * @param patience how long all masters may refuse connections; zero: as long as that
@@ -33,5 +35,19 @@ record WaitNotice(CliContext context, ClusterAddress address, Duration timeout, 
             + SECOND.format(end.atZone(context.environment().zone()))
             + ", press Ctrl-C to stop";
     context.output().note(context.json() ? Json.object().put("notice", text).toString() : text);
+  }
+
+  @Override
+  public void running(String progress) {
+    if (context.json()) {
+      context.output().note(Json.object().put("progress", progress).toString());
+      return;
+    }
+    context
+        .output()
+        .noteOnce(
+            "Still running in the store. Ctrl-C stops only the waiting; to stop the change, run"
+                + " `cadastre fs cancel PATH`");
+    context.output().progressAnywhere(ListingFormat.printable(progress));
   }
 }

@@ -37,6 +37,7 @@ import picocli.CommandLine.Command;
   LoadMetadataCommand.class,
   SyncStatusCommand.class,
   SyncCancelCommand.class,
+  CancelCommand.class,
   DiffCommand.class
 })
 @Command(

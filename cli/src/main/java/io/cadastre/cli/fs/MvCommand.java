@@ -19,7 +19,9 @@ import picocli.CommandLine.Option;
       "Rename a file or directory, or move several into a directory.",
       "Each source is moved in one operation. If the destination is a directory, the"
           + " sources are moved into it and keep their names. With -T or --overwrite, the"
-          + " destination is the new path itself."
+          + " destination is the new path itself.",
+      "In an object store, a rename copies every object. The command then shows the progress,"
+          + " and waits for as long as the rename advances."
     })
 final class MvCommand extends PathsCommand {
   @Option(
@@ -63,6 +65,7 @@ final class MvCommand extends PathsCommand {
   protected ExitCodes run(MetadataClient client, NamespacePath source) {
     NamespacePath target = target(client, source);
     client.rename(source.toString(), target.toString(), overwrite || force);
+    output().clearProgress();
     if (json()) {
       output().json(Json.object().put("source", source).put("destination", target));
     }

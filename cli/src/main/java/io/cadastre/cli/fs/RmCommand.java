@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
       "Under a writable mount, the path is also deleted from the store. Asks for"
           + " confirmation before deleting more than 1,000 entries, and always with -R"
           + " --unchecked under a mount, because the store may hold entries that were never"
-          + " loaded."
+          + " loaded.",
+      "A large delete shows its progress, and the command waits for as long as it advances."
     })
 final class RmCommand extends EachPathCommand {
   /** Above this many entries the user is asked. */
@@ -100,6 +101,7 @@ final class RmCommand extends EachPathCommand {
             .withUnchecked(unchecked)
             .withInodeId(agreed.getOrDefault(path, 0L));
     boolean deleted = delete(client, path, options);
+    output().clearProgress();
     if (json()) {
       output().json(Json.object().put("path", path).put("deleted", deleted));
     }

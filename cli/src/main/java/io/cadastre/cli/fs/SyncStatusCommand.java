@@ -13,8 +13,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "sync-status",
+    aliases = "tasks",
     description = {
-      "Show running and queued loads, mounts with blocked deletions, schedules, and"
+      "Show running and queued loads, large renames and deletes, mounts with blocked deletions, schedules, and"
           + " recently finished loads. With an ID, show that load and its failures.",
       "Scheduled loads and short foreground loads have no ID. Superusers see all loads and the"
           + " schedules; other users see their own loads."
@@ -26,7 +27,7 @@ final class SyncStatusCommand extends ClusterCommand {
   @Option(
       names = "--watch",
       description =
-          "Refresh every second until no load is running or queued. With an ID, show"
+          "Refresh every second until nothing is running or queued. With an ID, show"
               + " progress until that load finishes, and exit with the code of load-metadata.")
   private boolean watch;
 
@@ -61,7 +62,8 @@ final class SyncStatusCommand extends ClusterCommand {
       TaskList list = client.listTasks(0, all ? 0 : SHOWN_ENDED).value();
       text.overview(list);
       output().flush();
-      if (!watch || list.getTasksList().stream().noneMatch(SyncStatusCommand::isOpen)) {
+      boolean loading = list.getTasksList().stream().anyMatch(SyncStatusCommand::isOpen);
+      if (!watch || (!loading && list.getChangesCount() == 0)) {
         return ExitCodes.OK;
       }
       Thread.sleep(PERIOD_MILLIS);

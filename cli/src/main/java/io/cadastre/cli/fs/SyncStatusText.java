@@ -8,10 +8,12 @@ import io.cadastre.cli.format.TimeText;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.api.proto.RunningChange;
 import io.cadastre.core.api.proto.SyncSchedule;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.json.LoadEstimate;
 import io.cadastre.core.json.LoadJson;
+import io.cadastre.core.json.RunningChangeJson;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,7 @@ final class SyncStatusText {
   void overview(TaskList list) {
     if (json) {
       list.getTasksList().forEach(task -> output.json(LoadJson.of(task)));
+      list.getChangesList().forEach(change -> output.json(RunningChangeJson.of(change)));
       list.getGuardedList().forEach(mount -> output.json(LoadJson.suspect(mount)));
       list.getSchedulesList().forEach(schedule -> output.json(LoadJson.of(schedule)));
       return;
@@ -41,6 +44,7 @@ final class SyncStatusText {
     List<LoadTask> ended =
         list.getTasksList().stream().filter(t -> t.getEndedMillis() != 0).toList();
     loads("Running and queued loads:", open);
+    changes(list.getChangesList());
     if (list.getGuardedCount() > 0) {
       output.line("Mounts with blocked deletions:");
       for (MountEntry mount : list.getGuardedList()) {
@@ -54,9 +58,32 @@ final class SyncStatusText {
       table.lines().forEach(line -> output.line("  " + line));
     }
     loads("Finished loads:", ended);
-    if (list.getTasksCount() + list.getGuardedCount() + list.getSchedulesCount() == 0) {
+    if (list.getTasksCount()
+            + list.getGuardedCount()
+            + list.getSchedulesCount()
+            + list.getChangesCount()
+        == 0) {
       output.line("No loads, schedules or blocked deletions.");
     }
+  }
+
+  private void changes(List<RunningChange> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    output.line("Running renames and deletes:");
+    Table table = new Table("CHANGE", "PATH", "DESTINATION", "BY", "BEGAN", "PROGRESS");
+    for (RunningChange change : changes) {
+      String by = change.getCancelledBy();
+      table.row(
+          change.getDestination().isEmpty() ? "delete" : "rename",
+          change.getPath(),
+          change.getDestination(),
+          change.getUser(),
+          TimeText.minute(change.getStartMillis(), zone),
+          change.getProgress() + (by.isEmpty() ? "" : "; canceled by " + by));
+    }
+    table.lines().forEach(line -> output.line("  " + line));
   }
 
   private void loads(String title, List<LoadTask> loads) {

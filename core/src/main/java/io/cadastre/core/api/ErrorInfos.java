@@ -23,6 +23,12 @@ public final class ErrorInfos {
    */
   public static final String STALE = "stale";
 
+  /** In the context of OUTCOME_UNKNOWN: the change is still running, and this is how far it is. */
+  public static final String PROGRESS = "progress";
+
+  /** Beside {@link #PROGRESS}: opaque text that changes whenever the change has advanced. */
+  public static final String PROGRESS_ID = "progress id";
+
   /** In the context of what ends a stream: none of the calls that were sent on it was looked at. */
   public static final String NOT_BEGUN = "not begun";
 

@@ -50,6 +50,7 @@ public final class StatusMapper {
       case OPERATION_ID_EXPIRED, OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;
       case VIEW_EXPIRED, LOCK_TIMEOUT -> Status.Code.ABORTED;
       case NOT_LEADER, UNAVAILABLE, STORE_UNAVAILABLE -> Status.Code.UNAVAILABLE;
+      case CANCELLED -> Status.Code.CANCELLED;
       case BUSY -> Status.Code.RESOURCE_EXHAUSTED;
       case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
       case INTERNAL -> Status.Code.INTERNAL;

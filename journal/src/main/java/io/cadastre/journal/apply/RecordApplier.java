@@ -152,6 +152,7 @@ final class RecordApplier {
         require(batch.get(Family.INTENTS, key) == null, "OpenIntent of an open intent");
         batch.put(Family.INTENTS, key, intent.toByteArray());
       }
+      case UPDATE_INTENT -> IntentRows.update(batch, record.getUpdateIntent());
       case CLOSE_INTENT -> {
         CloseIntent intent = record.getCloseIntent();
         byte[] key = KeyLayout.operation(intent.getClient(), intent.getSequence());

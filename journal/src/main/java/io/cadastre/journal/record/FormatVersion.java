@@ -57,5 +57,8 @@ public final class FormatVersion {
   /** The level from which on every leader fills a hole that concurrent archive writes have left. */
   public static final int PARALLEL_ARCHIVE = 5;
 
+  /** From this level on, recursive deletes and renames that copy run in journaled steps. */
+  public static final int INTENT_STEPS = 5;
+
   private FormatVersion() {}
 }

@@ -28,6 +28,7 @@ import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
 import io.cadastre.journal.record.proto.UpdateInode;
+import io.cadastre.journal.record.proto.UpdateIntent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -143,6 +144,10 @@ public final class Records {
     return JournalRecord.newBuilder()
         .setRemovePolicy(RemovePolicy.newBuilder().setPath(path))
         .build();
+  }
+
+  public static JournalRecord of(UpdateIntent update) {
+    return JournalRecord.newBuilder().setUpdateIntent(update).build();
   }
 
   public static JournalRecord of(OpenIntent intent) {

@@ -13,9 +13,12 @@ import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.FlatPosition;
+import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalEntry;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.UpdateIntent;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
@@ -274,6 +277,28 @@ class GoldenFormatTest {
     history.add(
         PlannedOperation.newBuilder()
             .addRecords(Records.of(load.addPositions(position).build()))
+            .build());
+    OpenIntent.Builder rename =
+        OpenIntent.newBuilder()
+            .setClient(1_000)
+            .setSequence(1)
+            .setKind("RENAME")
+            .addPaths("/from")
+            .addPaths("/to")
+            .setProgress(IntentProgress.getDefaultInstance());
+    UpdateIntent.Builder update =
+        UpdateIntent.newBuilder()
+            .setClient(1_000)
+            .setSequence(1)
+            .setCancelledBy("alice")
+            .setProgress(
+                IntentProgress.newBuilder().setPhase(IntentProgress.Phase.COPYING).setEntries(7));
+    history.add(
+        PlannedOperation.newBuilder()
+            .addRecords(Records.of(rename.build()))
+            .addRecords(Records.of(update.build()))
+            // Of an intent that is not open: without effect.
+            .addRecords(Records.of(update.setSequence(2).build()))
             .build());
     return history;
   }

@@ -1,6 +1,5 @@
 package io.cadastre.server.bootstrap;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -11,7 +10,6 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.ClusterClock;
@@ -21,17 +19,15 @@ import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.InitCluster;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.lock.LockMetrics;
-import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.transaction.InodeIdAllocator;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.OperationTable;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -191,29 +187,21 @@ final class LeadershipOpener {
         System.nanoTime()
             + configuration.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MIN).toNanos()
             + configuration.get(ConfigKeys.UFS_DEADLINE).toNanos();
-    int inherited = 0;
-    try (AppliedView view = journal.view();
-        RowCursor rows = view.scan(Family.INTENTS, new byte[0], null)) {
-      for (; rows.valid(); rows.next(), inherited++) {
-        OpenIntent intent = OpenIntent.parseFrom(rows.value());
-        leadership.intents().inherit(intent, locks(leadership, intent), patientUntil);
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw new MetadataException(ErrorCode.CORRUPT, "A stored intent cannot be parsed", e);
+    List<OpenIntent> inherited;
+    try (AppliedView view = journal.view()) {
+      inherited = OpenIntents.stored(view);
     }
-    if (inherited > 0) {
-      LOG.info("Resolving {} store changes that an earlier leader left open", inherited);
+    inherited.forEach(
+        intent -> leadership.inherit(intent, locks(leadership, intent), patientUntil));
+    if (!inherited.isEmpty()) {
+      LOG.info("Resolving {} store changes that an earlier leader left open", inherited.size());
     }
   }
 
   private static LockedPaths locks(Leadership leadership, OpenIntent intent) {
-    LockRequest request = LockRequest.forWrite(NamespacePath.of(intent.getPaths(0)));
-    for (String path : intent.getPathsList()) {
-      request = request.and(LockRequest.forWrite(NamespacePath.of(path)));
-    }
     return leadership
         .locks()
-        .tryAcquire(request)
+        .tryAcquire(OpenIntents.locks(intent))
         .orElseThrow(
             () ->
                 new MetadataException(ErrorCode.CORRUPT, "Two open intents are for the same path")

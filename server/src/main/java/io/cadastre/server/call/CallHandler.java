@@ -135,8 +135,12 @@ public final class CallHandler {
       if (error.code().fault() == ErrorCode.Fault.BUG) {
         LOG.error("A call failed with an internal error: {}", request.getOpCase(), failure);
       }
-      result = error.code().name();
-      metrics.counter(MetricNames.CALL_ERRORS, names.get(request.getOpCase()), result).inc();
+      if (request.getProgressMillis() != 0 && error.context().containsKey(ErrorInfos.PROGRESS)) {
+        result = "RUNNING";
+      } else {
+        result = error.code().name();
+        metrics.counter(MetricNames.CALL_ERRORS, names.get(request.getOpCase()), result).inc();
+      }
       built = CallResponse.newBuilder().setError(ErrorInfos.toProto(error));
     }
     if (built.hasDone() && built.getDone().getRepeated()) {

@@ -26,7 +26,10 @@ final class CallNames {
       case EFFECTIVE_POLICY -> request.getEffectivePolicy().getPath();
       case START_LOAD -> request.getStartLoad().getPath();
       case CHANGE_TREE -> request.getChangeTree().getPath();
-      case CANCEL_TASK -> "task=" + request.getCancelTask().getTaskId();
+      case CANCEL_TASK ->
+          request.getCancelTask().getPath().isEmpty()
+              ? "task=" + request.getCancelTask().getTaskId()
+              : request.getCancelTask().getPath();
       case CREATE_TOKEN ->
           "token="
               + request.getCreateToken().getId()

@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.config.DurationType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -24,6 +25,9 @@ import java.util.function.Consumer;
  * passes a successful response to its consumer on the same loop, and responds to a failure itself.
  */
 final class ApiCalls {
+  /** After how long to report the progress of a change that runs in steps. */
+  private static final String PROGRESS = "Cadastre-Progress";
+
   private final Calls calls;
   private final LeaderCalls leader;
   private final OperationIds ids = new OperationIds();
@@ -63,7 +67,9 @@ final class ApiCalls {
     operation.setChangeSync(SyncHeaders.of(exchange));
     Optional<OperationId> given = exchange.header(OperationIds.HEADER).map(OperationIds::parse);
     Optional<String> answeredBelow = exchange.header(OperationIds.ANSWERED_BELOW);
+    Optional<String> progress = exchange.header(PROGRESS);
     if (given.isPresent()) {
+      progress.ifPresent(text -> operation.setProgressMillis(progressMillis(text)));
       exchange.setHeader(OperationIds.HEADER, OperationIds.text(given.get()));
       answeredBelow.ifPresent(
           text -> operation.setAckedBelow(OperationIds.parseAnsweredBelow(text, given.get())));
@@ -71,14 +77,19 @@ final class ApiCalls {
       new Call(exchange, operation.setOperationId(given.get()), then, null).attempt();
       return;
     }
-    if (answeredBelow.isPresent()) {
+    if (answeredBelow.isPresent() || progress.isPresent()) {
       throw MetadataException.invalid(
-          OperationIds.ANSWERED_BELOW, "needs the header " + OperationIds.HEADER);
+          progress.isPresent() ? PROGRESS : OperationIds.ANSWERED_BELOW,
+          "needs the header " + OperationIds.HEADER);
     }
     OperationId id = ids.next();
     exchange.setHeader(OperationIds.HEADER, OperationIds.text(id));
     operation.setOperationId(id).setAckedBelow(ids.ackedBelow()).setOnlyAttempt(true);
     new Call(exchange, operation, then, id).attempt();
+  }
+
+  private static int progressMillis(String text) {
+    return (int) Math.min(DurationType.read(text, PROGRESS).toMillis(), Integer.MAX_VALUE);
   }
 
   /** One call, from its first attempt to its response. Its state is confined to the event loop. */

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
@@ -34,11 +35,15 @@ final class Attempts {
     boolean again = advice.retry() == RetryAdvice.Retry.ELSEWHERE;
     if (advice.outcome() == RetryAdvice.Outcome.UNKNOWN) {
       unknown = failure;
-      again = advice.retry() != RetryAdvice.Retry.NEVER;
+      again = advice.retry() != RetryAdvice.Retry.NEVER && !isWantedProgress(failure);
     }
     reported =
         unknown == null || advice.outcome() == RetryAdvice.Outcome.FAILED ? failure : unknown;
     return again && System.nanoTime() + PAUSE.toNanos() - endNanos <= 0;
+  }
+
+  private boolean isWantedProgress(MetadataException failure) {
+    return request.getProgressMillis() != 0 && failure.context().containsKey(ErrorInfos.PROGRESS);
   }
 
   /** The error of the whole call, if no further attempt follows. */

@@ -36,6 +36,7 @@ final class HttpStatus {
           OUT_OF_SYNC,
           OPERATION_ID_REUSED,
           EPOCH_CHANGED,
+          CANCELLED,
           STORE_ROOT_CHANGED,
           GUARDED ->
           409;

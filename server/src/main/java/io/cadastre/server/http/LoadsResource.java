@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.StartLoad;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.LoadJson;
+import io.cadastre.core.json.RunningChangeJson;
 
 /** Loads, schedules, and what is held back. */
 record LoadsResource(ApiCalls calls) implements Route.Resource {
@@ -30,7 +31,8 @@ record LoadsResource(ApiCalls calls) implements Route.Resource {
         Json.object()
             .putAll("loads", tasks.getTasksList(), LoadJson::of)
             .putAll("suspects", tasks.getGuardedList(), LoadJson::suspect)
-            .putAll("schedules", tasks.getSchedulesList(), LoadJson::of));
+            .putAll("schedules", tasks.getSchedulesList(), LoadJson::of)
+            .putAll("changes", tasks.getChangesList(), RunningChangeJson::of));
   }
 
   static CallRequest.Builder start(ApiExchange exchange) {

@@ -54,7 +54,8 @@ final class SyncRoutes {
                  "percent":null,"remainingMillis":null,"directories":3,"files":120,
                  "created":2,"updated":0,"replaced":0,"deleted":0,"unchanged":121,"notCompared":0,
                  "skipped":0,"failed":0,"storeListings":3,"storeLookups":1,"elapsedMillis":1000,
-                 "requests":[],"priceDollars":null,"failures":[]}],"suspects":[],"schedules":[]}
+                 "requests":[],"priceDollars":null,"failures":[]}],"suspects":[],"schedules":[],
+                 "changes":[]}
                 """);
   }
 

@@ -108,11 +108,25 @@ final class SyncSchemas {
               "The result of this leader's last run: OK, PARTIAL or an error code.")
           .has("origin", STRING, "Where the schedule is set.");
 
+  private static final Schema RUNNING_CHANGE =
+      Schema.object("RunningChange", "A rename or recursive delete that is running in a store.")
+          .has("type", STRING, "`rename` or `delete`.")
+          .has("path", STRING, "What is renamed or deleted.")
+          .optional("destination", STRING, "The destination of a rename.")
+          .has("user", STRING, "Who started it.")
+          .time("started", "When it started.")
+          .has("phase", STRING, "CHECKING, COPYING, DELETING or UNDOING.")
+          .has("entries", INTEGER, "The entries that are done in this phase.")
+          .has("copiedBytes", INTEGER, "The bytes that a rename has copied.")
+          .has("progress", STRING, "The progress as text, with the reason if the change waits.")
+          .optional("cancelledBy", STRING, "Who has asked to cancel it.");
+
   static final Schema LOADS =
       Schema.object("Loads", "The state of all syncs.")
           .has("loads", Type.of(LOAD).array(), "Waiting, running and finished loads.")
           .has("suspects", Type.of(SUSPECT).array(), "Mounts that need attention.")
-          .has("schedules", Type.of(SCHEDULE).array(), "The scheduled syncs.");
+          .has("schedules", Type.of(SCHEDULE).array(), "The scheduled syncs.")
+          .has("changes", Type.of(RUNNING_CHANGE).array(), "Running renames and deletes.");
 
   static final Schema LOAD_STARTED =
       Schema.object("LoadStarted", "The new background load.")

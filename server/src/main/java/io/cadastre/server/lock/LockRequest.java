@@ -193,4 +193,15 @@ public final class LockRequest {
     }
     return text.append(']').toString();
   }
+
+  /** Whether the two cannot be held at the same time. */
+  public boolean excludes(LockRequest other) {
+    for (int i = 0; i < keys.length; i++) {
+      int j = Arrays.binarySearch(other.keys, keys[i], KEY_ORDER);
+      if (j >= 0 && (exclusive[i] || other.exclusive[j])) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

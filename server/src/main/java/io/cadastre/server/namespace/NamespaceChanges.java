@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -22,6 +23,7 @@ import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Transactions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -61,13 +63,14 @@ final class NamespaceChanges {
             request.getOperationId(),
             RequestDigest.of(request),
             deadlineNanos,
-            request.getOnlyAttempt());
-    leadership.operations().admit(request.getOperationId(), leadership.clock().millis());
+            request.getOnlyAttempt(),
+            TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getProgressMillis())));
+    List<NamespacePath> paths = operation.comparedFirst();
+    admit(leadership, call, request, paths);
     leadership
         .operations()
         .acknowledge(request.getOperationId().getClient(), request.getAckedBelow());
     User user = caller.share();
-    List<NamespacePath> paths = operation.comparedFirst();
     CompletableFuture<String> compared =
         isRepeat(leadership, call, paths)
             ? CompletableFuture.completedFuture("")
@@ -82,6 +85,20 @@ final class NamespaceChanges {
                     : transactions.refuse(leadership, call, MetadataExceptions.unwrap(failure)))
         .thenCompose(Function.identity())
         .thenApply(applied -> done(leadership, applied));
+  }
+
+  /** A rename or delete in a store can outlast the id's TTL, and its caller keeps asking. */
+  private void admit(
+      Leadership leadership, CallContext call, CallRequest request, List<NamespacePath> paths) {
+    try {
+      leadership.operations().admit(call.operationId(), leadership.clock().millis());
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.OPERATION_ID_EXPIRED
+          || !(request.hasRename() || request.hasDelete())
+          || !isRepeat(leadership, call, paths)) {
+        throw e;
+      }
+    }
   }
 
   /**

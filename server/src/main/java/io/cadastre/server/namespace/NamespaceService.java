@@ -15,6 +15,8 @@ import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.OpenIntents;
+import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.server.transaction.Transactions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +109,12 @@ public final class NamespaceService {
         overview.list(leadership, view, call.request().getListTasks(), call.caller());
     if (call.request().getListTasks().getTaskId() == 0) {
       MountReader.table(view).getMountsList().stream().filter(SUSPECT).forEach(list::addGuarded);
+      for (SteppedIntent change : leadership.intents().stepped()) {
+        if (call.caller().superuser() || call.caller().user().equals(change.user())) {
+          list.addChanges(
+              change.report().setCancelledBy(OpenIntents.cancelledBy(view, change.intent())));
+        }
+      }
     }
     return list;
   }

@@ -10,13 +10,26 @@ import io.cadastre.core.api.proto.OperationId;
  *     without an id
  * @param deadlineNanos {@link System#nanoTime()} at which the caller stops waiting
  * @param onlyAttempt no other attempt with this operation id can still arrive
+ * @param progressNanos after how long the caller wants to hear the progress of a change that runs
+ *     in steps, instead of waiting on; 0 for never
  */
 public record CallContext(
     Caller caller,
     OperationId operationId,
     byte[] digest,
     long deadlineNanos,
-    boolean onlyAttempt) {
+    boolean onlyAttempt,
+    long progressNanos) {
+
+  /** A call that waits until its deadline. */
+  public CallContext(
+      Caller caller,
+      OperationId operationId,
+      byte[] digest,
+      long deadlineNanos,
+      boolean onlyAttempt) {
+    this(caller, operationId, digest, deadlineNanos, onlyAttempt, 0);
+  }
 
   /** A call that the master makes itself, so that no network can delay or duplicate it. */
   public CallContext(Caller caller, OperationId operationId, byte[] digest, long deadlineNanos) {

@@ -1,8 +1,11 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.record.proto.OperationAnswer;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,18 +26,33 @@ final class InFlightOperations {
   private static final class Waiting {
     final Attempt attempt;
     final CompletableFuture<Applied> answer = new CompletableFuture<>();
-    final long deadlineNanos;
+    final CallContext call;
 
-    Waiting(Attempt attempt, long deadlineNanos) {
+    /** When to report progress next. Not after the call's deadline. */
+    volatile long wakeNanos;
+
+    Waiting(Attempt attempt, CallContext call) {
       this.attempt = attempt;
-      this.deadlineNanos = deadlineNanos;
+      this.call = call;
+    }
+
+    long wakeAfter(long nowNanos) {
+      long left = call.deadlineNanos() - nowNanos;
+      wakeNanos =
+          nowNanos + (call.progressNanos() > 0 ? Math.min(call.progressNanos(), left) : left);
+      return wakeNanos;
     }
   }
 
+  private final OpenIntents intents;
   private final ConcurrentHashMap<Id, Attempt> byId = new ConcurrentHashMap<>();
   private final Set<Waiting> waiting = ConcurrentHashMap.newKeySet();
   private final AtomicLong earliest = new AtomicLong(System.nanoTime() + FAR_NANOS);
   private volatile boolean closed;
+
+  InFlightOperations(OpenIntents intents) {
+    this.intents = intents;
+  }
 
   /** One operation on its way; its future completes once its fate is known. */
   static final class Attempt {
@@ -56,8 +74,12 @@ final class InFlightOperations {
     }
 
     Attempt(CallContext call) {
-      this.user = call.caller().user();
-      this.digest = call.digest();
+      this(call.caller().user(), call.digest());
+    }
+
+    private Attempt(String user, byte[] digest) {
+      this.user = user;
+      this.digest = digest;
     }
 
     /**
@@ -96,7 +118,17 @@ final class InFlightOperations {
    * Joins the operation with this id, or returns null after registering `fresh` as the one to join.
    */
   Attempt joinOrRegister(CallContext call, Attempt fresh) {
-    Id id = id(call);
+    Attempt running = register(id(call), fresh);
+    if (running == fresh) {
+      return null;
+    }
+    OperationTable.checkSame(running.user, running.digest, call.caller().user(), call.digest());
+    running.joined = true;
+    return running;
+  }
+
+  /** Returns the attempt that has the id now. */
+  private Attempt register(Id id, Attempt fresh) {
     // An attempt that is over may still be registered: its callers can be notified first.
     Attempt running = byId.merge(id, fresh, (old, unused) -> old.isOver() ? fresh : old);
     if (running == fresh) {
@@ -106,11 +138,20 @@ final class InFlightOperations {
               byId.remove(id, fresh);
             }
           });
-      return null;
     }
-    OperationTable.checkSame(running.user, running.digest, call.caller().user(), call.digest());
-    running.joined = true;
     return running;
+  }
+
+  /**
+   * Registers an operation that an earlier leader has submitted.
+   *
+   * @return for its outcome
+   */
+  CompletableFuture<Applied> inherit(OperationAnswer planned) {
+    Attempt attempt = new Attempt(planned.getUser(), planned.getRequestDigest().toByteArray());
+    attempt.submit();
+    register(new Id(planned.getClient(), planned.getSequence()), attempt);
+    return attempt.outcome;
   }
 
   /** Whether there is an operation to join. */
@@ -123,14 +164,15 @@ final class InFlightOperations {
   }
 
   /** A future for one caller, which gives up at the deadline while the operation goes on. */
-  CompletableFuture<Applied> await(Attempt attempt, long deadlineNanos) {
+  CompletableFuture<Applied> await(Attempt attempt, CallContext call) {
     if (attempt.outcome.isDone()) {
       return attempt.outcome;
     }
-    Waiting entry = new Waiting(attempt, deadlineNanos);
+    Waiting entry = new Waiting(attempt, call);
+    long wakeNanos = entry.wakeAfter(System.nanoTime());
     CompletableFuture<Applied> answer = entry.answer;
     waiting.add(entry);
-    atLatest(deadlineNanos);
+    atLatest(wakeNanos);
     attempt.outcome.whenComplete(
         (applied, failure) -> {
           waiting.remove(entry);
@@ -159,12 +201,21 @@ final class InFlightOperations {
     // First this, so that the deadline of one who comes while we look is not forgotten.
     earliest.set(nowNanos + FAR_NANOS);
     for (Waiting entry : waiting) {
-      if (nowNanos - entry.deadlineNanos >= 0) {
+      if (nowNanos - entry.wakeNanos < 0) {
+        atLatest(entry.wakeNanos);
+      } else if (nowNanos - entry.call.deadlineNanos() >= 0 || stepped(entry).isPresent()) {
         expire(entry);
       } else {
-        atLatest(entry.deadlineNanos);
+        atLatest(entry.wakeAfter(nowNanos));
       }
     }
+  }
+
+  private Optional<SteppedIntent> stepped(Waiting entry) {
+    OperationId id = entry.call.operationId();
+    return id == null || closed
+        ? Optional.empty()
+        : intents.stepped(id.getClient(), id.getSequence());
   }
 
   private void atLatest(long deadlineNanos) {
@@ -190,10 +241,14 @@ final class InFlightOperations {
     } else {
       waiting.remove(entry);
       entry.answer.completeExceptionally(
-          unknown(
-              "The outcome of the operation was not known before "
-                  + (closed ? "this master lost leadership" : "the deadline")));
+          stepped(entry).map(SteppedIntent::stillRunning).orElseGet(this::notKnownInTime));
     }
+  }
+
+  private MetadataException notKnownInTime() {
+    return unknown(
+        "The outcome of the operation was not known before "
+            + (closed ? "this master lost leadership" : "the deadline"));
   }
 
   static MetadataException unknown(String text) {

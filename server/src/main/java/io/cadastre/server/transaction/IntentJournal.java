@@ -105,6 +105,17 @@ public final class IntentJournal {
     return applied;
   }
 
+  /** Journals the progress of an intent; otherwise as {@link #end}. */
+  CompletableFuture<Long> append(Leadership leadership, PlannedOperation operation) {
+    CompletableFuture<Long> applied = new CompletableFuture<>();
+    submit(leadership, operation, operation, FIRST_PAUSE_MILLIS, applied);
+    return applied;
+  }
+
+  Failpoints failpoints() {
+    return failpoints;
+  }
+
   private void submit(
       Leadership leadership,
       PlannedOperation operation,

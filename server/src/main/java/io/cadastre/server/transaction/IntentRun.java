@@ -12,6 +12,7 @@ import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.ReserveInodeIds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -25,6 +26,8 @@ import org.slf4j.LoggerFactory;
  *                                                 -> certainly not: end of intent, then the error
  *                                                 -> unknown:       the locks stay, the settler asks
  * </pre>
+ *
+ * <p>A change that has {@link Steps} passes to a {@link StepRunner} instead of asking the store.
  *
  * <p>The locks are freed only when the end of the intent is applied. If the term is over before
  * that, they go with the term's lock table, and the next leader takes them for the open intent.
@@ -178,6 +181,11 @@ final class IntentRun {
       }
       StoreCall store = new StoreCall(leadership, call.deadlineNanos());
       store.checkMayChange();
+      Optional<Steps> steps = change.steps();
+      if (steps.isPresent()) {
+        start(steps.get());
+        return;
+      }
       effect = change.execute(store);
     } catch (StoreChange.OutcomeUnknownException e) {
       unknown(e.getMessage(), e.mayArriveUntilNanos());
@@ -193,6 +201,18 @@ final class IntentRun {
     }
     tools.failpoints().hit(Failpoints.Point.STORE_CHANGE_DONE);
     done(effect);
+  }
+
+  private void start(Steps steps) {
+    long now = System.nanoTime();
+    UnsettledIntent unsettled = new UnsettledIntent(new SteppedIntent(intent, false, now), outcome);
+    // Taken before the settler can see it.
+    unsettled.begin(System.nanoTime());
+    StepRunner runner =
+        new StepRunner(
+            leadership, unsettled, steps, call.caller().share(), tools.stores(), tools.journal());
+    leadership.intents().settleLater(unsettled);
+    runner.step();
   }
 
   private void done(StoreChange.Effect effect) {

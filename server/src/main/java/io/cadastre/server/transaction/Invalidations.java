@@ -6,8 +6,11 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.DeleteInode;
+import io.cadastre.journal.record.proto.DetachSubtree;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.SyncRow;
@@ -76,6 +79,35 @@ public final class Invalidations {
       }
     }
     return isFine(view) ? fine(view, entries) : coarse(view, entries, directories);
+  }
+
+  /**
+   * Of a rename or recursive delete that has run in steps, while other programs may have written to
+   * its paths. To be applied after its effect.
+   */
+  public static List<JournalRecord> afterSteps(AppliedView view, List<JournalRecord> effect) {
+    List<JournalRecord> records = new ArrayList<>();
+    for (JournalRecord record : effect) {
+      if (record.hasRenameInode()) {
+        RenameInode moved = record.getRenameInode();
+        records.add(entry(view, moved.getFromParentId(), moved.getFromName()));
+        records.add(
+            InodeRow.isDirectory(moved.getRow().toByteArray())
+                ? subtree(view, moved.getId())
+                : entry(view, moved.getToParentId(), moved.getToName()));
+      } else if (record.hasDetachSubtree()) {
+        DetachSubtree deleted = record.getDetachSubtree();
+        records.add(entry(view, deleted.getParentId(), deleted.getName()));
+      } else if (record.hasDeleteInode()) {
+        DeleteInode deleted = record.getDeleteInode();
+        records.add(entry(view, deleted.getParentId(), deleted.getName()));
+      }
+    }
+    return records;
+  }
+
+  private static JournalRecord entry(AppliedView view, long parentId, ByteString name) {
+    return Records.invalidEntry(parentId, name.toByteArray(), next(view));
   }
 
   private static boolean isFine(AppliedView view) {

@@ -6,9 +6,11 @@ import io.cadastre.journal.raft.ClusterClock;
 import io.cadastre.journal.raft.Journal;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.lock.LockTable;
+import io.cadastre.server.lock.LockedPaths;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,8 +28,8 @@ public final class Leadership implements AutoCloseable {
   private final InodeIdAllocator ids;
   private final OperationTable operations;
   private final BackPressure backPressure;
-  private final InFlightOperations inFlight = new InFlightOperations();
   private final OpenIntents intents = new OpenIntents();
+  private final InFlightOperations inFlight = new InFlightOperations(intents);
   private volatile boolean closed;
 
   public Leadership(
@@ -76,6 +78,20 @@ public final class Leadership implements AutoCloseable {
   /** Store changes that are journaled as begun and not as ended. */
   public OpenIntents intents() {
     return intents;
+  }
+
+  /**
+   * Takes over an intent that an earlier leader left open. If it runs in steps, retries of its call
+   * join it as they would have joined the first attempt.
+   *
+   * @param patientUntilNanos until when that leader's requests may still reach the store
+   */
+  public void inherit(OpenIntent intent, LockedPaths held, long patientUntilNanos) {
+    CompletableFuture<Applied> answer =
+        intent.hasProgress()
+            ? inFlight.inherit(intent.getEffect().getAnswer())
+            : new CompletableFuture<>();
+    intents.inherit(intent, new LockedOutcome(held, answer), patientUntilNanos);
   }
 
   InFlightOperations inFlight() {

@@ -1,15 +1,20 @@
 package io.cadastre.server.transaction;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.OperationId;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.lock.LockRequest;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -37,14 +42,75 @@ public final class OpenIntents {
    *
    * @param patientUntilNanos until when that leader's requests may still reach the store
    */
-  public void inherit(OpenIntent intent, LockedPaths held, long patientUntilNanos) {
+  void inherit(OpenIntent intent, LockedOutcome outcome, long patientUntilNanos) {
     opened();
-    unsettled.add(
-        new UnsettledIntent(
-            intent,
-            new LockedOutcome(held, new CompletableFuture<>()),
-            patientUntilNanos,
-            "left open by an earlier leader"));
+    settleLater(
+        intent.hasProgress()
+            ? new UnsettledIntent(new SteppedIntent(intent, true, patientUntilNanos), outcome)
+            : new UnsettledIntent(
+                intent, outcome, patientUntilNanos, "left open by an earlier leader"));
+  }
+
+  /** The locks that an intent holds until it ends. */
+  public static LockRequest locks(OpenIntent intent) {
+    LockRequest request = LockRequest.forWrite(NamespacePath.of(intent.getPaths(0)));
+    for (String path : intent.getPathsList()) {
+      request = request.and(LockRequest.forWrite(NamespacePath.of(path)));
+    }
+    return request;
+  }
+
+  /** The changes that run in steps. */
+  public List<SteppedIntent> stepped() {
+    return unsettled.isEmpty()
+        ? List.of()
+        : unsettled.stream().flatMap(intent -> intent.stepped().stream()).toList();
+  }
+
+  /** The change in steps that has this operation id. */
+  public Optional<SteppedIntent> stepped(long client, long sequence) {
+    return stepped().stream()
+        .filter(one -> one.intent().getClient() == client && one.intent().getSequence() == sequence)
+        .findAny();
+  }
+
+  /**
+   * A {@linkplain SteppedIntent#isLengthy lengthy} change that holds one of these locks. To wait
+   * for it would be useless, and would block everybody who queues behind the request.
+   */
+  public Optional<SteppedIntent> lengthyHolder(LockRequest request) {
+    for (SteppedIntent one : stepped()) {
+      if (one.isLengthy() && one.excludes(request)) {
+        return Optional.of(one);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Who has asked to cancel a change in steps; empty if nobody has. */
+  public static String cancelledBy(AppliedView view, OpenIntent intent) {
+    byte[] row =
+        view.get(Family.INTENTS, KeyLayout.operation(intent.getClient(), intent.getSequence()));
+    return row == null ? "" : parse(row).getCancelledBy();
+  }
+
+  /** The intents that are open in this view. */
+  public static List<OpenIntent> stored(AppliedView view) {
+    List<OpenIntent> intents = new ArrayList<>();
+    try (RowCursor rows = view.scan(Family.INTENTS, new byte[0], null)) {
+      for (; rows.valid(); rows.next()) {
+        intents.add(parse(rows.value()));
+      }
+    }
+    return intents;
+  }
+
+  private static OpenIntent parse(byte[] row) {
+    try {
+      return OpenIntent.parseFrom(row);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A stored intent cannot be parsed", e);
+    }
   }
 
   void settleLater(UnsettledIntent intent) {

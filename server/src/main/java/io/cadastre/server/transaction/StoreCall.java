@@ -34,4 +34,9 @@ public record StoreCall(Leadership leadership, long callerDeadlineNanos) {
               + " store");
     }
   }
+
+  /** Whether {@link #checkMayChange} would pass. */
+  public boolean mayChange() {
+    return !leadership.isClosed() && leadership.mayServe();
+  }
 }

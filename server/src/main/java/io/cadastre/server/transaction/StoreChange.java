@@ -39,6 +39,14 @@ public interface StoreChange {
    */
   Effect execute(StoreCall call);
 
+  /**
+   * If present, these run instead of {@link #execute}. They must be present if the intent has a
+   * progress. No I/O.
+   */
+  default Optional<Steps> steps() {
+    return Optional.empty();
+  }
+
   /** Records and answer. */
   record Effect(List<JournalRecord> records, Done done) {
     public Effect {

@@ -131,16 +131,13 @@ public final class Transactions {
       InFlightOperations.Attempt running =
           call.operationId() == null ? null : leadership.inFlight().joinOrRegister(call, attempt);
       if (running != null) {
-        return leadership
-            .inFlight()
-            .await(running, call.deadlineNanos())
-            .thenApply(Applied::repeated);
+        return leadership.inFlight().await(running, call).thenApply(Applied::repeated);
       }
     } catch (MetadataException e) {
       return CompletableFuture.failedFuture(e);
     }
     new Run(leadership, call, operation, attempt).lock(1);
-    return leadership.inFlight().await(attempt, call.deadlineNanos());
+    return leadership.inFlight().await(attempt, call);
   }
 
   /**
@@ -211,7 +208,12 @@ public final class Transactions {
     /** A retry must get its first answer even if the path has become something else meanwhile. */
     private LockRequest locks(AppliedView view) {
       try {
-        return operation.locks(view);
+        LockRequest request = operation.locks(view);
+        Optional<SteppedIntent> holder = leadership.intents().lengthyHolder(request);
+        if (holder.isPresent()) {
+          throw holder.get().locked();
+        }
+        return request;
       } catch (MetadataException e) {
         Optional<Applied> before = answeredBefore(view);
         if (before.isPresent()) {

@@ -1,6 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.journal.record.proto.OpenIntent;
+import java.util.Optional;
 
 /**
  * A store change of which it is not known whether the store made it, with the locks that keep its
@@ -13,6 +14,8 @@ public final class UnsettledIntent {
   private final OpenIntent intent;
   private final LockedOutcome outcome;
   private final long patientUntilNanos;
+  private final SteppedIntent stepped;
+  private volatile StepRunner runner;
   // Guarded by this.
   private String reason;
   private long nextTryNanos = System.nanoTime();
@@ -24,6 +27,21 @@ public final class UnsettledIntent {
    *     still be on its way, so that "not done" cannot be believed
    */
   UnsettledIntent(OpenIntent intent, LockedOutcome outcome, long patientUntilNanos, String reason) {
+    this(intent, null, outcome, patientUntilNanos, reason);
+  }
+
+  /** Of a change that runs in steps, and whose outcome is unknown until its last step. */
+  UnsettledIntent(SteppedIntent stepped, LockedOutcome outcome) {
+    this(stepped.intent(), stepped, outcome, stepped.quietNanos(), stepped.text());
+  }
+
+  private UnsettledIntent(
+      OpenIntent intent,
+      SteppedIntent stepped,
+      LockedOutcome outcome,
+      long patientUntilNanos,
+      String reason) {
+    this.stepped = stepped;
     this.intent = intent;
     this.outcome = outcome;
     this.patientUntilNanos = patientUntilNanos;
@@ -58,6 +76,26 @@ public final class UnsettledIntent {
     reason = why;
     busy = false;
     nextTryNanos = System.nanoTime() + (FIRST_PAUSE_NANOS << Math.min(tries++, MAX_DOUBLINGS));
+  }
+
+  /** A step has succeeded, and the attempt continues. The next pause is a short one again. */
+  synchronized void advanced(String progress) {
+    reason = progress;
+    tries = 0;
+  }
+
+  /** Present if the change runs in steps. */
+  public Optional<SteppedIntent> stepped() {
+    return Optional.ofNullable(stepped);
+  }
+
+  /** Present once the steps have started in this term. */
+  public Optional<StepRunner> runner() {
+    return Optional.ofNullable(runner);
+  }
+
+  void runBy(StepRunner started) {
+    runner = started;
   }
 
   LockedOutcome outcome() {

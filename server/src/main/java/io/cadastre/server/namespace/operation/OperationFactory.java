@@ -43,7 +43,10 @@ public final class OperationFactory {
       case UNSET_POLICY -> new UnsetPolicyOperation(request.getUnsetPolicy());
       case START_LOAD -> new StartLoadOperation(request.getStartLoad());
       case CHANGE_TREE -> new ChangeTreeOperation(request.getChangeTree());
-      case CANCEL_TASK -> new CancelTaskOperation(request.getCancelTask());
+      case CANCEL_TASK ->
+          request.getCancelTask().getPath().isEmpty()
+              ? new CancelTaskOperation(request.getCancelTask())
+              : new CancelChangeOperation(request.getCancelTask());
       case CREATE_TOKEN -> new CreateTokenOperation(request.getCreateToken());
       case REVOKE_TOKEN -> new RevokeTokenOperation(request.getRevokeToken());
       default ->

@@ -7,11 +7,13 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.UfsException;
@@ -22,7 +24,7 @@ import java.util.Optional;
 /**
  * Removes a file, an empty directory, or a directory with everything in it. A directory that is not
  * empty is first compared with what is known here, unless that was asked not to be done: the store
- * must hold nothing else.
+ * must hold nothing else. From format level 5, {@link DeleteSteps} deletes subtrees.
  */
 final class DeleteChange implements StoreChange {
   private final MountedFileSystems mounted;
@@ -31,6 +33,7 @@ final class DeleteChange implements StoreChange {
   private final InodeBody body;
   private final boolean subtree;
   private final boolean unchecked;
+  private final boolean inSteps;
   private final List<JournalRecord> records;
 
   DeleteChange(
@@ -39,6 +42,7 @@ final class DeleteChange implements StoreChange {
       Resolution target,
       boolean recursive,
       boolean unchecked,
+      boolean mayStep,
       List<JournalRecord> records) {
     this.mounted = mounted;
     this.mount = mount;
@@ -46,6 +50,7 @@ final class DeleteChange implements StoreChange {
     this.body = target.body();
     this.subtree = recursive && body.getKind() == InodeKind.DIRECTORY;
     this.unchecked = unchecked;
+    this.inSteps = subtree && mayStep;
     this.records = List.copyOf(records);
   }
 
@@ -57,8 +62,12 @@ final class DeleteChange implements StoreChange {
   @Override
   public Optional<OpenIntent.Builder> intent() {
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
+    OpenIntent.Builder intent = OpenIntent.newBuilder();
+    if (inSteps) {
+      intent.setProgress(IntentProgress.getDefaultInstance()).setUnchecked(unchecked);
+    }
     return Optional.of(
-        OpenIntent.newBuilder()
+        intent
             .setMountId(mountId())
             .setKind((subtree ? IntentKind.DELETE_RECURSIVE : IntentKind.DELETE).name())
             .addPaths(path.toString())
@@ -70,6 +79,13 @@ final class DeleteChange implements StoreChange {
   @Override
   public Effect plannedEffect() {
     return new Effect(records, Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
+  }
+
+  @Override
+  public Optional<Steps> steps() {
+    return inSteps
+        ? Optional.of(new DeleteSteps(mounted, IntentProgress.getDefaultInstance()))
+        : Optional.empty();
   }
 
   @Override
@@ -96,17 +112,19 @@ final class DeleteChange implements StoreChange {
 
   private void refuseUnknown(FencedStore store, String storePath) {
     SubtreeComparison.Result result =
-        new SubtreeComparison(store, path.toString(), store.call().callerDeadlineNanos())
-            .compare(storePath, body.getId());
+        new SubtreeComparison(storePath, body.getId())
+            .compare(store, path.toString(), store.call().callerDeadlineNanos());
     if (result.difference() != null) {
-      throw FencedStore.stale(
-          ErrorCode.OUT_OF_SYNC,
-          "The subtree differs from its store ("
-              + result.difference()
-              + "), so nothing was deleted",
-          "-R -F",
-          path);
+      throw outOfSync(result.difference(), path);
     }
+  }
+
+  static MetadataException outOfSync(String difference, Object path) {
+    return FencedStore.stale(
+        ErrorCode.OUT_OF_SYNC,
+        "The subtree differs from its store (" + difference + "), so nothing was deleted",
+        "-R -F",
+        path);
   }
 
   private MetadataException error(UfsException e) {

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -31,9 +32,8 @@ final class DeleteLook {
       return look.givenUp("another entry has replaced the directory");
     }
     SubtreeComparison.Result result =
-        new SubtreeComparison(
-                look.store(), look.intent().getPaths(0), System.nanoTime() + COMPARE_NANOS)
-            .compare(path, directoryId(look));
+        new SubtreeComparison(path, directoryId(look.intent()))
+            .compare(look.store(), look.intent().getPaths(0), System.nanoTime() + COMPARE_NANOS);
     if (result.difference() != null) {
       return look.givenUp("the store has changed: " + result.difference());
     }
@@ -51,8 +51,9 @@ final class DeleteLook {
     }
   }
 
-  private static long directoryId(IntentResolver.Look look) {
-    for (JournalRecord record : look.effect()) {
+  /** The directory that an intent deletes. */
+  static long directoryId(OpenIntent intent) {
+    for (JournalRecord record : intent.getEffect().getRecordsList()) {
       if (record.hasDetachSubtree()) {
         return record.getDetachSubtree().getId();
       }

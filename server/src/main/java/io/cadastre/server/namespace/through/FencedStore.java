@@ -13,7 +13,10 @@ import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -22,6 +25,12 @@ import java.util.function.Function;
  * changed, so that a failure is told for what it is. Used by one thread.
  */
 final class FencedStore {
+  /** How long a step starts new requests, unless the store's deadline is short. */
+  private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A step leaves most of its deadline to the last requests that it starts. */
+  private static final int STEPS_PER_DEADLINE = 8;
+
   private final MountedFileSystems mounted;
   private final UnderFileSystem store;
   private final StoreCall call;
@@ -45,8 +54,8 @@ final class FencedStore {
     return store.status(path, mounted.deadline(call.callerDeadlineNanos()));
   }
 
-  UfsListing list(String path) {
-    return store.list(path, null, deadline());
+  UfsListing list(String path, String startAfter) {
+    return store.list(path, startAfter, deadline());
   }
 
   StoreDeadline deadline() {
@@ -75,6 +84,37 @@ final class FencedStore {
 
   UfsStatus rename(String source, String destination, String fingerprint) {
     return change(deadline -> store.rename(source, destination, fingerprint, deadline));
+  }
+
+  UfsStep.Result step(
+      UfsStep.Action action, String path, String destination, String position, boolean repeated) {
+    UfsStep step = new UfsStep(action, path, destination, position, repeated, new StepLimit());
+    return change(deadline -> store.step(step, deadline));
+  }
+
+  /** When a step that starts now stops sending requests, by {@link System#nanoTime()}. */
+  long endOfStep() {
+    return System.nanoTime()
+        + Math.min(STEP_NANOS, deadline().remainingNanos() / STEPS_PER_DEADLINE);
+  }
+
+  /**
+   * Ends a step when the lease or its time is over. The time starts with the first request that
+   * changes something, so a step advances however long its listing took.
+   */
+  private final class StepLimit implements BooleanSupplier {
+    private boolean started;
+    private long endNanos;
+
+    @Override
+    public boolean getAsBoolean() {
+      boolean first = !started;
+      if (first) {
+        started = true;
+        endNanos = endOfStep();
+      }
+      return (first || System.nanoTime() - endNanos < 0) && call.mayChange();
+    }
   }
 
   UfsStatus setAttributes(String path, UfsAttributes attributes) {

@@ -12,6 +12,8 @@ import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.ChangedPlaces;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.SteppedIntent;
+import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
 import io.cadastre.ufs.spi.UfsException;
@@ -37,7 +39,7 @@ public final class IntentResolver {
           UfsException.Kind.NOT_A_DIRECTORY);
 
   /** How long a store may refuse to complete a change, in deadlines of a request. */
-  private static final int PATIENCE_REQUESTS = 10;
+  static final int PATIENCE_REQUESTS = 10;
 
   private final MountedFileSystems mounted;
 
@@ -62,6 +64,14 @@ public final class IntentResolver {
             throw e;
           }
         });
+  }
+
+  /** The steps that continue an inherited change. No I/O. */
+  public Steps resume(SteppedIntent inherited) {
+    OpenIntent intent = inherited.intent();
+    return inherited.isRename()
+        ? new RenameSteps(mounted, intent.getProgress())
+        : new DeleteSteps(mounted, intent.getProgress());
   }
 
   private static Finding finding(Look look) {

@@ -7,12 +7,15 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -27,8 +30,14 @@ import java.util.Optional;
  * Renames within one store. Stores replace nothing, so what is at the destination is deleted first,
  * under the same intent: between the two requests the store has nothing at the destination, and a
  * master that dies there leaves it to the settler to go on with the rename.
+ *
+ * <p>From format level 5, {@link RenameSteps} renames directories and large files in a store that
+ * copies.
  */
 final class RenameChange implements StoreChange {
+  /** A store that copies may need more than one deadline for a larger file. */
+  private static final long MAX_BYTES_WITHOUT_STEPS = 1L << 30;
+
   private final MountedFileSystems mounted;
   private final MountResolution from;
   private final MountResolution to;
@@ -37,6 +46,7 @@ final class RenameChange implements StoreChange {
   private final InodeBody body;
   private final InodeBody replaced;
   private final List<JournalRecord> records;
+  private final boolean inSteps;
 
   RenameChange(
       MountedFileSystems mounted,
@@ -45,13 +55,19 @@ final class RenameChange implements StoreChange {
       Resolution source,
       Resolution destination,
       RenameRecords records,
-      long nowMillis) {
+      long nowMillis,
+      boolean mayStep) {
     this.mounted = mounted;
     this.from = from;
     this.to = to;
     this.source = source.path();
     this.destination = destination.path();
     this.body = source.body();
+    this.inSteps =
+        mayStep
+            && (body.getKind() == InodeKind.DIRECTORY || body.getSize() > MAX_BYTES_WITHOUT_STEPS)
+            && !body.getIncomplete()
+            && mounted.of(from.mount()).store().supportsRenameInSteps();
     this.replaced = destination.exists() ? destination.body() : null;
     this.records =
         records.withRow(
@@ -66,8 +82,12 @@ final class RenameChange implements StoreChange {
   @Override
   public Optional<OpenIntent.Builder> intent() {
     String moved = state(body);
+    OpenIntent.Builder intent = OpenIntent.newBuilder();
+    if (inSteps) {
+      intent.setProgress(IntentProgress.getDefaultInstance());
+    }
     return Optional.of(
-        OpenIntent.newBuilder()
+        intent
             .setMountId(mountId())
             .setKind(IntentKind.RENAME.name())
             .addPaths(source.toString())
@@ -96,12 +116,20 @@ final class RenameChange implements StoreChange {
   }
 
   @Override
+  public Optional<Steps> steps() {
+    return inSteps
+        ? Optional.of(new RenameSteps(mounted, IntentProgress.getDefaultInstance()))
+        : Optional.empty();
+  }
+
+  @Override
   public Effect execute(StoreCall call) {
+    OpenIntentOrBuilder intent = intent().orElseThrow();
     FencedStore store = new FencedStore(mounted, from.mount(), call);
     try {
       if (replaced != null) {
-        checkSource(store);
-        deleteReplaced(store);
+        checkSource(store, intent, body.getIncomplete());
+        deleteReplaced(store, intent);
       }
       UfsStatus moved =
           store.rename(from.relativePath(), to.relativePath(), StoreState.fingerprint(state(body)));
@@ -111,31 +139,31 @@ final class RenameChange implements StoreChange {
         // The bytes of an incomplete file never came: there is nothing to move in the store.
         return plannedEffect();
       }
-      throw store.failure(error(e));
+      throw store.failure(error(e, intent));
     }
   }
 
   /** So that nothing is deleted for a rename that would be refused anyway. */
-  private void checkSource(FencedStore store) {
-    StoreLookup there = store.status(from.relativePath());
+  static void checkSource(FencedStore store, OpenIntentOrBuilder intent, boolean incomplete) {
+    StoreLookup there = store.status(intent.getStorePaths(0));
     if (there instanceof StoreLookup.Unknown unknown) {
       throw FencedStore.unreadable(unknown);
     }
     if (there instanceof StoreLookup.Present present) {
-      if (!StoreState.matches(state(body), present.status(), store.raw())) {
-        throw FencedStore.changedInStore(source);
+      if (!StoreState.matches(intent.getBefore(0), present.status(), store.raw())) {
+        throw FencedStore.changedInStore(intent.getPaths(0));
       }
-    } else if (!body.getIncomplete()) {
-      throw gone(source);
+    } else if (!incomplete) {
+      throw gone(intent.getPaths(0));
     }
   }
 
-  private void deleteReplaced(FencedStore store) {
+  static void deleteReplaced(FencedStore store, OpenIntentOrBuilder intent) {
     try {
-      store.delete(to.relativePath(), StoreState.fingerprint(state(replaced)));
+      store.delete(intent.getStorePaths(1), StoreState.fingerprint(intent.getBefore(1)));
     } catch (UfsException e) {
       if (e.kind() == Kind.PRECONDITION || e.kind() == Kind.NOT_EMPTY) {
-        throw FencedStore.changedInStore(destination);
+        throw FencedStore.changedInStore(intent.getPaths(1));
       }
       if (e.kind() != Kind.ABSENT) {
         throw e;
@@ -155,16 +183,16 @@ final class RenameChange implements StoreChange {
     return there instanceof StoreLookup.Absent;
   }
 
-  private MetadataException error(UfsException e) {
+  static MetadataException error(UfsException e, OpenIntentOrBuilder intent) {
     return switch (e.kind()) {
-      case ABSENT -> gone(source);
-      case EXISTS -> FencedStore.unknownToNamespace(destination);
-      case PRECONDITION -> FencedStore.changedInStore(source);
+      case ABSENT -> gone(intent.getPaths(0));
+      case EXISTS -> FencedStore.unknownToNamespace(intent.getPaths(1));
+      case PRECONDITION -> FencedStore.changedInStore(intent.getPaths(0));
       default -> FencedStore.error(e);
     };
   }
 
-  private static MetadataException gone(NamespacePath path) {
+  private static MetadataException gone(String path) {
     return FencedStore.outOfSync("The entry no longer exists in the store", path);
   }
 

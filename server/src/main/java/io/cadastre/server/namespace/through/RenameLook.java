@@ -2,6 +2,7 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
@@ -64,7 +65,7 @@ final class RenameLook {
   }
 
   private static boolean isIncomplete(IntentResolver.Look look) {
-    return InodeRow.body(row(look)).getIncomplete();
+    return InodeRow.body(row(look.intent())).getIncomplete();
   }
 
   /** Half, not done: a request that deletes what was to be replaced may still be on its way. */
@@ -82,7 +83,7 @@ final class RenameLook {
     }
     boolean directory = look.intent().getBefore(0).startsWith(StoreState.DIRECTORY);
     return to.isDirectory() == directory
-        ? look.done(Map.of(id(look), to))
+        ? look.done(Map.of(id(look.intent()), to))
         : look.givenUp("another entry is at the destination");
   }
 
@@ -117,7 +118,7 @@ final class RenameLook {
   }
 
   private static boolean isEmpty(FencedStore store, String path) {
-    try (UfsListing listing = store.list(path)) {
+    try (UfsListing listing = store.list(path, null)) {
       UfsListing.Page page;
       do {
         page = listing.next(store.deadline());
@@ -137,7 +138,7 @@ final class RenameLook {
                   look.intent().getStorePaths(0),
                   look.intent().getStorePaths(1),
                   StoreState.fingerprint(look.intent().getBefore(0)));
-      return look.done(Map.of(id(look), to));
+      return look.done(Map.of(id(look.intent()), to));
     } catch (UfsException e) {
       return look.refused(e);
     }
@@ -157,12 +158,13 @@ final class RenameLook {
     return !look.intent().getBefore(1).equals(StoreState.ABSENT);
   }
 
-  private static long id(IntentResolver.Look look) {
-    return InodeRow.id(row(look));
+  /** The inode that an intent renames. */
+  static long id(OpenIntent intent) {
+    return InodeRow.id(row(intent));
   }
 
-  private static byte[] row(IntentResolver.Look look) {
-    return look.effect().stream()
+  private static byte[] row(OpenIntent intent) {
+    return intent.getEffect().getRecordsList().stream()
         .filter(JournalRecord::hasRenameInode)
         .map(record -> record.getRenameInode().getRow().toByteArray())
         .findFirst()

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.mount.MountedFileSystems;
@@ -98,7 +99,8 @@ public final class StoreChangePlanner implements StoreAccess {
       boolean recursive,
       boolean unchecked,
       List<JournalRecord> records) {
-    return new DeleteChange(mounted, mount, target, recursive, unchecked, records);
+    return new DeleteChange(
+        mounted, mount, target, recursive, unchecked, mayStep(context), records);
   }
 
   @Override
@@ -109,7 +111,12 @@ public final class StoreChangePlanner implements StoreAccess {
       Resolution source,
       Resolution destination,
       RenameRecords records) {
-    return new RenameChange(mounted, from, to, source, destination, records, context.nowMillis());
+    return new RenameChange(
+        mounted, from, to, source, destination, records, context.nowMillis(), mayStep(context));
+  }
+
+  private static boolean mayStep(PlanContext context) {
+    return context.view().formatLevel() >= FormatVersion.INTENT_STEPS;
   }
 
   @Override

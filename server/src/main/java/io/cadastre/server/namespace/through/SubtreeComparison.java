@@ -15,12 +15,13 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * Compares a locked subtree with its store: finds the first entry that the store has and the
  * namespace does not know, or knows otherwise, and whether anything is missing in the store. Reads
  * each directory's listing once, joined with its rows in name order; memory grows with the depth
- * only. Used by one thread.
+ * only. It can run in parts, and holds no view between them. Used by one thread at a time.
  */
 final class SubtreeComparison {
   /**
@@ -31,53 +32,80 @@ final class SubtreeComparison {
    */
   record Result(String difference, boolean missing) {}
 
-  private final FencedStore store;
-  private final String namespacePath;
-  private final long deadlineNanos;
+  /** A directory on the way down. */
+  private static final class Level {
+    private final String storePath;
+    private final long id;
+    private boolean listed;
+
+    /** The last name that was compared or, once it is listed, descended into; null for none. */
+    private String last;
+
+    private Level(String storePath, long id) {
+      this.storePath = storePath;
+      this.id = id;
+    }
+  }
+
+  private final ArrayDeque<Level> levels = new ArrayDeque<>();
+
+  /** Of the deepest level. Stays open between calls: some stores sort a directory to list it. */
+  private UfsListing listing;
+
   private boolean missing;
+  private long entries;
 
-  /** A directory on the way down; its cursor walks the directories in it. */
-  private record Level(String storePath, RowCursor cursor) {}
+  SubtreeComparison(String storePath, long directoryId) {
+    levels.push(new Level(storePath, directoryId));
+  }
 
-  /**
-   * @param namespacePath for messages
-   * @param deadlineNanos when to give up with DEADLINE_EXCEEDED
-   */
-  SubtreeComparison(FencedStore store, String namespacePath, long deadlineNanos) {
-    this.store = store;
-    this.namespacePath = namespacePath;
-    this.deadlineNanos = deadlineNanos;
+  /** How many of the store's entries were compared. */
+  long entries() {
+    return entries;
   }
 
   /**
-   * Compares everything below a directory.
+   * Compares everything.
    *
+   * @param namespacePath for messages
    * @throws MetadataException STORE_UNAVAILABLE if the store cannot be read; DEADLINE_EXCEEDED
    */
-  Result compare(String storePath, long directoryId) {
-    ArrayDeque<Level> levels = new ArrayDeque<>();
+  Result compare(FencedStore store, String namespacePath, long deadlineNanos) {
+    try {
+      return advance(store, deadlineNanos)
+          .orElseThrow(
+              () ->
+                  new MetadataException(
+                          ErrorCode.DEADLINE_EXCEEDED,
+                          "The subtree is too large to compare with its store before the deadline;"
+                              + " use a longer timeout, or delete it in parts")
+                      .with("path", namespacePath));
+    } finally {
+      release();
+    }
+  }
+
+  /**
+   * Compares at least one page, and more until the time is over.
+   *
+   * @return empty if there is more to compare
+   * @throws MetadataException STORE_UNAVAILABLE if the store cannot be read; it can be called again
+   */
+  Optional<Result> advance(FencedStore store, long untilNanos) {
     try (AppliedView view = store.call().view()) {
-      try {
-        String difference = enter(view, storePath, directoryId, levels);
-        while (difference == null && !levels.isEmpty()) {
-          Level level = levels.peek();
-          if (!level.cursor().valid()) {
-            levels.pop().cursor().close();
-            continue;
-          }
-          byte[] row = level.cursor().value();
-          String name = KeyLayout.nameOf(level.cursor().key());
-          level.cursor().next();
-          if (InodeRow.isDirectory(row)) {
-            difference =
-                enter(view, UfsPath.child(level.storePath(), name), InodeRow.id(row), levels);
-          }
+      do {
+        String difference = comparePage(store, view, levels.peek());
+        if (difference != null) {
+          release();
+          return Optional.of(new Result(difference, missing));
         }
-        return new Result(difference, missing);
-      } finally {
-        levels.forEach(level -> level.cursor().close());
-      }
+        while (!levels.isEmpty() && levels.peek().listed) {
+          descendOrLeave(view, levels.peek());
+        }
+      } while (!levels.isEmpty() && System.nanoTime() - untilNanos < 0);
+      return levels.isEmpty() ? Optional.of(new Result(null, missing)) : Optional.empty();
     } catch (UfsException e) {
+      release();
       throw new MetadataException(
           ErrorCode.STORE_UNAVAILABLE,
           "The subtree cannot be compared with its store: " + e.getMessage(),
@@ -85,59 +113,91 @@ final class SubtreeComparison {
     }
   }
 
-  private String enter(
-      AppliedView view, String storePath, long directoryId, ArrayDeque<Level> levels) {
-    try (UfsListing listing = store.list(storePath);
-        RowCursor rows = view.children(directoryId)) {
-      String difference = join(listing, rows, storePath);
-      if (difference != null) {
-        return difference;
+  /** Closes the listing that is open. The comparison can continue afterwards. */
+  void release() {
+    if (listing != null) {
+      listing.close();
+      listing = null;
+    }
+  }
+
+  private void descendOrLeave(AppliedView view, Level level) {
+    try (RowCursor rows = rowsAfterLast(view, level)) {
+      while (rows.valid() && !InodeRow.isDirectory(rows.value())) {
+        rows.next();
       }
+      if (rows.valid()) {
+        level.last = KeyLayout.nameOf(rows.key());
+        levels.push(
+            new Level(UfsPath.child(level.storePath, level.last), InodeRow.id(rows.value())));
+      } else {
+        levels.pop();
+      }
+    }
+  }
+
+  private static RowCursor rowsAfterLast(AppliedView view, Level level) {
+    RowCursor rows = view.children(level.id);
+    if (level.last != null) {
+      rows.seek(KeyLayout.child(level.id, level.last));
+      if (rows.valid() && KeyLayout.nameOf(rows.key()).equals(level.last)) {
+        rows.next();
+      }
+    }
+    return rows;
+  }
+
+  /** Returns the first difference; null if there is none. */
+  private String comparePage(FencedStore store, AppliedView view, Level level) {
+    UfsListing.Page page;
+    try {
+      if (listing == null) {
+        listing = store.list(level.storePath, level.last);
+      }
+      page = listing.next(store.deadline());
     } catch (UfsException e) {
       if (e.kind() != Kind.ABSENT) {
         throw e;
       }
+      release();
       missing = true;
+      levels.pop();
       return null;
     }
-    levels.push(new Level(storePath, view.children(directoryId)));
-    return null;
+    if (!page.unreadable().isEmpty()) {
+      return UfsPath.child(level.storePath, page.unreadable().get(0).name()) + " cannot be read";
+    }
+    try (RowCursor rows = rowsAfterLast(view, level)) {
+      String difference = join(store, page, rows, level);
+      if (difference == null && page.last()) {
+        release();
+        missing |= rows.valid();
+        level.listed = true;
+        level.last = null;
+      }
+      return difference;
+    }
   }
 
-  private String join(UfsListing listing, RowCursor rows, String storePath) {
-    String last = null;
-    while (true) {
-      if (System.nanoTime() - deadlineNanos >= 0) {
-        throw new MetadataException(
-                ErrorCode.DEADLINE_EXCEEDED,
-                "The subtree is too large to compare with its store before the deadline; use a"
-                    + " longer timeout, or delete it in parts")
-            .with("path", namespacePath);
+  private String join(FencedStore store, UfsListing.Page page, RowCursor rows, Level level) {
+    for (UfsStatus entry : page.entries()) {
+      String name = entry.name();
+      if (level.last != null && NamespacePath.compareNames(level.last, name) >= 0) {
+        throw new UfsException(
+            Kind.UNKNOWN, "the store's listing is not in order: " + level.storePath);
       }
-      UfsListing.Page page = listing.next(store.deadline());
-      if (!page.unreadable().isEmpty()) {
-        return UfsPath.child(storePath, page.unreadable().get(0).name()) + " cannot be read";
+      skipMissing(rows, name);
+      if (!rows.valid() || !KeyLayout.nameOf(rows.key()).equals(name)) {
+        return UfsPath.child(level.storePath, name) + " is not in the namespace";
       }
-      for (UfsStatus entry : page.entries()) {
-        if (last != null && NamespacePath.compareNames(last, entry.name()) >= 0) {
-          throw new UfsException(Kind.UNKNOWN, "the store's listing is not in order: " + storePath);
-        }
-        last = entry.name();
-        skipMissing(rows, last);
-        String path = UfsPath.child(storePath, last);
-        if (!rows.valid() || !KeyLayout.nameOf(rows.key()).equals(last)) {
-          return path + " is not in the namespace";
-        }
-        if (!same(InodeRow.body(rows.value()), entry)) {
-          return path + " has changed";
-        }
-        rows.next();
+      if (!same(store, InodeRow.body(rows.value()), entry)) {
+        return UfsPath.child(level.storePath, name) + " has changed";
       }
-      if (page.last()) {
-        missing |= rows.valid();
-        return null;
-      }
+      rows.next();
+      level.last = name;
+      entries++;
     }
+    return null;
   }
 
   private void skipMissing(RowCursor rows, String name) {
@@ -147,7 +207,7 @@ final class SubtreeComparison {
     }
   }
 
-  private boolean same(InodeBody known, UfsStatus entry) {
+  private static boolean same(FencedStore store, InodeBody known, UfsStatus entry) {
     InodeKind kind =
         entry.isDirectory()
             ? InodeKind.DIRECTORY

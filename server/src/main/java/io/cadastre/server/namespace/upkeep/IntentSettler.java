@@ -12,6 +12,8 @@ import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.transaction.IntentJournal;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.StepRunner;
+import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreExecutor;
 import io.cadastre.server.transaction.UnsettledIntent;
@@ -25,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * of this one, and journals it; until then their paths stay locked. "Done" is believed at once.
  * Everything else only when no request can be on its way to the store any more: its time is over,
  * and none of this process is stuck in the store.
+ *
+ * <p>It also resumes the changes that run in steps, after a failover or a pause.
  */
 public final class IntentSettler implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(IntentSettler.class);
@@ -71,11 +75,20 @@ public final class IntentSettler implements LeaderTask {
 
   private void settle(Leadership leadership, UnsettledIntent unsettled) {
     try {
-      ask(leadership, unsettled);
+      if (unsettled.stepped().isPresent()) {
+        unsettled.runner().orElseGet(() -> resume(leadership, unsettled)).step();
+      } else {
+        ask(leadership, unsettled);
+      }
     } catch (RuntimeException | Error e) {
       LOG.error("Cannot resolve an intent because of an internal error: {}", unsettled.intent(), e);
       unsettled.again("internal error, see the master's log");
     }
+  }
+
+  private StepRunner resume(Leadership leadership, UnsettledIntent unsettled) {
+    Steps steps = resolver.resume(unsettled.stepped().orElseThrow());
+    return new StepRunner(leadership, unsettled, steps, User.ADMINISTRATION, stores, journal);
   }
 
   private void ask(Leadership leadership, UnsettledIntent unsettled) {

@@ -58,7 +58,7 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
         evictedUpTo > 0 && evicted.test(StoredAnswers.parse(rows.value()).getUser())
             ? evictedUpTo
             : 0;
-    for (; rows.valid() && isOld(rows, client, watermark, upTo); rows.next()) {
+    for (; rows.valid() && isOld(rows, client, upTo); rows.next()) {
       below = Math.max(below, KeyLayout.sequenceOf(rows.key()) + 1);
       count++;
     }
@@ -71,15 +71,15 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
     }
   }
 
-  private boolean isOld(RowCursor rows, long client, long watermark, long upTo) {
+  private boolean isOld(RowCursor rows, long client, long upTo) {
     byte[] key = rows.key();
     if (KeyLayout.clientOf(key) != client || KeyLayout.sequenceOf(key) == KeyLayout.WATERMARK) {
       return false;
     }
     OperationAnswer answer = StoredAnswers.parse(rows.value());
-    return answer.getSequence() < watermark
-        || answer.getMintedMillis() < oldestMillis
-        || answer.getStateIndex() <= upTo;
+    // A row below the watermark is that of a change which has outlasted the client's later calls.
+    // Its caller may not have the answer yet.
+    return answer.getMintedMillis() < oldestMillis || answer.getStateIndex() <= upTo;
   }
 
   /** The sequence below which a client's ids are refused; 0 if there is none. */

@@ -9,10 +9,10 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.OpenIntents;
+import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,12 +83,10 @@ public final class InvalidationWriter {
 
   /** Whether this cluster has an open intent on a directory above one of the changes. */
   private boolean isUnderWay(List<StoreChanged> changes) {
-    try (AppliedView view = leadership.view();
-        RowCursor rows = view.scan(Family.INTENTS, new byte[0], null)) {
-      for (; rows.valid(); rows.next()) {
-        OpenIntent intent = OpenIntent.parseFrom(rows.value());
+    try (AppliedView view = leadership.view()) {
+      for (OpenIntent intent : OpenIntents.stored(view)) {
         PutMount mount = view.storedMount(intent.getMountId());
-        if (!mount.getPlaceRealm().isEmpty()) {
+        if (!mount.getPlaceRealm().isEmpty() && !isLengthy(intent)) {
           StorePlace root = new StorePlace(mount.getPlaceRealm(), mount.getPlacePath());
           for (String path : intent.getStorePathsList()) {
             StorePlace at = root.resolve(path);
@@ -99,9 +97,16 @@ public final class InvalidationWriter {
         }
       }
       return false;
-    } catch (InvalidProtocolBufferException e) {
-      throw corrupt(e);
     }
+  }
+
+  /** Such a change invalidates its paths when it ends, so the mount's events need not wait. */
+  private boolean isLengthy(OpenIntent intent) {
+    return leadership
+        .intents()
+        .stepped(intent.getClient(), intent.getSequence())
+        .filter(SteppedIntent::isLengthy)
+        .isPresent();
   }
 
   private static boolean isBelow(StoreChanged change, StorePlace at) {

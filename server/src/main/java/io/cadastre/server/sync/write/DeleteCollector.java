@@ -13,7 +13,9 @@ import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.SteppedIntent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -146,6 +148,7 @@ public final class DeleteCollector implements AutoCloseable {
         discard();
         return;
       }
+      dropOwnChanges();
       writeAnnounced();
       if (deletes.isEmpty()) {
         return;
@@ -157,6 +160,17 @@ public final class DeleteCollector implements AutoCloseable {
     }
     deletes.forEach(0, writer::write);
     deletes.truncate(0);
+  }
+
+  /** What a rename or delete of this cluster removes from the store must not trip the guard. */
+  private void dropOwnChanges() throws InterruptedException {
+    OpenIntents intents = context.leadership().intents();
+    if (intents.stepped().stream().anyMatch(SteppedIntent::isLengthy)) {
+      deletes.removeIf(
+          0,
+          delete -> intents.lengthyHolder(LockRequest.forWrite(delete.path())).isPresent(),
+          this::drop);
+    }
   }
 
   /**
@@ -213,10 +227,15 @@ public final class DeleteCollector implements AutoCloseable {
   private boolean tripped() throws InterruptedException {
     try (AppliedView view = context.leadership().view()) {
       long limit = context.settings().guardCount();
+      PlaceCheck places = new PlaceCheck(context);
       deletes.forEach(
           0,
-          delete ->
-              entries += 1 + EntryCounter.below(view, delete.decision().inodeId(), Long.MAX_VALUE));
+          delete -> {
+            // The cluster may have renamed or deleted the directory since it was listed.
+            if (places.isInPlace(view, delete)) {
+              entries += 1 + EntryCounter.below(view, delete.decision().inodeId(), Long.MAX_VALUE);
+            }
+          });
       if (entries <= limit) {
         return false;
       }

@@ -242,14 +242,18 @@ class UnknownOutcomeTest {
   @Test
   void aDeleteThatTheStoreDoesNotLetUsSettleIsGivenUp() {
     mount.file("/data/denied/tree/below/file", 1);
+    mount
+        .store
+        .faults()
+        .on(StoreOperation.DELETE_RECURSIVE)
+        .run(() -> mount.store.faults().on(StoreOperation.LIST).fail(Kind.DENIED));
     mount.store.faults().on(StoreOperation.DELETE_RECURSIVE).times(1).fail(Kind.UNKNOWN);
-    mount.store.faults().on(StoreOperation.LIST).fail(Kind.DENIED);
-    DeleteOptions unchecked = DeleteOptions.DEFAULT.withRecursive(true).withUnchecked(true);
-    assertThat(code(() -> mount.client.withRetries(false).delete("/data/denied/tree", unchecked)))
+    DeleteOptions recursive = DeleteOptions.DEFAULT.withRecursive(true);
+    assertThat(code(() -> mount.client.withRetries(false).delete("/data/denied/tree", recursive)))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     mount.store.faults().clear();
     // Nothing is locked any more.
-    mount.client.delete("/data/denied", unchecked);
+    mount.client.delete("/data/denied", recursive);
     mount.assertAgree();
   }
 

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -230,10 +231,17 @@ final class MemoryBucket {
     }
     String upload = request.query().get("uploadId");
     if (upload != null) {
+      if (!uploads.containsKey(upload)) {
+        return Answer.error(404, "NoSuchUpload");
+      }
+      String[] range = request.headers().get("x-amz-copy-source-range").split("[=-]", -1);
       uploads
           .get(upload)
           .parts()
-          .put(Integer.parseInt(request.query().get("partNumber")), from.bytes());
+          .put(
+              Integer.parseInt(request.query().get("partNumber")),
+              Arrays.copyOfRange(
+                  from.bytes(), Integer.parseInt(range[1]), Integer.parseInt(range[2]) + 1));
       return copied("CopyPartResult", from.etag());
     }
     if (isTaken(request)) {

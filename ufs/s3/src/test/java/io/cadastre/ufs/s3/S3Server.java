@@ -78,6 +78,31 @@ public final class S3Server implements AutoCloseable {
     objects.write(BUCKET, key, size);
   }
 
+  /** Makes an object with these bytes, without a request. */
+  public void write(String key, byte[] bytes) {
+    objects.write(BUCKET, key, bytes);
+  }
+
+  /** The objects whose keys begin like this, by the rest of their keys. */
+  public Map<String, byte[]> contents(String prefix) {
+    return objects.contents(BUCKET, prefix);
+  }
+
+  /** Lets so many objects be copied or deleted, and makes later requests wait; -1 releases them. */
+  public void holdAfter(long changes) {
+    objects.holdAfter(changes);
+  }
+
+  /** Whether the changes that {@link #holdAfter} allowed have happened. */
+  public boolean isHolding() {
+    return objects.isHolding();
+  }
+
+  /** Removes all objects, without a request. */
+  public void clear() {
+    objects.make(BUCKET);
+  }
+
   /** Options that lead to an endpoint, with the right key. */
   static Map<String, String> options(URI endpoint) {
     Map<String, String> options = new HashMap<>();

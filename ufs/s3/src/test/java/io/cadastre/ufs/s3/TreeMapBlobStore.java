@@ -68,6 +68,9 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   private final Map<String, Map<String, String>> uploadMetadata = new HashMap<>();
   private int lastUpload;
 
+  /** Copies and deletes that may still happen before the next ones wait; negative for all. */
+  private long changesLeft = -1;
+
   /** An object. */
   record StoredObject(byte[] bytes, String etag, Instant modified, Map<String, String> metadata) {
     static StoredObject of(byte[] bytes, Map<String, String> metadata) {
@@ -118,6 +121,43 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   }
 
   // What tests do behind the store's back.
+
+  /** Lets so many objects be copied or deleted, and makes later requests wait; -1 releases them. */
+  synchronized void holdAfter(long changes) {
+    changesLeft = changes;
+    notifyAll();
+  }
+
+  synchronized boolean isHolding() {
+    return changesLeft == 0;
+  }
+
+  private synchronized void awaitTurn() {
+    try {
+      while (changesLeft == 0) {
+        wait();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+    changesLeft -= changesLeft > 0 ? 1 : 0;
+  }
+
+  synchronized void write(String bucket, String key, byte[] bytes) {
+    bucket(bucket).put(key, StoredObject.of(bytes, Map.of()));
+  }
+
+  /** The objects whose keys begin like this, by the rest of their keys. */
+  synchronized Map<String, byte[]> contents(String bucket, String prefix) {
+    Map<String, byte[]> contents = new HashMap<>();
+    bucket(bucket).tailMap(prefix).entrySet().stream()
+        .takeWhile(entry -> entry.getKey().startsWith(prefix))
+        .forEach(
+            entry ->
+                contents.put(entry.getKey().substring(prefix.length()), entry.getValue().bytes()));
+    return contents;
+  }
 
   synchronized void make(String bucket) {
     buckets.put(bucket, new TreeMap<>(order));
@@ -283,6 +323,7 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
 
   @Override
   public synchronized CopyObjectResponse copyBlob(CopyObjectRequest request) {
+    awaitTurn();
     StoredObject source = object(request.sourceBucket(), request.sourceKey());
     check(request.sourceBucket(), request.sourceKey(), request.copySourceIfMatch(), null);
     check(request.destinationBucket(), request.destinationKey(), null, request.ifNoneMatch());
@@ -330,6 +371,7 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
 
   @Override
   public synchronized DeleteObjectResponse removeBlob(DeleteObjectRequest request) {
+    awaitTurn();
     if (request.ifMatch() != null) {
       object(request.bucket(), request.key());
       check(request.bucket(), request.key(), request.ifMatch(), null);

@@ -16,6 +16,7 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -556,6 +558,30 @@ public abstract class AbstractUnderFileSystemTest {
     store.deleteRecursive("t2", soon());
     assertThat(names("")).isEmpty();
     assertFails(Kind.ABSENT, () -> store.deleteRecursive("t", soon()));
+  }
+
+  @Test
+  void aDeleteInStepsOfOneRequestEnds() {
+    directory("t");
+    directory("t/a");
+    file("t/a/f");
+    file("t/x");
+    file("t2");
+    UfsStep.Result result = new UfsStep.Result(false, "", 0, 0, 0);
+    for (int steps = 0; !result.finished(); steps++) {
+      assertThat(steps).isLessThan(10);
+      AtomicBoolean first = new AtomicBoolean(true);
+      UfsStep step =
+          new UfsStep(
+              UfsStep.Action.DELETE,
+              "t",
+              "",
+              result.position(),
+              false,
+              () -> first.getAndSet(false));
+      result = store.step(step, soon());
+    }
+    assertThat(names("")).containsExactly("t2");
   }
 
   @Test

@@ -1,0 +1,150 @@
+package io.cadastre.server.namespace.through;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.record.proto.IntentProgress;
+import io.cadastre.journal.record.proto.IntentProgress.Phase;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.StoreCall;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsStep;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A recursive delete in steps. Unless it is unchecked, it first compares the subtree with the
+ * store, which must hold nothing that the namespace does not know. After an interruption it
+ * compares what is left again, because other programs may have written there in the meantime.
+ *
+ * <p>A small delete compares and deletes in one step, and journals no progress.
+ */
+final class DeleteSteps extends SubtreeSteps {
+  /** Null before the first step and after an interruption. */
+  private SubtreeComparison comparison;
+
+  private boolean compared;
+
+  /** Whether the last step only compared again what was compared before. */
+  private boolean comparingAgain;
+
+  DeleteSteps(MountedFileSystems mounted, IntentProgress from) {
+    super(mounted, from);
+  }
+
+  @Override
+  Outcome advance(FencedStore store) {
+    if (!compared && !intent().getUnchecked()) {
+      Optional<Outcome> instead = compare(store);
+      if (instead.isPresent()) {
+        return instead.get();
+      }
+    }
+    comparingAgain = false;
+    if (progress.getPhase() == Phase.CHECKING && isLengthy()) {
+      enter(Phase.DELETING);
+      return new Continue();
+    }
+    return delete(store);
+  }
+
+  /** Empty once the delete may proceed. */
+  private Optional<Outcome> compare(FencedStore store) {
+    if (comparison == null) {
+      comparison =
+          new SubtreeComparison(intent().getStorePaths(0), DeleteLook.directoryId(intent()));
+    }
+    boolean nothingSaved = progress.getPhase() == Phase.CHECKING && progress.getEntries() == 0;
+    long before = comparison.entries();
+    Optional<SubtreeComparison.Result> result = comparison.advance(store, store.endOfStep());
+    comparingAgain = touched;
+    if (progress.getPhase() == Phase.CHECKING) {
+      progress.setEntries(progress.getEntries() + comparison.entries() - before);
+    } else {
+      progress.setComparedAgain(progress.getComparedAgain() + comparison.entries() - before);
+    }
+    if (result.isEmpty()) {
+      return Optional.of(new Continue());
+    }
+    compared = true;
+    String difference = result.get().difference();
+    if (difference != null) {
+      return Optional.of(
+          !touched
+              ? undone(store.call(), DeleteChange.outOfSync(difference, intent().getPaths(0)))
+              : giveUp(store.call(), "the store has changed: " + difference));
+    }
+    if (touched && nothingSaved && !result.get().missing()) {
+      // The first step has done nothing. The caller decides whether to try a failing store again.
+      return Optional.of(
+          new Failed(
+              List.of(),
+              new MetadataException(
+                  ErrorCode.STORE_UNAVAILABLE, "The store did not apply the change")));
+    }
+    return Optional.empty();
+  }
+
+  private Outcome delete(FencedStore store) {
+    if (progress.getPhase() == Phase.CHECKING) {
+      progress.setEntries(0);
+    }
+    try {
+      if (step(store, UfsStep.Action.DELETE)) {
+        return done(store, Map.of());
+      }
+    } catch (UfsException e) {
+      if (e.kind() != UfsException.Kind.ABSENT) {
+        throw e;
+      }
+      return done(store, Map.of());
+    }
+    touched = true;
+    progress.setPhase(Phase.DELETING);
+    return new Continue();
+  }
+
+  @Override
+  boolean isProgress() {
+    return !comparingAgain;
+  }
+
+  @Override
+  Optional<Outcome> sourceIsGone(FencedStore store) {
+    return Optional.of(done(store, Map.of()));
+  }
+
+  @Override
+  Optional<Outcome> resume(FencedStore store, StoreLookup source) {
+    if (!touched) {
+      return Optional.empty();
+    }
+    release();
+    comparison = null;
+    compared = false;
+    boolean same =
+        source instanceof StoreLookup.Present present
+            && StoreState.matches(intent().getBefore(0), present.status(), store.raw());
+    return same
+        ? Optional.empty()
+        : Optional.of(giveUp(store.call(), "another entry has replaced the directory"));
+  }
+
+  @Override
+  boolean isCancellable() {
+    return true;
+  }
+
+  @Override
+  Outcome stop(StoreCall call, MetadataException error) {
+    return touched ? giveUp(call, error.getMessage()) : undone(call, error);
+  }
+
+  @Override
+  public void release() {
+    if (comparison != null) {
+      comparison.release();
+    }
+  }
+}

@@ -1,0 +1,330 @@
+package io.cadastre.server.namespace.through;
+
+import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.IntentProgress;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.ChangedPlaces;
+import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.OpenIntents;
+import io.cadastre.server.transaction.SteppedIntent;
+import io.cadastre.server.transaction.Steps;
+import io.cadastre.server.transaction.StoreCall;
+import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a delete and a rename in steps have in common: how they react to a failed step, a failover
+ * and a cancellation.
+ *
+ * <p>After a failure or a failover, nothing is sent until no earlier request can reach the store.
+ * So a late request never overtakes a later step, and never arrives after the locks are freed. Then
+ *
+ * <ul>
+ *   <li>a store that does not respond is waited for, until somebody cancels the change;
+ *   <li>a refusal stops the change;
+ *   <li>any other failure is retried, and stops the change if it lasts for ten store deadlines.
+ * </ul>
+ *
+ * <p>Used by one thread at a time.
+ */
+abstract class SubtreeSteps implements Steps {
+  private static final Logger LOG = LoggerFactory.getLogger(SubtreeSteps.class);
+
+  /** A longer position is not journaled; a new leader then resumes from an earlier one. */
+  private static final int MAX_POSITION_CHARS = 16 << 10;
+
+  private final MountedFileSystems mounted;
+
+  /** What is journaled after the step. */
+  final IntentProgress.Builder progress;
+
+  /** Whether the store may differ from what it was before the change. */
+  boolean touched;
+
+  private SteppedIntent stepped;
+  private String position;
+  private boolean repeated;
+  private boolean interrupted;
+
+  /** Of the last step, if it failed. */
+  private MetadataException failure;
+
+  private boolean refused;
+
+  /** Since when steps have failed although the store responds. */
+  private long failingSinceNanos;
+
+  SubtreeSteps(MountedFileSystems mounted, IntentProgress from) {
+    this.mounted = mounted;
+    this.progress = from.toBuilder();
+    this.position = from.getPosition();
+  }
+
+  /** Runs the next step of the current phase. */
+  abstract Outcome advance(FencedStore store);
+
+  /** Ends the change because of this error, or starts to undo it. No I/O. */
+  abstract Outcome stop(StoreCall call, MetadataException error);
+
+  /** Whether a cancellation stops the change in its current phase. */
+  abstract boolean isCancellable();
+
+  /** The outcome if the source no longer exists after an interruption; empty to continue. */
+  abstract Optional<Outcome> sourceIsGone(FencedStore store);
+
+  /** Called before the first step after an interruption; an outcome replaces that step. */
+  abstract Optional<Outcome> resume(FencedStore store, StoreLookup source);
+
+  final OpenIntent intent() {
+    return stepped.intent();
+  }
+
+  final boolean isLengthy() {
+    return stepped.isLengthy();
+  }
+
+  @Override
+  public final IntentProgress progress() {
+    if (position.length() <= MAX_POSITION_CHARS) {
+      progress.setPosition(position);
+    }
+    return progress.build();
+  }
+
+  @Override
+  public final Outcome next(Leadership leadership, SteppedIntent running) {
+    if (stepped == null) {
+      stepped = running;
+      interrupted = running.isInherited();
+      touched = running.isInherited();
+    }
+    StoreCall call = new StoreCall(leadership, mounted.deadline().atNanos());
+    Optional<MountPoint> mount;
+    String cancelledBy;
+    try (AppliedView view = call.view()) {
+      mount = view.mounts().byId(intent().getMountId());
+      cancelledBy = OpenIntents.cancelledBy(view, intent());
+    }
+    if (mount.isEmpty()) {
+      return giveUp(call, "its mount no longer exists");
+    }
+    try {
+      return attempt(mount.get(), call, cancelledBy);
+    } catch (OutcomeUnknownException e) {
+      touched = true;
+      stepped.mayArriveUntil(e.mayArriveUntilNanos());
+      return failed(
+          call,
+          e.getCause() instanceof UfsException cause ? error(cause) : asError(e),
+          cancelledBy);
+    } catch (UfsException e) {
+      return failed(call, error(e), cancelledBy);
+    } catch (MetadataException e) {
+      return failed(call, e, cancelledBy);
+    } catch (RuntimeException | Error e) {
+      LOG.error("A step of a store change failed with an internal error: {}", intent(), e);
+      touched = true;
+      stepped.mayArriveUntil(mounted.deadline().atNanos());
+      return failed(call, asError(e), cancelledBy);
+    }
+  }
+
+  private static MetadataException asError(Throwable e) {
+    return new MetadataException(ErrorCode.STORE_UNAVAILABLE, String.valueOf(e.getMessage()), e);
+  }
+
+  /** A failure of the store, as the caller sees it. */
+  MetadataException error(UfsException e) {
+    return FencedStore.error(e);
+  }
+
+  private Outcome attempt(MountPoint mount, StoreCall call, String cancelledBy) {
+    FencedStore store = new FencedStore(mounted, mount, call);
+    if (interrupted) {
+      boolean quiet = isQuiet() && mounted.of(mount).stuck().getAsInt() == 0;
+      Optional<Outcome> instead = recover(store, quiet, cancelledBy);
+      if (instead.isPresent()) {
+        return instead.get();
+      }
+    }
+    if (!cancelledBy.isEmpty() && isCancellable()) {
+      return stopNow(call, cancelled(cancelledBy));
+    }
+    Outcome outcome = advance(store);
+    if (isProgress()) {
+      failure = null;
+    }
+    return outcome;
+  }
+
+  /** Whether the last step has come closer to the end, and has not just repeated earlier work. */
+  boolean isProgress() {
+    return true;
+  }
+
+  private boolean isQuiet() {
+    return System.nanoTime() - stepped.quietNanos() >= 0;
+  }
+
+  /** Empty if the steps can continue. */
+  private Optional<Outcome> recover(FencedStore store, boolean quiet, String cancelledBy) {
+    StoreLookup source = store.status(intent().getStorePaths(0));
+    Optional<Outcome> done =
+        source instanceof StoreLookup.Absent ? sourceIsGone(store) : Optional.empty();
+    if (done.isPresent()) {
+      return done;
+    }
+    if (!quiet) {
+      return Optional.of(
+          new Pause(
+              failure == null
+                  ? "an earlier leader's requests may still reach the store"
+                  : failure.getMessage()));
+    }
+    if (refused) {
+      return Optional.of(stopNow(store.call(), failure));
+    }
+    if (source instanceof StoreLookup.Unknown unknown) {
+      failingSinceNanos = System.nanoTime();
+      if (isRefusal(unknown.cause())) {
+        return Optional.of(stopNow(store.call(), FencedStore.error(unknown.cause())));
+      }
+      return Optional.of(
+          cancelledBy.isEmpty()
+              ? new Pause(unknown.reason())
+              : stopNow(store.call(), cancelled(cancelledBy)));
+    }
+    long patienceNanos = IntentResolver.PATIENCE_REQUESTS * mounted.deadline().remainingNanos();
+    if (failure != null && System.nanoTime() - failingSinceNanos > patienceNanos) {
+      return Optional.of(stopNow(store.call(), failure));
+    }
+    interrupted = false;
+    repeated = true;
+    return resume(store, source);
+  }
+
+  /** The mount's root may come back, and nothing can be undone without it. */
+  private static boolean isRefusal(Throwable cause) {
+    return cause instanceof UfsException e
+        && !e.retryable()
+        && e.kind() != UfsException.Kind.ROOT_CHANGED;
+  }
+
+  private Outcome failed(StoreCall call, MetadataException error, String cancelledBy) {
+    if (!touched && !isLengthy()) {
+      return new Failed(List.of(), error);
+    }
+    if (interrupted && isQuiet() && !cancelledBy.isEmpty()) {
+      // Not even the recovery works: the store cannot be opened, for example.
+      return stopNow(call, cancelled(cancelledBy));
+    }
+    if (failure == null) {
+      failingSinceNanos = System.nanoTime();
+      LOG.warn(
+          "A step of a store change failed; its paths stay locked: {} {}: {}",
+          intent().getKind(),
+          intent().getPathsList(),
+          error.getMessage());
+    }
+    failure = error;
+    refused = isRefusal(error.getCause()) || error.code().fault() == ErrorCode.Fault.CALLER;
+    interrupted = true;
+    return new Pause(error.getMessage());
+  }
+
+  private Outcome stopNow(StoreCall call, MetadataException error) {
+    failure = null;
+    refused = false;
+    // After this much work, a client must not start again by itself.
+    return stop(
+        call,
+        error.advice().outcome() == RetryAdvice.Outcome.FAILED
+            ? error
+            : new MetadataException(ErrorCode.STORE_REFUSED, error.getMessage(), error));
+  }
+
+  private static MetadataException cancelled(String user) {
+    return new MetadataException(ErrorCode.CANCELLED, "Cancelled by " + user);
+  }
+
+  /** Runs one step in the store, and counts its work. Returns whether the action is finished. */
+  final boolean step(FencedStore store, UfsStep.Action action) {
+    UfsStep.Result result =
+        store.step(
+            action,
+            intent().getStorePaths(0),
+            stepped.isRename() ? intent().getStorePaths(1) : "",
+            position,
+            repeated);
+    position = result.position();
+    progress
+        .setEntries(progress.getEntries() + result.entries())
+        .setCopiedBytes(progress.getCopiedBytes() + result.bytes())
+        .setKept(progress.getKept() + result.kept());
+    return result.finished();
+  }
+
+  final void enter(IntentProgress.Phase phase) {
+    progress.setPhase(phase).setEntries(0);
+  }
+
+  /** The effect, with what the store says of these inodes. */
+  final Outcome done(FencedStore store, Map<Long, UfsStatus> statuses) {
+    List<JournalRecord> effect = intent().getEffect().getRecordsList();
+    List<JournalRecord> records =
+        StoreRows.refreshed(effect, statuses, store.raw().supportsOwnership());
+    if (isLengthy() || stepped.isInherited() || progress.getKept() > 0) {
+      try (AppliedView view = store.call().view()) {
+        records.addAll(Invalidations.afterSteps(view, effect));
+      }
+    }
+    return new Done(records);
+  }
+
+  /** Ends a change that has left the store's entries as they were. */
+  final Outcome undone(StoreCall call, MetadataException error) {
+    return new Failed(touched ? invalidations(call) : List.of(), error);
+  }
+
+  /** Ends a change of which the store may keep a part. */
+  final Outcome giveUp(StoreCall call, String reason) {
+    LOG.warn(
+        "Abandoned a store change; its paths will be synced on the next access: {} {}: {}",
+        intent().getKind(),
+        intent().getPathsList(),
+        reason);
+    return new Failed(
+        invalidations(call),
+        new MetadataException(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "The store may have applied all or part of the change; check the path before you"
+                    + " retry")
+            .with(ErrorInfos.GIVEN_UP, reason));
+  }
+
+  private List<JournalRecord> invalidations(StoreCall call) {
+    List<JournalRecord> effect = intent().getEffect().getRecordsList();
+    try (AppliedView view = call.view()) {
+      List<JournalRecord> records = new ArrayList<>(Invalidations.ofGivenUp(view, effect));
+      records.addAll(ChangedPlaces.ofGivenUp(effect));
+      return records;
+    }
+  }
+}

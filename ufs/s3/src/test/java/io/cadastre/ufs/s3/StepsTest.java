@@ -1,0 +1,220 @@
+package io.cadastre.ufs.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.cadastre.ufs.s3.MemoryBucket.Answer;
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsStep;
+import io.cadastre.ufs.spi.UfsStep.Action;
+import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Renames and deletes in steps of a few requests, which are resumed, repeated and undone. */
+class StepsTest {
+  private static final List<String> NAMES =
+      List.of(
+          "", "a b", "a+b/", "a+b/c", "line\nbreak", "x\u0001", "\uD83D\uDE00/1", "\uD83D\uDE00/2");
+
+  private final MemoryS3 s3 = new MemoryS3(new MemoryBucket(true, 404));
+  private final MemoryBucket bucket = s3.bucket;
+  private UnderFileSystem store = s3.open("", Map.of());
+  private String position = "";
+  private boolean repeated;
+  private long kept;
+
+  @AfterEach
+  void stop() {
+    store.close();
+    s3.close();
+  }
+
+  private UfsStep.Result step(Action action, int requests) {
+    AtomicInteger left = new AtomicInteger(requests);
+    String destination = action == Action.DELETE ? "" : "to";
+    UfsStep.Result result =
+        store.step(
+            new UfsStep(
+                action, "from", destination, position, repeated, () -> left.getAndDecrement() > 0),
+            StoreDeadline.afterMillis(60_000));
+    position = result.position();
+    kept += result.kept();
+    return result;
+  }
+
+  /** Returns the number of steps. */
+  private int finish(Action action, int requests) {
+    int steps = 1;
+    while (!step(action, requests).finished()) {
+      assertThat(steps++).isLessThan(100);
+    }
+    return steps;
+  }
+
+  private Map<String, String> below(String directory) {
+    Map<String, String> objects = new TreeMap<>();
+    bucket
+        .contents(directory + "/")
+        .forEach((key, text) -> objects.put(key.substring(directory.length() + 1), text));
+    return objects;
+  }
+
+  private Map<String, String> fill() {
+    NAMES.forEach(name -> bucket.write("from/" + name, name.endsWith("/") ? "" : name));
+    return below("from");
+  }
+
+  @Test
+  void everyStepCanBeRepeatedFromItsPosition() {
+    Map<String, String> objects = fill();
+    finish(Action.PREPARE, 1);
+    repeated = true;
+
+    for (Action action : List.of(Action.COPY, Action.DELETE_ORIGINALS)) {
+      for (boolean finished = false; !finished; ) {
+        String saved = position;
+        step(action, 1);
+        position = saved;
+        finished = step(action, 2).finished();
+        assertThat(below(action == Action.COPY ? "from" : "to")).isEqualTo(objects);
+      }
+    }
+
+    assertThat(below("from")).isEmpty();
+    assertThat(kept).isZero();
+  }
+
+  @Test
+  void aStepThatMayNotProceedChangesNothing() {
+    Map<String, String> objects = fill();
+    for (Action action : List.of(Action.COPY, Action.DELETE)) {
+      assertThat(step(action, 0).finished()).isFalse();
+    }
+    assertThat(below("from")).isEqualTo(objects);
+    assertThat(below("to")).isEmpty();
+  }
+
+  @Test
+  void aDeleteTakesAPageInAStepAndTheMarkerLast() {
+    bucket.write("from/", "");
+    for (int i = 0; i < 2_500; i++) {
+      bucket.write("from/" + i, "x");
+    }
+
+    assertThat(step(Action.DELETE, 1).entries()).isEqualTo(999);
+    assertThat(below("from")).hasSize(1_502).containsKey("");
+    finish(Action.DELETE, 1);
+
+    assertThat(below("from")).isEmpty();
+  }
+
+  @Test
+  void aDeleteThatIsPartlyDeniedIsNotWorthRepeating() {
+    fill();
+    bucket.keep("from/a b");
+
+    UfsException failure = catchThrowableOfType(UfsException.class, () -> step(Action.DELETE, 9));
+
+    assertThat(failure.kind()).isEqualTo(Kind.UNKNOWN);
+    assertThat(failure.retryable()).isFalse();
+  }
+
+  @Test
+  void whatOthersWriteAfterTheCopyIsNotDeleted() {
+    fill();
+    finish(Action.COPY, 9);
+    bucket.write("from/a b", "new");
+    bucket.write("from/added", "added");
+
+    finish(Action.DELETE_ORIGINALS, 9);
+
+    assertThat(below("from")).isEqualTo(Map.of("a b", "new", "added", "added"));
+    assertThat(kept).isEqualTo(2);
+  }
+
+  @Test
+  void undoingDeletesOnlyCopies() {
+    Map<String, String> objects = fill();
+    step(Action.COPY, 3);
+    bucket.write("to/a+b/c", "other");
+
+    assertThat(catchThrowableOfType(UfsException.class, () -> step(Action.COPY, 9)).kind())
+        .isEqualTo(Kind.EXISTS);
+    finish(Action.DELETE_COPIES, 9);
+
+    assertThat(below("from")).isEqualTo(objects);
+    assertThat(below("to")).isEqualTo(Map.of("a+b/c", "other"));
+  }
+
+  /** Returns the number of parts that are copied from now on. */
+  private AtomicInteger copyInPartsOfFiveMegabytes() {
+    store.close();
+    store = s3.open("", Map.of("s3.single.copy.max", "5MB"));
+    AtomicInteger parts = new AtomicInteger();
+    s3.between(
+        (request, bucket) -> {
+          parts.addAndGet(request.query().containsKey("partNumber") ? 1 : 0);
+          return bucket.get();
+        });
+    return parts;
+  }
+
+  @Test
+  void aLargeFileIsCopiedInSeveralSteps() {
+    AtomicInteger parts = copyInPartsOfFiveMegabytes();
+    String text = "0123456789".repeat(1_200_000);
+    bucket.write("from", text);
+
+    finish(Action.PREPARE, 1);
+    assertThat(finish(Action.COPY, 2)).isEqualTo(4);
+    finish(Action.DELETE_ORIGINALS, 1);
+
+    assertThat(parts).hasValue(3);
+    assertThat(bucket.contents("").keySet()).containsExactly("to");
+    assertThat(bucket.contents("").get("to").equals(text)).isTrue();
+  }
+
+  @Test
+  void anUploadWhoseCompletionWasNotSavedIsCopiedAgain() {
+    copyInPartsOfFiveMegabytes();
+    bucket.write("from/large", "x".repeat(6_000_000));
+    bucket.write("from/small", "x");
+    step(Action.COPY, 9);
+    String saved = position;
+    assertThat(step(Action.COPY, 9).entries()).isEqualTo(1);
+
+    position = saved;
+    repeated = true;
+    finish(Action.COPY, 9);
+    finish(Action.DELETE_ORIGINALS, 9);
+
+    assertThat(bucket.contents("").keySet()).containsExactly("to/large", "to/small");
+  }
+
+  @Test
+  void undoingAbortsAnUpload() {
+    copyInPartsOfFiveMegabytes();
+    bucket.write("from/large", "x".repeat(6_000_000));
+    step(Action.COPY, 2);
+    AtomicInteger aborts = new AtomicInteger();
+    s3.between(
+        (request, bucket) -> {
+          Answer answer = bucket.get();
+          aborts.addAndGet(
+              request.query().containsKey("uploadId") && answer.status() == 204 ? 1 : 0);
+          return answer;
+        });
+
+    finish(Action.DELETE_COPIES, 9);
+
+    assertThat(aborts).hasValue(1);
+    assertThat(bucket.contents("").keySet()).containsExactly("from/large");
+  }
+}

@@ -710,8 +710,16 @@ public final class MetricNames {
       STORES
           .gauge("cadastre.intents.open")
           .unit("changes")
-          .advice("Above 0 while no writes are in progress, a store change is unresolved.")
+          .advice(
+              "Above cadastre_intents_advancing while no other writes are in progress, a store"
+                  + " change is unresolved.")
           .help("Changes of stores whose outcome is not yet in the journal.");
+
+  public static final MetricName INTENTS_ADVANCING =
+      STORES
+          .gauge("cadastre.intents.advancing")
+          .unit("changes")
+          .help("Renames and recursive deletes that run in steps, and whose last step succeeded.");
 
   private static final MetricGroup LISTINGS = group("Listings");
   public static final MetricName VIEWS_OPEN =

@@ -81,6 +81,7 @@ final class MasterMetrics {
         metrics, MetricNames.JOURNAL_ENTRIES_IN_FLIGHT, role, l -> l.writer().entriesInFlight());
     leading(metrics, MetricNames.LOCKS_HELD, role, l -> l.locks().snapshot(0).locks());
     leading(metrics, MetricNames.INTENTS_OPEN, role, l -> l.intents().open());
+    leading(metrics, MetricNames.INTENTS_ADVANCING, role, l -> l.intents().advancing());
     viewed(metrics, MetricNames.OPERATIONS_STORED, journal, AppliedView::operationCount);
     viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());

@@ -67,6 +67,11 @@ public final class OpenIntents {
         : unsettled.stream().flatMap(intent -> intent.stepped().stream()).toList();
   }
 
+  /** How many of them are not paused. */
+  public int advancing() {
+    return (int) stepped().stream().filter(SteppedIntent::isAdvancing).count();
+  }
+
   /** The change in steps that has this operation id. */
   public Optional<SteppedIntent> stepped(long client, long sequence) {
     return stepped().stream()

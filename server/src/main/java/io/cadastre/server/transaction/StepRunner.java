@@ -119,15 +119,15 @@ public final class StepRunner {
     steps.release();
     OpenIntent intent = stepped.intent();
     OperationAnswer answer = intent.getEffect().getAnswer();
-    if (stepped.isLengthy()) {
+    long now = leadership.clock().millis();
+    if (stepped.isLengthyAt(now)) {
       LOG.info(
           "A large store change has ended: {} {}: {}",
           intent.getKind(),
           intent.getPathsList(),
           error == null ? "done" : error.getMessage());
       // The answer's TTL counts from this time, and the change may have taken longer than the TTL.
-      long now = Math.max(answer.getMintedMillis(), leadership.clock().millis());
-      answer = answer.toBuilder().setMintedMillis(now).build();
+      answer = answer.toBuilder().setMintedMillis(Math.max(answer.getMintedMillis(), now)).build();
     }
     PlannedOperation.Builder closing =
         PlannedOperation.newBuilder()

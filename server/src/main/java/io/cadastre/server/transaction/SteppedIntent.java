@@ -81,6 +81,10 @@ public final class SteppedIntent {
     return progress;
   }
 
+  boolean isAdvancing() {
+    return pauseReason.isEmpty();
+  }
+
   boolean excludes(LockRequest request) {
     return locks.excludes(request);
   }
@@ -88,7 +92,11 @@ public final class SteppedIntent {
   void stepEnded(IntentProgress next, String reason, long clusterMillis) {
     progress = next;
     pauseReason = reason;
-    lengthy = lengthy || clusterMillis - intent.getOpenedMillis() > LENGTHY_MILLIS;
+    lengthy = isLengthyAt(clusterMillis);
+  }
+
+  boolean isLengthyAt(long clusterMillis) {
+    return lengthy || clusterMillis - intent.getOpenedMillis() > LENGTHY_MILLIS;
   }
 
   /** The error for a caller that stops waiting while the change runs. */

@@ -1,12 +1,17 @@
 package io.cadastre.ufs.local;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cadastre.ufs.spi.UfsSettings;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.AbstractUnderFileSystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The suite that all stores pass. */
@@ -26,5 +31,19 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
   @Override
   protected void linkOutside(String path, String target) throws IOException {
     Files.createSymbolicLink(root.resolve(path), Path.of(target));
+  }
+
+  @Test
+  void aStepOfADeleteEndsWhenItMayNotProceed() {
+    directory("t");
+    file("t/a");
+    file("t/b");
+    AtomicBoolean first = new AtomicBoolean(true);
+    UfsStep step =
+        new UfsStep(UfsStep.Action.DELETE, "t", "", "", false, () -> first.getAndSet(false));
+
+    assertThat(store().step(step, soon())).isEqualTo(new UfsStep.Result(false, "", 1, 0, 0));
+
+    assertThat(names("t")).hasSize(1);
   }
 }

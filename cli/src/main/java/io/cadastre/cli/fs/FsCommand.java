@@ -3,6 +3,7 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CommandGroup;
 import io.cadastre.cli.base.HadoopWords;
 import io.cadastre.cli.base.Subcommands;
+import io.cadastre.cli.xattr.XattrCommand;
 import picocli.CommandLine.Command;
 
 @Subcommands({

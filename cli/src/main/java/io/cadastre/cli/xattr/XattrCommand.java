@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.xattr;
 
 import io.cadastre.cli.base.CommandGroup;
 import io.cadastre.cli.base.Subcommands;
@@ -11,4 +11,4 @@ import picocli.CommandLine.Command;
   XattrListCommand.class
 })
 @Command(name = "xattr", description = "Manage extended attributes.")
-final class XattrCommand extends CommandGroup {}
+public final class XattrCommand extends CommandGroup {}

@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.xattr;
 
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;

@@ -110,7 +110,7 @@ public interface BackupTools {
     Optional<String> spared();
 
     /** Deletes it. */
-    void run();
+    void run(Consumer<String> progress);
   }
 
   /** Looks for backups that are older than this, and for what nobody needs then. */

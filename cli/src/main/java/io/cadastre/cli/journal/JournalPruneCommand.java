@@ -67,7 +67,7 @@ final class JournalPruneCommand extends CliCommand {
         preview.lines().forEach(output()::note);
       }
       Confirmation.require(context().environment(), yes, "Delete this?");
-      prune.run();
+      prune.run(output()::progressAnywhere);
     }
     if (!json() && preview.lines().isEmpty()) {
       output().line("Nothing is old enough to delete.");

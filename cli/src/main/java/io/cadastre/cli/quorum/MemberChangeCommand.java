@@ -55,6 +55,11 @@ abstract class MemberChangeCommand extends ClusterCommand {
     return ExitCodes.OK;
   }
 
+  /** A sentence after a percentage explains a standstill, and may change without any progress. */
+  static String stageOf(String reason) {
+    return reason.replaceFirst("%\\)?([:.].*)?$", "");
+  }
+
   /** Repeats the request while the member that it waits for makes progress. */
   private void make(MetadataClient client) throws InterruptedException {
     long limitNanos = timeoutOr(MAX_STANDSTILL).toNanos();
@@ -68,8 +73,7 @@ abstract class MemberChangeCommand extends ClusterCommand {
         return;
       }
       long now = System.nanoTime();
-      // A sentence after a percentage explains a standstill, and may change without any progress.
-      String reached = reason.replaceFirst("%\\)?([:.].*)?$", "");
+      String reached = stageOf(reason);
       if (!reached.equals(stage)) {
         stage = reached;
         changedNanos = now;

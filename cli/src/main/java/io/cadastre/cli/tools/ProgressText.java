@@ -18,7 +18,12 @@ final class ProgressText implements Progress {
   }
 
   @Override
-  public synchronized void at(String what, long done, long all) {
+  public void at(String what, long done, long all) {
+    at(what, done, all, "rows");
+  }
+
+  @Override
+  public synchronized void at(String what, long done, long all, String unit) {
     long now = System.nanoTime();
     if (!what.equals(current)) {
       current = what;
@@ -32,7 +37,7 @@ final class ProgressText implements Progress {
     toldNanos = now;
     double seconds = (now - beganNanos) / 1e9;
     double rate = done / seconds;
-    String text = what + ": " + SizeText.count(done) + " rows";
+    String text = what + ": " + SizeText.count(done) + " " + unit;
     if (all > done) {
       text += " of about " + SizeText.count(all);
     }

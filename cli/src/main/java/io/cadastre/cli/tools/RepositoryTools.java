@@ -219,8 +219,8 @@ final class RepositoryTools implements BackupTools {
       }
 
       @Override
-      public void run() {
-        pruning.run(repository);
+      public void run(Consumer<String> progress) {
+        pruning.run(repository, new ProgressText(progress));
       }
     };
   }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * 256 directories, because one listing must fit into memory and end within one deadline. Stateless.
  */
 final class ChunkFiles {
-  /** Listings or deletes in flight; as many as a repository in a store allows. */
-  private static final int REQUESTS = 8;
+  /** Listings or deletes in flight. A store allows 8 requests, and the log archive needs some. */
+  private static final int REQUESTS = 6;
 
   private static final Pattern SHARD = Pattern.compile("[0-9a-f]{2}");
 

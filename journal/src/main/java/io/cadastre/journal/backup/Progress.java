@@ -10,4 +10,9 @@ public interface Progress {
    * @param all rows, about; 0 if nobody knows
    */
   void at(String what, long done, long all);
+
+  /** As above, for work that is counted in another unit, such as "entries". */
+  default void at(String what, long done, long all, String unit) {
+    at(what, done, all);
+  }
 }

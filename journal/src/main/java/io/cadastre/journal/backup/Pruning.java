@@ -4,6 +4,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.journal.snapshot.Workers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Which backups are old enough to go, and which chunks and entries of the log nobody needs then.
@@ -187,6 +189,18 @@ public record Pruning(
 
   /** Deletes them: manifests first, so that no backup is listed whose chunks go. */
   public void run(Repository repository) {
+    run(repository, Progress.NONE);
+  }
+
+  /** As above, with progress. */
+  public void run(Repository repository, Progress progress) {
+    AtomicLong deleted = new AtomicLong();
+    Workers.Task<String> delete =
+        file -> {
+          repository.files().delete(file);
+          progress.at(
+              "deleting", deleted.incrementAndGet(), (long) chunks.size() + log.size(), "files");
+        };
     RepositoryFiles files = repository.files();
     try {
       for (Backup backup : backups) {
@@ -196,8 +210,8 @@ public record Pruning(
         }
         files.delete(directory);
       }
-      deleteChunks(repository);
-      ChunkFiles.inParallel(log, files::delete);
+      deleteChunks(repository, delete);
+      ChunkFiles.inParallel(log, delete);
       Set<String> hours = new TreeSet<>();
       log.forEach(file -> hours.add(file.substring(0, file.lastIndexOf('/'))));
       for (String hour : hours) {
@@ -211,7 +225,7 @@ public record Pruning(
   }
 
   /** A backup that was completed after the plan was made may have reused an old chunk. */
-  private void deleteChunks(Repository repository) throws IOException {
+  private void deleteChunks(Repository repository, Workers.Task<String> delete) throws IOException {
     if (chunks.isEmpty()) {
       return;
     }
@@ -231,7 +245,7 @@ public record Pruning(
         chunks,
         file -> {
           if (!needed.contains(file) && unknownFolders.stream().noneMatch(file::startsWith)) {
-            repository.files().delete(file);
+            delete.run(file);
           }
         });
   }

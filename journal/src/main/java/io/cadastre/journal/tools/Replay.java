@@ -63,7 +63,7 @@ final class Replay {
               last = entry.getIndex();
             }
           });
-      progress.at("replaying", last - before, restorePlan.entries());
+      progress.at("replaying", last - before, restorePlan.entries(), "log entries");
     }
     if (last != restorePlan.end()) {
       throw new MetadataException(

@@ -96,6 +96,7 @@ class LargeBackupTest {
     BackupReader reader = new BackupReader(repository, repository.find(""), Progress.NONE);
     try (RocksInodeStore copy = reader.load(directory.resolve("copy"), SyntheticRows.SETTINGS)) {
       assertThat(StateHash.of(copy)).isEqualTo(StateHash.of(store)).isEqualTo(manifest.hash());
+      assertThat(copy.bytes()).isBetween(manifest.bytes() / 2, manifest.plainBytes());
     }
   }
 

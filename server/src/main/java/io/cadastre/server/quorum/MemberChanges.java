@@ -40,9 +40,7 @@ public final class MemberChanges {
   private final MemberInfos others;
   private final JoinValidator joinValidator;
   private final MasterHosts hosts;
-
-  /** The members of a change that Raft continues after its call has timed out. */
-  private volatile Set<Membership.Member> staged = Set.of();
+  private final StagedChange staged = new StagedChange();
 
   public MemberChanges(
       LeadershipSource leaderships,
@@ -101,28 +99,16 @@ public final class MemberChanges {
         .build();
   }
 
-  /**
-   * Raft adds a master only when it has replayed the log after its checkpoint. That log grows with
-   * the time that the transfer took, so the caller repeats its request while the replay advances.
-   *
-   * @return what the change still waits for; empty if it is made
-   */
+  /** Returns what the change still waits for; empty if it is made. */
   private String make(Membership now, Plan plan, long timeoutMillis) {
-    Set<Membership.Member> after = Set.copyOf(plan.after());
-    try {
-      journal.changeMembers(now, plan.after(), timeoutMillis);
-      staged = Set.of();
+    Runnable change = () -> journal.changeMembers(now, plan.after(), timeoutMillis);
+    if (plan.newcomer().isEmpty()) {
+      change.run();
       return "";
-    } catch (MetadataException e) {
-      boolean continues =
-          e.code() == ErrorCode.DEADLINE_EXCEEDED
-              || (e.code() == ErrorCode.BUSY && staged.equals(after));
-      if (!continues || plan.newcomer().isEmpty()) {
-        throw e;
-      }
-      staged = after;
-      return plan.newcomer() + " is replaying the log, at entry " + plan.newcomerIndex();
     }
+    return staged.attempt(Set.copyOf(plan.after()), change)
+        ? ""
+        : plan.newcomer() + " is replaying the log, at entry " + plan.newcomerIndex();
   }
 
   private static Members names(List<Membership.Member> members) {

@@ -378,7 +378,7 @@ public final class MetricNames {
           .help("Data that waits for compaction.");
   public static final MetricName STORE_LEVEL0_FILES =
       INODE_STORE
-          .gauge("cadastre.store.level0.files")
+          .gauge("cadastre.store.level.zero.files")
           .unit("files")
           .advice("Loads slow down at 12, all writes slow down at 24, and writes stop at 48.")
           .help("Files in level 0 that wait for compaction, in the column family with the most.");

@@ -47,7 +47,8 @@ public final class SyncCommands {
    *
    * @throws MetadataException if the caller may not, or the path lies on no mount
    */
-  public FollowedLoad loadMetadata(LoadMetadataRequest request, Caller caller, long deadlineNanos) {
+  public FollowedLoad loadMetadata(LoadMetadataRequest wanted, Caller caller, long deadlineNanos) {
+    LoadMetadataRequest request = wanted;
     Leadership leadership = leaderships.require();
     NamespacePath path = NamespacePath.of(request.getPath());
     if (request.getOverrideGuard()) {
@@ -57,6 +58,8 @@ public final class SyncCommands {
       Resolution top = resolver.resolve(view, path, caller);
       if (request.getDryRun()) {
         checkMayCompare(caller, top, request.getRecursive());
+      } else if (Loads.impliesForce(view, top)) {
+        request = wanted.toBuilder().setForce(true).build();
       }
     }
     Loads.Load load =

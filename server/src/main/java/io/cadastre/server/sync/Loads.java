@@ -2,11 +2,15 @@ package io.cadastre.server.sync;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.FreshDirectories;
@@ -113,6 +117,19 @@ public final class Loads {
             new FreshDirectories(
                 mayListFlat,
                 directory -> comparedSince(leadership, mount, directory, force, since)));
+  }
+
+  /**
+   * Whether a load of this path must be forced although the caller has not asked for that: it is an
+   * empty, invalidated directory, such as a new mount with events. Only a forced load clears the
+   * invalidation, so the store would be listed twice. There is no entry that forcing could change.
+   */
+  public static boolean impliesForce(AppliedView view, Resolution top) {
+    if (!top.isDirectory() || InodeRow.childCount(top.row()) > 0) {
+      return false;
+    }
+    SyncRow marks = SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(top.id())));
+    return marks.invalidatedIndex() > marks.allIndex();
   }
 
   /** Whether the cluster's format level allows positions in tasks. */

@@ -10,6 +10,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.sync.Loads;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
@@ -49,7 +50,7 @@ public final class StartLoadOperation implements Operation {
     if (request.getOverrideGuard()) {
       Permissions.checkSuperuser(context.caller(), "override the mass-delete guard");
     }
-    context.resolve(path);
+    boolean force = Loads.impliesForce(context.view(), context.resolve(path)) || request.getForce();
     MountTable mounts = context.view().mounts();
     boolean mountsBelow = request.getRecursive() && mounts.holdsMountBelow(path);
     if (mounts.resolve(path).isEmpty() && !mountsBelow) {
@@ -61,7 +62,7 @@ public final class StartLoadOperation implements Operation {
             .setTaskId(id)
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
-            .setForce(request.getForce())
+            .setForce(force)
             .setOverrideGuard(request.getOverrideGuard())
             .setUser(context.caller().user())
             .setStartMillis(context.nowMillis())

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader compares what events have invalidated, without any reader. */
 class InvalidatedPathsTest {
@@ -159,6 +161,23 @@ class InvalidatedPathsTest {
     asked.clear();
     assertThat(list("/m/a", true)).hasSize(6);
     assertThat(asked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFirstLoadWithoutForceIsNotRepeated(boolean inBackground) {
+    start();
+    watch();
+    LoadOptions plain = LoadOptions.DEFAULT.withRecursive(true);
+    if (inBackground) {
+      long id = client.startLoad("/m", plain).value().getTaskId();
+      await().until(() -> client.listTasks(id, 1).value().getTasks(0).getEndedMillis() > 0);
+    } else {
+      client.loadMetadata("/m", plain, progress -> {});
+    }
+    awaitAPass();
+    assertThat(list("/m/a", true)).hasSize(3);
+    assertThat(asked).containsOnlyOnce("LIST a/b");
   }
 
   @Test

@@ -19,11 +19,18 @@ import java.util.stream.Collectors;
  * @param newEtags whether the store gives a copy its own ETag, as it does with SSE-KMS
  * @param marked whether the directory has a marker, which is deleted last
  * @param after the last key that is done, without the directory's prefix; null before the first
+ * @param copied the originals whose copies have other ETags
  * @param upload the multipart copy in progress; null if there is none
  */
 record StepPosition(
-    Action action, boolean file, boolean newEtags, boolean marked, String after, Upload upload) {
-  private static final int UPLOAD_FIELD = 3;
+    Action action,
+    boolean file,
+    boolean newEtags,
+    boolean marked,
+    String after,
+    CopiedOriginals copied,
+    Upload upload) {
+  private static final int UPLOAD_FIELD = 4;
 
   /**
    * A multipart copy.
@@ -35,7 +42,7 @@ record StepPosition(
   record Upload(String key, String id, String etag, List<String> parts) {}
 
   static StepPosition start(Action action, boolean file) {
-    return new StepPosition(action, file, false, false, null, null);
+    return new StepPosition(action, file, false, false, null, CopiedOriginals.NONE, null);
   }
 
   /** Where a step starts: at the first key, if the previous step had another action. */
@@ -55,6 +62,7 @@ record StepPosition(
         flags.contains("e"),
         same && flags.contains("m"),
         same && flags.contains("a") ? fields.get(2) : null,
+        new CopiedOriginals(fields.get(3)),
         fields.size() > UPLOAD_FIELD ? upload(fields.subList(UPLOAD_FIELD, fields.size())) : null);
   }
 
@@ -70,7 +78,7 @@ record StepPosition(
             + (marked ? "m" : "")
             + (after == null ? "" : "a");
     List<String> fields =
-        new ArrayList<>(List.of(action.name(), flags, after == null ? "" : after));
+        new ArrayList<>(List.of(action.name(), flags, after == null ? "" : after, copied.text()));
     if (upload != null) {
       fields.addAll(List.of(upload.key(), upload.id(), upload.etag()));
       fields.addAll(upload.parts());
@@ -81,18 +89,22 @@ record StepPosition(
   }
 
   StepPosition withAfter(String key) {
-    return new StepPosition(action, file, newEtags, marked, key, upload);
+    return new StepPosition(action, file, newEtags, marked, key, copied, upload);
   }
 
   StepPosition withNewEtags() {
-    return new StepPosition(action, file, true, marked, after, upload);
+    return new StepPosition(action, file, true, marked, after, copied, upload);
   }
 
   StepPosition withMarker() {
-    return new StepPosition(action, file, newEtags, true, after, upload);
+    return new StepPosition(action, file, newEtags, true, after, copied, upload);
   }
 
   StepPosition withUpload(Upload next) {
-    return new StepPosition(action, file, newEtags, marked, after, next);
+    return new StepPosition(action, file, newEtags, marked, after, copied, next);
+  }
+
+  StepPosition withCopied(List<ObjectStatus> originals) {
+    return new StepPosition(action, file, newEtags, marked, after, copied.with(originals), upload);
   }
 }

@@ -173,17 +173,21 @@ final class TreeMover implements AutoCloseable {
       return at;
     }
     Map<String, ObjectStatus> copies = to.find(copied.stream().map(from::name).toList(), deadline);
+    List<ObjectStatus> withOtherEtags = new ArrayList<>();
     for (ObjectStatus object : copied) {
       ObjectStatus copy = copies.get(from.name(object));
       if (copy == null || copy.size() != object.size()) {
         throw new UfsException(
             Kind.REFUSED, "The copy of " + object.key() + " is missing or has changed");
       }
+      if (object.condition() == null || !object.hasContentOf(copy)) {
+        withOtherEtags.add(object);
+      }
       if (!object.hasContentOf(copy) && !object.isMultipart() && !copy.isMultipart()) {
         at = at.withNewEtags();
       }
     }
-    return at.withAfter(from.name(copied.get(copied.size() - 1)));
+    return at.withCopied(withOtherEtags).withAfter(from.name(copied.get(copied.size() - 1)));
   }
 
   /** Deletes the next originals or the next copies, as the step's action says. */
@@ -220,8 +224,8 @@ final class TreeMover implements AutoCloseable {
   }
 
   /**
-   * Where copying changes the ETag, only the time shows that the original was overwritten after it
-   * was copied.
+   * Where copying changes the ETag, the position and the time show whether the original was
+   * overwritten after it was copied. An undo also deletes the copies of a step that was not saved.
    */
   private static boolean isCopy(ObjectStatus original, ObjectStatus copy, StepPosition at) {
     if (original.size() != copy.size()) {
@@ -236,6 +240,7 @@ final class TreeMover implements AutoCloseable {
             || original.isMultipart()
             || copy.isMultipart();
     return etagChanges
+        && (at.action() != UfsStep.Action.DELETE_ORIGINALS || at.copied().mayInclude(original))
         && original.modified() != null
         && copy.modified() != null
         && !original.modified().isAfter(copy.modified());

@@ -10,6 +10,7 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -179,6 +180,31 @@ class StepsTest {
     assertThat(parts).hasValue(3);
     assertThat(bucket.contents("").keySet()).containsExactly("to");
     assertThat(bucket.contents("").get("to").equals(text)).isTrue();
+  }
+
+  @Test
+  void anOverwriteWithTheSizeAndTimeOfTheCopyIsNotDeleted() {
+    copyInPartsOfFiveMegabytes();
+    bucket.write("from/large", "x".repeat(6_000_000));
+    finish(Action.COPY, 9);
+    bucket.write("from/large", "y".repeat(6_000_000));
+
+    finish(Action.DELETE_ORIGINALS, 9);
+
+    assertThat(below("from").keySet()).containsExactly("large");
+    assertThat(kept).isEqualTo(1);
+  }
+
+  @Test
+  void thePositionStopsGrowingAndThenExcludesNoOriginal() {
+    ObjectStatus copied = new ObjectStatus("a", 1, "e1", null, "");
+    ObjectStatus overwritten = new ObjectStatus("a", 1, "e2", null, "");
+    CopiedOriginals full =
+        CopiedOriginals.NONE.with(Collections.nCopies(CopiedOriginals.MAX_OBJECTS, copied));
+
+    assertThat(full.mayInclude(overwritten)).isFalse();
+    assertThat(full.with(List.of(copied)).text()).hasSize(1);
+    assertThat(full.with(List.of(copied)).with(List.of()).mayInclude(overwritten)).isTrue();
   }
 
   @Test

@@ -44,6 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real members on loopback: what a cluster promises while members come and go. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class RaftJournalTest {
+  /** The root has a row in `children`, `directories` and `totals`. */
+  private static final int ROOT_ROWS = 3;
+
   @TempDir Path directory;
 
   @Test
@@ -59,7 +62,7 @@ class RaftJournalTest {
 
       cluster.start(lost);
       StateHash before = cluster.converge();
-      assertThat(before.rows()).isEqualTo(2 + 300 * 2);
+      assertThat(before.rows()).isEqualTo(ROOT_ROWS + 300 * 2);
       cluster.assertHealthy();
 
       for (String name : List.of("m1", "m2", "m3")) {
@@ -92,7 +95,7 @@ class RaftJournalTest {
 
       cluster.start(lost);
       cluster.writeMany("b", 20);
-      assertThat(cluster.converge().rows()).isEqualTo(2 + 40 * 2);
+      assertThat(cluster.converge().rows()).isEqualTo(ROOT_ROWS + 40 * 2);
 
       // It has entries now, and counts: without it there is no majority.
       String leader = cluster.leader().name();

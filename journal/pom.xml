@@ -38,7 +38,7 @@
           <execution><goals><goal>compile</goal></goals></execution>
         </executions>
       </plugin>
-      <!-- For the tests of other modules: the hooks into Ratis, and random journals. -->
+      <!-- For the tests of other modules: the hooks into Ratis, random journals, and their helpers. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -50,6 +50,8 @@
               <includes>
                 <include>org/apache/ratis/**</include>
                 <include>io/cadastre/journal/testing/RandomJournal*</include>
+                <include>io/cadastre/journal/testing/TestFiles*</include>
+                <include>io/cadastre/journal/testing/TotalsWalk*</include>
               </includes>
             </configuration>
           </execution>

@@ -240,12 +240,15 @@ class CheckpointTransferTest {
   void aByteThatTurnsOnTheWireIsFetchedAgain() throws Exception {
     try (Lending lending = lending("m1", 5).apply(1_000)) {
       AtomicInteger parts = new AtomicInteger();
+      // Counted for each download thread, so that no part is damaged twice in a row.
+      ThreadLocal<AtomicInteger> ownParts = ThreadLocal.withInitial(AtomicInteger::new);
       lending.lender.onTheWire(
           data -> {
             byte[] sent = data.clone();
-            if (sent.length > 0 && parts.getAndIncrement() % 3 == 0) {
+            if (sent.length > 0 && ownParts.get().getAndIncrement() % 3 == 0) {
               sent[sent.length / 2] ^= 1;
             }
+            parts.incrementAndGet();
             return sent;
           });
       fetcher(NEW, lending.lender).fetch();

@@ -79,6 +79,12 @@
 
 (defn- format-level [test] (parse-long (reported test "format level")))
 
+(defn- first-format-level
+  "A master reports level 0 until it has applied the cluster's first entry."
+  [test]
+  (cluster/await-true "the release's format level" cluster/hang-s #(pos? (format-level test)))
+  (format-level test))
+
 (def ^:private raise-s
   "The leader checks every 10 s whether it can raise the format level. The load continues for longer, so that it also runs
   while the existing entries are counted."
@@ -121,7 +127,7 @@
         result (proven "A cluster of an earlier release rolls to this one under 16 writers"
                        (-> (planned options (str "upgrade-" (.getName (io/file release))) plan)
                            (assoc-in [:cluster :first-class-path] (str (.getAbsolutePath (io/file release)) "/lib/*"))
-                           (assoc :before #(deliver first-level (format-level %))
+                           (assoc :before #(deliver first-level (first-format-level %))
                                   :after await-upgrade)))
         totals (get-in result [:results :totals])]
     (update result :lines concat

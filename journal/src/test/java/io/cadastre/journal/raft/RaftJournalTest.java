@@ -101,7 +101,7 @@ class RaftJournalTest {
       String leader = cluster.leader().name();
       cluster.stop(leader.equals("m3") ? lost : leader);
       cluster.writeMany("c", 20);
-      assertThat(cluster.converge().rows()).isEqualTo(2 + 60 * 2);
+      assertThat(cluster.converge().rows()).isEqualTo(ROOT_ROWS + 60 * 2);
       cluster.assertHealthy();
     }
   }

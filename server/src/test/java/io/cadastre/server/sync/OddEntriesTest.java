@@ -147,7 +147,8 @@ class OddEntriesTest {
         .on(flat ? StoreOperation.FLAT_PAGE : StoreOperation.PAGE)
         .page(flat ? 0 : 2)
         .times(1)
-        .fail(Kind.UNKNOWN);
+        // A flat listing would retry a temporary error.
+        .fail(flat ? Kind.REFUSED : Kind.UNKNOWN);
     assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isZero();
     sync.store.faults().clear();
     assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isEqualTo(1);

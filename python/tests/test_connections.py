@@ -113,6 +113,8 @@ def chunked(body: bytes, header: str = "", ending: bytes = b"0\r\n\r\n") -> byte
 def usual(request: Any) -> bytes:
     if "absent" in request.target:
         return response(error("NOT_FOUND"), 404)
+    if "/count" in request.target:
+        return response(b'{"files": 2, "directories": 1, "bytes": 2}')
     if "recursive" in request.target:
         return chunked(gzip.compress(files("/t/a", "/t/b") + end(2)), "Content-Encoding: gzip\r\n")
     return response(files("/t/a") + end(1) if "/list" in request.target else files("/t"))

@@ -9,12 +9,14 @@ import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.QuorumInfo;
+import io.cadastre.core.api.proto.RunningChange;
 import io.cadastre.core.api.proto.SyncSchedule;
 import io.cadastre.core.json.DifferenceJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.LoadJson;
 import io.cadastre.core.json.MountJson;
 import io.cadastre.core.json.QuorumJson;
+import io.cadastre.core.json.RunningChangeJson;
 import io.cadastre.core.json.StatusJson;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ final class JsonExamples {
       Map.of(
           "status", List.of("Entry", "Status"),
           "load", List.of("Load"),
+          "running change", List.of("RunningChange"),
           "schedule", List.of("Schedule"),
           "suspect", List.of("SuspectMount"),
           "mount", List.of("Mount"),
@@ -43,6 +46,7 @@ final class JsonExamples {
         Map.of(
             "status", StatusJson.of(full(FileStatus.newBuilder()).build(), "/path"),
             "load", LoadJson.of(full(LoadTask.newBuilder()).build()),
+            "running change", RunningChangeJson.of(full(RunningChange.newBuilder()).build()),
             "schedule", LoadJson.of(full(SyncSchedule.newBuilder()).build()),
             "suspect", LoadJson.suspect(full(MountEntry.newBuilder()).build()),
             "mount", MountJson.of(full(MountEntry.newBuilder()).build()),

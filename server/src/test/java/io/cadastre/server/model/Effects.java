@@ -26,9 +26,12 @@ final class Effects {
         self
             ? SyncModel.Depth.SELF
             : read.question() == Question.LIST ? SyncModel.Depth.CHILDREN : SyncModel.Depth.ALL;
+    // A known file has no entries, so a mark of the file itself covers every read of it.
+    Inode known = namespace.find(read.path());
+    SyncModel.Depth covered = known != null && !known.directory ? SyncModel.Depth.SELF : depth;
     if (read.freshness() == Freshness.NOW) {
       SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
-    } else if (marks.isDue(namespace, read.path(), depth)) {
+    } else if (marks.isDue(namespace, read.path(), covered)) {
       compare(namespace, read.path(), depth, marks);
     } else if (loads(read.freshness(), believed)
         && !(self && namespace.find(read.path()) != null)) {

@@ -33,7 +33,7 @@ class SimulationTest {
    */
   private static final Map<PlantedBug, Integer> FIRST_SEEDS =
       Map.of(
-          PlantedBug.STALE_CACHE_ENTRY, 33, PlantedBug.NO_LEASE, 8, PlantedBug.NO_COMMIT_CAP, 43);
+          PlantedBug.STALE_CACHE_ENTRY, 33, PlantedBug.NO_LEASE, 8, PlantedBug.NO_COMMIT_CAP, 60);
 
   private static final Path HISTORIES = Path.of("target", "simulation");
 

@@ -83,7 +83,7 @@ start_masters() { # number
     start_master "$n"
   done
   eventually print_leader_number >/dev/null
-  cadastre quorum wait >/dev/null
+  cadastre quorum wait >"$WORK/wait.out" 2>&1 || die "$(<"$WORK/wait.out")"
 }
 
 start_master() { # number

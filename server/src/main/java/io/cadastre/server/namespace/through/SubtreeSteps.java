@@ -47,9 +47,6 @@ import org.slf4j.LoggerFactory;
 abstract class SubtreeSteps implements Steps {
   private static final Logger LOG = LoggerFactory.getLogger(SubtreeSteps.class);
 
-  /** A longer position is not journaled; a new leader then resumes from an earlier one. */
-  private static final int MAX_POSITION_CHARS = 16 << 10;
-
   private final MountedFileSystems mounted;
 
   /** What is journaled after the step. */
@@ -102,7 +99,7 @@ abstract class SubtreeSteps implements Steps {
 
   @Override
   public final IntentProgress progress() {
-    if (position.length() <= MAX_POSITION_CHARS) {
+    if (position.length() <= UfsStep.MAX_SAVED_POSITION_CHARS) {
       progress.setPosition(position);
     }
     return progress.build();

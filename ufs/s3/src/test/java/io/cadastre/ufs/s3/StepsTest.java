@@ -202,6 +202,9 @@ class StepsTest {
     CopiedOriginals full =
         CopiedOriginals.NONE.with(Collections.nCopies(CopiedOriginals.MAX_OBJECTS, copied));
 
+    String longestKey = "%".repeat(1_024);
+    assertThat(new StepPosition(Action.COPY, false, true, true, longestKey, full, null).text())
+        .hasSizeLessThan(UfsStep.MAX_SAVED_POSITION_CHARS);
     assertThat(full.mayInclude(overwritten)).isFalse();
     assertThat(full.with(List.of(copied)).text()).hasSize(1);
     assertThat(full.with(List.of(copied)).with(List.of()).mayInclude(overwritten)).isTrue();

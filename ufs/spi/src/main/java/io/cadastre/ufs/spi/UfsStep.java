@@ -29,6 +29,12 @@ public record UfsStep(
     boolean repeated,
     BooleanSupplier proceed) {
 
+  /**
+   * A longer position is not saved, so another process resumes from an earlier one. The last
+   * position of an action must not be longer.
+   */
+  public static final int MAX_SAVED_POSITION_CHARS = 96 << 10;
+
   /** What a step works on. */
   public enum Action {
     /** Deletes as {@link UnderFileSystem#deleteRecursive} does, with the same errors. */

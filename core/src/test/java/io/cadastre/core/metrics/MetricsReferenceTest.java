@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,7 +33,10 @@ class MetricsReferenceTest {
   @Test
   void everyConstantHasARowWithATypeAUnitAndAMeaning() throws IllegalAccessException {
     String page = MetricsReference.page();
-    Field[] constants = MetricNames.class.getFields();
+    List<Field> constants =
+        Stream.of(MetricNames.class.getFields())
+            .filter(field -> field.getType() == MetricName.class)
+            .toList();
     assertThat(constants).hasSizeGreaterThan(100).hasSameSizeAs(MetricNames.all());
     for (Field constant : constants) {
       MetricName metric = (MetricName) constant.get(null);

@@ -1,0 +1,55 @@
+package io.cadastre.core.metrics;
+
+/** The metrics of the process and its disk. */
+public interface ProcessMetricNames {
+  MetricGroup PROCESS = new MetricGroup("Process");
+  MetricName PROCESS_START_SECONDS =
+      PROCESS
+          .gauge("cadastre.process.start.seconds")
+          .unit("seconds")
+          .help("Start of the process, in Unix time.");
+  MetricName PROCESS_CPU_SECONDS =
+      PROCESS
+          .gauge("cadastre.process.cpu.seconds")
+          .unit("seconds")
+          .help("CPU time that the process has used; -1 if unknown.");
+  MetricName PROCESS_RESIDENT_BYTES =
+      PROCESS
+          .gauge("cadastre.process.resident.bytes")
+          .unit("bytes")
+          .help("Resident memory; -1 if unknown.");
+  MetricName PROCESS_OPEN_FILES =
+      PROCESS
+          .gauge("cadastre.process.open.files")
+          .unit("files")
+          .help("Open file descriptors; -1 if unknown.");
+  MetricName JVM_HEAP_USED_BYTES =
+      PROCESS.gauge("cadastre.jvm.heap.used.bytes").unit("bytes").help("Heap in use.");
+  MetricName JVM_HEAP_MAX_BYTES =
+      PROCESS.gauge("cadastre.jvm.heap.max.bytes").unit("bytes").help("Maximum size of the heap.");
+  MetricName JVM_GC_SECONDS =
+      PROCESS
+          .gauge("cadastre.jvm.gc.seconds")
+          .unit("seconds")
+          .help("Total time spent in garbage collection.");
+  MetricName JVM_THREADS =
+      PROCESS.gauge("cadastre.jvm.threads").unit("threads").help("Live threads.");
+  MetricName DISK_FREE_BYTES =
+      PROCESS
+          .gauge("cadastre.disk.free.bytes")
+          .unit("bytes")
+          .help("Free space on the disk of the storage directory.");
+  MetricName DISK_LOW =
+      PROCESS
+          .gauge("cadastre.disk.low")
+          .unit("0 or 1")
+          .advice("At 1, see [Disk nearly full](../operating/troubleshooting.md#disk-nearly-full).")
+          .help("1 while this master must not lead or write because its disk is nearly full.");
+  MetricName SERIES_DROPPED =
+      PROCESS
+          .counter("cadastre.metrics.series.dropped")
+          .unit("series")
+          .help(
+              "Series that were merged into the label value 'other' because a metric had too"
+                  + " many.");
+}

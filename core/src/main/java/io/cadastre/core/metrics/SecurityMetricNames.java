@@ -1,0 +1,29 @@
+package io.cadastre.core.metrics;
+
+/** The metrics of certificates and token issuers. */
+public interface SecurityMetricNames {
+  MetricGroup SECURITY = new MetricGroup("Security");
+  MetricName TLS_EXPIRY_SECONDS =
+      SECURITY
+          .gauge("cadastre.tls.expiry.seconds")
+          .unit("seconds")
+          .advice("Below 30 days, run `cadastre security renew`.")
+          .help(
+              "Time until this master's certificate or an intermediate one expires; 0 without"
+                  + " TLS.");
+  MetricName TLS_RELOAD_FAILURES =
+      SECURITY
+          .counter("cadastre.tls.reload.failures")
+          .unit("failures")
+          .help(
+              "Changed certificate files that could not be loaded. The previous ones stay in"
+                  + " use.");
+  MetricName ISSUER_KEYS_AGE_SECONDS =
+      SECURITY
+          .gauge("cadastre.issuer.keys.age.seconds")
+          .unit("seconds")
+          .advice(
+              "Above 10 minutes, the issuer is unreachable, and `/health` gives the reason."
+                  + " After a day its tokens are refused.")
+          .help("Time since the OpenID Connect issuer's keys were fetched; 0 without an issuer.");
+}

@@ -126,9 +126,17 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
     (println "Kept in" dir)
     (case (:valid? results) true 0 1)))
 
+(defn- print-anomalies
+  "Prints the first wrong answers of each test, because the files of a run on a CI host may not be kept."
+  [results]
+  (doseq [{:keys [name replay]} (filter map? (tree-seq map? vals results))
+          anomaly (take 3 (:anomalies replay))]
+    (println "Wrong answer in" (str name ":") (pr-str anomaly))))
+
 (defn- run-proof [{:keys [name dir seed] :as options}]
-  (let [{:keys [verdict lines]} ((proofs name) options)]
+  (let [{:keys [verdict lines results]} ((proofs name) options)]
     (run! println lines)
+    (when (= :fail verdict) (print-anomalies results))
     (println (format "  %-58s %s" "load of this machine, processors"
                      (let [machine (ManagementFactory/getOperatingSystemMXBean)]
                        (format "%.1f, %d" (.getSystemLoadAverage machine) (.getAvailableProcessors machine)))))

@@ -10,7 +10,8 @@
     refuse in the same words.
   - Indexes agree with real time: what began after an answer has an index at least as high, a mutation a higher one.
   - A mutation of unknown outcome may take effect at any time after its call, once, or never: it is applied when an answer
-    can be explained by it and not otherwise."
+    can be explained by it and not otherwise.
+  - An inode that is marked :maybe-synced? in an answer may have a higher change index than the model's."
   (:require [td.history :as history]
             [td.model :as model]))
 
@@ -19,8 +20,11 @@
 (defn- unknown? [v] (and (number? v) (neg? v)))
 
 (defn- same-inode? [expected seen]
-  (and (= (dissoc expected :id :change) (dissoc seen :id :change))
-       (every? #(or (unknown? (get expected %)) (= (get expected %) (get seen %))) [:id :change])))
+  (let [same? #(or (unknown? (get expected %)) (= (get expected %) (get seen %)))]
+    (and (= (dissoc expected :id :change) (dissoc seen :id :change :maybe-synced?))
+         (same? :id)
+         (or (same? :change)
+             (and (:maybe-synced? seen) (< (:change expected) (:change seen)))))))
 
 (defn distance
   "How many entries of an answer differ from the model's; 0: it is the model's. Over HTTP, not every answer names its inode."

@@ -10,7 +10,8 @@
             [td.http-client :as http-client]
             [td.mounted :as mounted]
             [td.namespace-client :as nc]
-            [td.pinned :as pinned]))
+            [td.pinned :as pinned]
+            [td.syncs :as syncs]))
 
 ;; Longer than a failover takes on the slowest of machines, and shorter than masters accept an operation id.
 (def ^:private patience-ms 240000)
@@ -120,7 +121,7 @@
    :load (gen/each-thread (mapcat file-steps (range)))
    :final (cons {:f :list :value {:path "/" :recursive? true}}
                 (map (fn [path] {:f :stat :value {:path path}}) ["/" mounted/mount-point tree incoming unique]))
-   :checkers {:replay checker/replayed
+   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow mounted/mount-point history)))
               :operation-ids checker/answered-once
               :settled checker/settled
               :store checker/store-agrees

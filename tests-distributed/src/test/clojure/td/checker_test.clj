@@ -58,6 +58,25 @@
 
 (defn- history [& parts] (vec (map-indexed (fn [i e] (assoc e :index i)) (apply concat parts))))
 
+(deftest only-an-interrupted-delete-lets-a-sync-update-a-directory
+  (let [call (fn [f value time idx answer] [(event 0 :invoke f value time) (event 0 :ok f value (+ time 5) :idx idx :answer answer)])
+        make (fn [f path id] (call f {:path path} (* 10 id) id {:id id :changed true}))
+        setup (concat (make :mkdir "/data" 2) (make :mkdir "/data/d" 3) (make :create "/data/f" 4) (make :mkdir "/data/gone" 5)
+                      (make :mkdir "/other" 6))
+        kill [(event :nemesis :info :kill-at nil 101) (event :nemesis :info :kill-at nil 102)]
+        delete (call :delete {:path "/data/gone" :recursive? true} 100 7 {:id 5 :changed true})
+        directory (fn [id change] {:id id :kind :dir :mode 0755 :xattrs {} :children 0 :change change})
+        stat (fn [path answer] (call :stat {:path path} 200 9 answer))
+        valid? #(:valid? ((get-in (workload/mounted) [:checkers :replay]) {:initial (fake/initial)} (apply history setup %&)))]
+    (is (true? (valid? delete (stat "/data/d" (directory 3 3)))))
+    (is (true? (valid? kill delete (stat "/data/d" (directory 3 8)))))
+    (is (false? (valid? delete (stat "/data/d" (directory 3 8)))) "no failover")
+    (is (false? (valid? kill delete (stat "/data/d" (directory 3 5)))) "before the delete")
+    (is (false? (valid? kill delete (stat "/data/d" (directory 3 10)))) "after the read")
+    (is (false? (valid? kill delete (stat "/other" (directory 6 8)))) "outside the mount")
+    (is (false? (valid? kill delete (stat "/data/d" (assoc (directory 3 8) :mode 0700)))) "another field")
+    (is (false? (valid? kill delete (stat "/data/f" {:id 4 :kind :file :mode 0644 :xattrs {} :change 8}))) "a file")))
+
 (deftest a-change-of-unknown-outcome-may-have-happened-or-not
   (let [create {:path "/a"}
         unknown [(event 0 :invoke :create create 10) (event 0 :info :create create 20)]

@@ -6,6 +6,7 @@ const LATE_MILLIS = 60000;
 
 /** The command for each code in `warningCodes` of /health. Any other warning gets `cadastre report`. */
 const WARNING_COMMANDS = {
+  READ_ONLY: 'cadastre read-only status',
   DISK_LOW: 'cadastre quorum info',
   EPOCH_CONFLICT: 'cadastre quorum info',
   MEMBER_UNREACHABLE: 'cadastre quorum info',

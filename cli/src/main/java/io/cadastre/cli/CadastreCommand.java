@@ -16,6 +16,7 @@ import io.cadastre.cli.master.ReportCommand;
 import io.cadastre.cli.pathconf.PathConfCommand;
 import io.cadastre.cli.quorum.HealthCommand;
 import io.cadastre.cli.quorum.QuorumCommand;
+import io.cadastre.cli.readonly.ReadOnlyCommand;
 import io.cadastre.cli.security.SecurityCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +33,7 @@ import picocli.CommandLine.ScopeType;
   LocalCommand.class,
   MasterCommand.class,
   SecurityCommand.class,
+  ReadOnlyCommand.class,
   ReportCommand.class,
   HealthCommand.class,
   VersionCommand.class,

@@ -280,6 +280,11 @@ public final class MetadataClient implements AutoCloseable {
     masters.forEach(CompletableFuture::join);
   }
 
+  /** The read-only switch of the whole cluster. */
+  public ReadOnlyControl readOnly() {
+    return new ReadOnlyControl(this, call.timeout());
+  }
+
   /** Tokens that the cluster knows; who is no super-user sees his own. */
   public Answer<TokenList> listTokens() {
     return call(Operation.listTokens());

@@ -16,6 +16,7 @@ import io.cadastre.core.api.proto.EffectivePolicy;
 import io.cadastre.core.api.proto.EffectiveProperties;
 import io.cadastre.core.api.proto.Exists;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.GetReadOnly;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.ListPolicies;
@@ -26,9 +27,11 @@ import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.Property;
+import io.cadastre.core.api.proto.ReadOnlyStatus;
 import io.cadastre.core.api.proto.Rename;
 import io.cadastre.core.api.proto.RevokeToken;
 import io.cadastre.core.api.proto.SetPolicy;
+import io.cadastre.core.api.proto.SetReadOnly;
 import io.cadastre.core.api.proto.StartLoad;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.api.proto.TokenList;
@@ -251,6 +254,21 @@ public final class Operation<T> {
         CallRequest.newBuilder().setListTokens(ListTokens.getDefaultInstance()),
         CallResponse.ResultCase.TOKENS,
         CallResponse::getTokens);
+  }
+
+  /** Responds before earlier changes have finished; see {@link ReadOnlyControl#turnOn}. */
+  static Operation<Done> setReadOnly(boolean on, String reason) {
+    return mutation(
+        CallRequest.newBuilder()
+            .setSetReadOnly(SetReadOnly.newBuilder().setOn(on).setReason(reason)));
+  }
+
+  static Operation<ReadOnlyStatus> getReadOnly() {
+    return read(
+        Answerer.LEADER,
+        CallRequest.newBuilder().setGetReadOnly(GetReadOnly.getDefaultInstance()),
+        CallResponse.ResultCase.READ_ONLY,
+        CallResponse::getReadOnly);
   }
 
   /** Policies at or below the path; empty: all. */

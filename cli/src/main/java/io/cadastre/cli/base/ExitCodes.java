@@ -17,7 +17,8 @@ public enum ExitCodes {
       2,
       "Invalid command, option, path or value, or a missing confirmation; nothing was"
           + " done; for `diff`: any failure"),
-  DENIED(3, "Permission denied by the path's permissions, a read-only mount, or the store"),
+  DENIED(
+      3, "Permission denied by the path's permissions, a read-only mount or cluster, or the store"),
   CONFLICT(
       4,
       "Conflict with the state of the path: for example, it already exists, is not"

@@ -21,7 +21,7 @@ public enum ErrorCode {
   NOT_EMPTY(Fault.CALLER, Retry.NEVER),
   /** Owner, group and mode do not allow it. */
   PERMISSION_DENIED(Fault.CALLER, Retry.NEVER),
-  /** The mount is read-only. */
+  /** The mount, or the whole cluster, is read-only. */
   READ_ONLY(Fault.CALLER, Retry.NEVER),
   /** The mount was restored from a backup and not activated: nothing is asked of its store. */
   MOUNT_INACTIVE(Fault.CALLER, Retry.NEVER),

@@ -13,6 +13,12 @@ public interface CallMetricNames {
       CALLS
           .timer("cadastre.calls.micros", "op")
           .help("Latency of calls, from arrival to response. The count is the number of calls.");
+  MetricName READ_ONLY =
+      CALLS
+          .gauge("cadastre.cluster.readonly")
+          .unit("0 or 1")
+          .advice("While it is 1, changes fail with READ_ONLY. Run `cadastre read-only status`.")
+          .help("Whether the read-only switch of the cluster is on.");
   MetricName CALLS_IN_PROGRESS =
       CALLS
           .gauge("cadastre.calls.in.progress")

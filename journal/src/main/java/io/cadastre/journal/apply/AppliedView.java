@@ -5,6 +5,7 @@ import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutMount;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -37,6 +38,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long formatLevel;
   private final UncountedRows uncounted;
   private final long detachIndex;
+  private final ReadOnlySwitch readOnly;
   private final AnswerWindows answers;
 
   AppliedView(
@@ -65,6 +67,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.formatLevel = state.formatLevel;
     this.uncounted = state.uncounted;
     this.detachIndex = state.detachIndex;
+    this.readOnly = state.readOnly;
     this.answers = answers;
   }
 
@@ -128,6 +131,11 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** By which callers prove who they are. */
   public TokenTable tokens() {
     return tokens;
+  }
+
+  /** The last change of the read-only switch; off, with no user, if there was none. */
+  public ReadOnlySwitch readOnly() {
+    return readOnly;
   }
 
   /** Empty before the cluster's first record. */

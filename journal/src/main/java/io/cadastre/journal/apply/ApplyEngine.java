@@ -7,6 +7,7 @@ import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StateKeys;
@@ -242,6 +243,11 @@ public final class ApplyEngine implements AutoCloseable {
   /** The newest ones that are published. */
   public TokenTable tokens() {
     return current.tokens();
+  }
+
+  /** The read-only switch in the newest published view. */
+  public ReadOnlySwitch readOnly() {
+    return current.readOnly();
   }
 
   public Applied applied() {

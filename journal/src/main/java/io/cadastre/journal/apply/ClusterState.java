@@ -1,5 +1,6 @@
 package io.cadastre.journal.apply;
 
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
@@ -34,6 +35,9 @@ final class ClusterState {
   /** Stored by {@link RowCount} when it changes. */
   UncountedRows uncounted;
 
+  /** Stored by {@link #setReadOnly}. */
+  ReadOnlySwitch readOnly;
+
   /** State index of the last DetachSubtree that this process has applied. Not stored. */
   long detachIndex;
 
@@ -64,6 +68,7 @@ final class ClusterState {
     state.changeCount = number(store, StateKeys.CHANGE_COUNT);
     state.changesFrom = number(store, StateKeys.CHANGES_FROM);
     state.uncounted = UncountedRows.of(store);
+    state.readOnly = Tables.readOnly(store);
     return state;
   }
 
@@ -97,6 +102,15 @@ final class ClusterState {
   private void put(StoreBatch batch, byte[] key, byte[] value) {
     if (!Arrays.equals(saved.put(key, value), value)) {
       batch.put(Family.STATE, key, value);
+    }
+  }
+
+  void setReadOnly(StoreBatch batch, ReadOnlySwitch position) {
+    readOnly = position;
+    if (position.equals(ReadOnlySwitch.getDefaultInstance())) {
+      batch.delete(Family.STATE, StateKeys.READ_ONLY);
+    } else {
+      batch.put(Family.STATE, StateKeys.READ_ONLY, position.toByteArray());
     }
   }
 

@@ -7,6 +7,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -72,6 +73,8 @@ final class NewLife {
     batch.delete(Family.STATE, StateKeys.GROUP_ID);
     // To the others this is another cluster: it joins them anew.
     batch.deleteRange(Family.PEERS, FIRST, KeyLayout.peer("\uffff"));
+    // The original was frozen, not this copy, whose mounts must be activated.
+    state.setReadOnly(batch, ReadOnlySwitch.getDefaultInstance());
     return deactivated(before);
   }
 

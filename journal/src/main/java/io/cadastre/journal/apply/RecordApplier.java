@@ -25,6 +25,7 @@ import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.PutToken;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.record.proto.ReclaimDetached;
 import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.journal.record.proto.StoreChanged;
@@ -194,6 +195,7 @@ final class RecordApplier {
         changes.tokensChanged();
       }
       case COUNT_ROWS -> countRows(record.getCountRows());
+      case READ_ONLY_SWITCH -> setReadOnly(record.getReadOnlySwitch());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
@@ -238,6 +240,11 @@ final class RecordApplier {
         Family.EVENTS,
         KeyLayout.eventSource(source.getName()),
         source.toBuilder().setClusterMillis(state.clusterMillis).build().toByteArray());
+  }
+
+  private void setReadOnly(ReadOnlySwitch position) {
+    require(state.formatLevel >= FormatVersion.READ_ONLY_SWITCH, "ReadOnlySwitch is too new");
+    state.setReadOnly(batch, position);
   }
 
   private void countRows(CountRows limits) {

@@ -60,5 +60,8 @@ public final class FormatVersion {
   /** From this level on, recursive deletes and renames that copy run in journaled steps. */
   public static final int INTENT_STEPS = 5;
 
+  /** The level from which the cluster has a read-only switch. */
+  public static final int READ_ONLY_SWITCH = 5;
+
   private FormatVersion() {}
 }

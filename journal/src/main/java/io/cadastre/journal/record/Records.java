@@ -19,6 +19,7 @@ import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.PutToken;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.record.proto.RemoveEventSource;
 import io.cadastre.journal.record.proto.RemoveMount;
 import io.cadastre.journal.record.proto.RemovePolicy;
@@ -144,6 +145,10 @@ public final class Records {
     return JournalRecord.newBuilder()
         .setRemovePolicy(RemovePolicy.newBuilder().setPath(path))
         .build();
+  }
+
+  public static JournalRecord of(ReadOnlySwitch position) {
+    return JournalRecord.newBuilder().setReadOnlySwitch(position).build();
   }
 
   public static JournalRecord of(UpdateIntent update) {

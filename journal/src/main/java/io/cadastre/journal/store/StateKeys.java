@@ -43,6 +43,9 @@ public final class StateKeys {
   /** {@link UncountedRows}; missing before format level 5, and once the totals are complete. */
   public static final byte[] UNCOUNTED = key("uncounted");
 
+  /** A serialised ReadOnlySwitch: the last one. Missing if there was none. */
+  public static final byte[] READ_ONLY = key("read-only");
+
   /** A serialised StateVerdict: the last one. */
   public static final byte[] VERDICT = key("verdict");
 

@@ -83,6 +83,7 @@ final class MasterMetrics {
     leading(metrics, MetricNames.INTENTS_OPEN, role, l -> l.intents().open());
     leading(metrics, MetricNames.INTENTS_ADVANCING, role, l -> l.intents().advancing());
     viewed(metrics, MetricNames.OPERATIONS_STORED, journal, AppliedView::operationCount);
+    viewed(metrics, MetricNames.READ_ONLY, journal, view -> view.readOnly().getOn() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);

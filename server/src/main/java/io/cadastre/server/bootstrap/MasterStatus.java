@@ -9,6 +9,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.checkpoint.CheckpointFetch;
@@ -25,6 +26,7 @@ import io.cadastre.server.quorum.QuorumStatus;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.ReadOnlyGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -110,6 +112,14 @@ final class MasterStatus implements NodeStatus, HealthSource {
     all.addAll(credentials.warnings());
     all.addAll(backups.warnings());
     try (AppliedView view = journal.view()) {
+      if (view.readOnly().getOn()) {
+        // Without the user and the reason: /health needs no authentication.
+        all.add(
+            WarningCode.READ_ONLY.warning(
+                "The cluster has been read-only since "
+                    + ReadOnlyGate.since(view.readOnly())
+                    + " and refuses changes. `cadastre read-only status` shows who set that and why"));
+      }
       EventStanding.all(view).stream()
           .map(EventStanding::problem)
           .filter(problem -> !problem.isEmpty())
@@ -246,6 +256,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       add(report, "cluster", "format level", view.formatLevel());
       add(report, "cluster", "format level that this master reads", formatLevel);
       add(report, "cluster", "directory totals", TotalsCounter.state(view, entries()));
+      add(report, "cluster", "read-only", readOnly(view.readOnly()));
       add(report, "cluster", "mounts", view.mounts().all().size());
       add(report, "cluster", "policies", view.policies().all().size());
       add(report, "cluster", "next inode id", view.nextInodeId());
@@ -283,6 +294,12 @@ final class MasterStatus implements NodeStatus, HealthSource {
       report.addLines(line("warnings", "warning", warning.text()).setCode(warning.code().name()));
     }
     return report.build();
+  }
+
+  private static String readOnly(ReadOnlySwitch position) {
+    return position.getOn()
+        ? "on since " + ReadOnlyGate.since(position) + ", " + ReadOnlyGate.origin(position)
+        : "off";
   }
 
   /** The log is purged only up to what every member has: name the one that holds it. */

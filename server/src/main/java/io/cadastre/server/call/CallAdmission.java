@@ -55,6 +55,7 @@ public final class CallAdmission {
       case MOUNT, UPDATE_MOUNT, UNMOUNT, LIST_MOUNTS, SET_POLICY, UNSET_POLICY, LIST_POLICIES ->
           true;
       case CANCEL_TASK, LIST_TASKS, CREATE_TOKEN, REVOKE_TOKEN, LIST_TOKENS -> true;
+      case SET_READ_ONLY, GET_READ_ONLY -> true;
       default -> false;
     };
   }

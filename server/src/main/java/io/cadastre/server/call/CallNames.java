@@ -36,6 +36,8 @@ final class CallNames {
               + ",user="
               + request.getCreateToken().getUser();
       case REVOKE_TOKEN -> "token=" + request.getRevokeToken().getId();
+      case SET_READ_ONLY -> request.getSetReadOnly().getOn() ? "read-only=on" : "read-only=off";
+      case GET_READ_ONLY -> "";
       case LIST_MOUNTS, LIST_TASKS, LIST_TOKENS, OP_NOT_SET -> "";
     };
   }

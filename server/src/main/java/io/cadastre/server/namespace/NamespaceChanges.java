@@ -53,7 +53,7 @@ final class NamespaceChanges {
   CompletableFuture<CallResponse.Builder> run(
       CallRequest request, Caller caller, long deadlineNanos) {
     Leadership leadership = leaderships.require();
-    Operation operation = operations.of(request);
+    Operation requested = operations.of(request);
     if (!request.hasOperationId()) {
       throw MetadataException.invalid("operation_id", "is required for every mutation");
     }
@@ -65,14 +65,15 @@ final class NamespaceChanges {
             deadlineNanos,
             request.getOnlyAttempt(),
             TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getProgressMillis())));
-    List<NamespacePath> paths = operation.comparedFirst();
+    List<NamespacePath> paths = requested.comparedFirst();
     admit(leadership, call, request, paths);
     leadership
         .operations()
         .acknowledge(request.getOperationId().getClient(), request.getAckedBelow());
     User user = caller.share();
+    Operation operation = leadership.readOnly().screen(requested, call);
     CompletableFuture<String> compared =
-        isRepeat(leadership, call, paths)
+        operation != requested || isRepeat(leadership, call, paths)
             ? CompletableFuture.completedFuture("")
             : then(
                 syncBefore(leadership, user, paths, request.getChangeSync(), deadlineNanos),

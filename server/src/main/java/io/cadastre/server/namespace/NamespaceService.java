@@ -84,6 +84,7 @@ public final class NamespaceService {
         case LIST_TOKENS -> reads.tokens(call);
         case EFFECTIVE_POLICY -> reads.effectivePolicy(call);
         case LIST_TASKS -> tasks(call);
+        case GET_READ_ONLY -> readOnly(call);
         case OP_NOT_SET ->
             throw new MetadataException(
                 ErrorCode.UNSUPPORTED,
@@ -93,6 +94,14 @@ public final class NamespaceService {
     } catch (MetadataException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Only the leader knows which changes are still finishing. */
+  private CompletableFuture<CallResponse.Builder> readOnly(NamespaceReads.Call call) {
+    return reads.read(
+        NamespaceReads.ofState(call),
+        (view, pass) ->
+            CallResponse.newBuilder().setReadOnly(leaderships.require().readOnly().status()));
   }
 
   /** Only the leader knows how far they are. */

@@ -11,6 +11,9 @@ public enum WarningCode {
   DOUBTFUL_SETTING,
   /** A setting turns off authentication, durability or linearizable reads. */
   UNSAFE_SETTING,
+  /** The read-only switch of the cluster is on. */
+  READ_ONLY,
+
   /** The storage disk of this master is nearly full. */
   DISK_LOW,
   /** A master of another epoch of this cluster is running. */

@@ -11,6 +11,8 @@ import java.util.List;
  * path: attempts of one call exclude each other through {@link InFlightOperations}.
  */
 record AnswerOnlyOperation(CallContext call, Done answer) implements Operation {
+  static final LockRequest LOCKS = LockRequest.nameLock("answers", LockRequest.Mode.SHARED);
+
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of();
@@ -18,16 +20,18 @@ record AnswerOnlyOperation(CallContext call, Done answer) implements Operation {
 
   @Override
   public LockRequest locks(AppliedView view) {
-    return LockRequest.nameLock("answers", LockRequest.Mode.SHARED);
+    return LOCKS;
   }
 
   @Override
   public Plan plan(PlanContext context) {
     // An intent that an earlier leader left open stores its own answer when it is settled.
-    if (OpenIntents.isOpen(context.view(), call.operationId())) {
-      throw InFlightOperations.unknown(
-          "The outcome of an earlier attempt of this operation is not known yet");
-    }
+    OpenIntents.checkNotOpen(context.view(), call.operationId());
     return new Plan.Commit(List.of(), answer.toBuilder().clearRepeated().build());
+  }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
   }
 }

@@ -95,7 +95,7 @@ final class InFlightOperations {
      * Whether another attempt may use the id. After an unknown outcome none may in this term: the
      * entry can still be applied, and a second answer under one id would halt every replica.
      */
-    private boolean isOver() {
+    boolean isOver() {
       if (!outcome.isDone()) {
         return false;
       }

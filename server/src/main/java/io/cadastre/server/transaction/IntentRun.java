@@ -74,10 +74,7 @@ final class IntentRun {
     long sequence = call.operationId().getSequence();
     try (AppliedView view = leadership.view()) {
       // Its locks are held, and these are among them; so this cannot be, and must not be journaled.
-      if (OpenIntents.isOpen(view, call.operationId())) {
-        throw InFlightOperations.unknown(
-            "The outcome of an earlier attempt of this operation is not known yet");
-      }
+      OpenIntents.checkNotOpen(view, call.operationId());
       changedPlaces = ChangedPlaces.of(view, builder);
     }
     StoreChange.Effect planned = change.plannedEffect();
@@ -179,6 +176,7 @@ final class IntentRun {
             ErrorCode.DEADLINE_EXCEEDED,
             "The deadline passed before the request was sent to the store");
       }
+      leadership.readOnly().check();
       StoreCall store = new StoreCall(leadership, call.deadlineNanos());
       store.checkMayChange();
       Optional<Steps> steps = change.steps();

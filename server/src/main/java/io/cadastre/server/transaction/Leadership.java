@@ -30,6 +30,7 @@ public final class Leadership implements AutoCloseable {
   private final BackPressure backPressure;
   private final OpenIntents intents = new OpenIntents();
   private final InFlightOperations inFlight = new InFlightOperations(intents);
+  private final ReadOnlyGate readOnly;
   private volatile boolean closed;
 
   public Leadership(
@@ -49,6 +50,7 @@ public final class Leadership implements AutoCloseable {
     this.clock = clock;
     this.ids = ids;
     this.operations = operations;
+    this.readOnly = new ReadOnlyGate(() -> journal.engine().readOnly(), intents);
   }
 
   public long term() {
@@ -91,7 +93,13 @@ public final class Leadership implements AutoCloseable {
         intent.hasProgress()
             ? inFlight.inherit(intent.getEffect().getAnswer())
             : new CompletableFuture<>();
-    intents.inherit(intent, new LockedOutcome(held, answer), patientUntilNanos);
+    LockedOutcome outcome = new LockedOutcome(held, answer);
+    readOnly.inherit(outcome);
+    intents.inherit(intent, outcome, patientUntilNanos);
+  }
+
+  public ReadOnlyGate readOnly() {
+    return readOnly;
   }
 
   InFlightOperations inFlight() {

@@ -144,6 +144,16 @@ public final class OpenIntents {
     return view.get(Family.INTENTS, KeyLayout.operation(id.getClient(), id.getSequence())) != null;
   }
 
+  /**
+   * @throws MetadataException OUTCOME_UNKNOWN if this operation has an intent that is not ended
+   */
+  static void checkNotOpen(AppliedView view, OperationId id) {
+    if (isOpen(view, id)) {
+      throw InFlightOperations.unknown(
+          "The outcome of an earlier attempt of this operation is not known yet");
+    }
+  }
+
   /** Intents that are not ended. */
   public int open() {
     return open.get();

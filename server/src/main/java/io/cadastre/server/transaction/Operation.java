@@ -31,4 +31,13 @@ public interface Operation {
    * @throws io.cadastre.core.error.MetadataException if it cannot be done; nothing has changed then
    */
   Plan plan(PlanContext context);
+
+  /**
+   * Whether it runs while the cluster is read-only. Such an operation must not change a store.
+   *
+   * @see ReadOnlyGate
+   */
+  default boolean runsWhileReadOnly() {
+    return false;
+  }
 }

@@ -28,6 +28,7 @@ public final class SteppedIntent {
   private volatile IntentProgress progress;
   private volatile String pauseReason = "";
   private volatile boolean lengthy;
+  private volatile boolean frozen;
 
   /**
    * @param quietNanos {@link System#nanoTime()} from which no request of an earlier leader can
@@ -67,6 +68,25 @@ public final class SteppedIntent {
    */
   public boolean isLengthy() {
     return lengthy;
+  }
+
+  /**
+   * Decides, before a step, whether the change pauses because the cluster is read-only.
+   *
+   * @param pausable whether it can pause in its current phase
+   */
+  public boolean freezes(ReadOnlyGate gate, boolean pausable) {
+    frozen = pausable && gate.isOn();
+    if (!frozen) {
+      // Read again now that the gate counts this change as finishing.
+      frozen = pausable && gate.isOn();
+    }
+    return frozen;
+  }
+
+  /** Whether it is paused because the cluster is read-only. */
+  public boolean isFrozen() {
+    return frozen;
   }
 
   public String user() {

@@ -239,6 +239,9 @@ public final class Transactions {
           answer(before.get());
           return;
         }
+        if (!operation.runsWhileReadOnly()) {
+          leadership.readOnly().enter(attempt);
+        }
         PlanContext context =
             new PlanContext(
                 view, resolver, call.caller(), leadership.clock().millis(), leadership.ids());

@@ -81,4 +81,9 @@ public final class CancelChangeOperation implements Operation {
             .build();
     return new Plan.Commit(List.of(Records.of(cancel)), done.setChanged(true).build());
   }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
 }

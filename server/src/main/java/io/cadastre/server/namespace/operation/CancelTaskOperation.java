@@ -54,4 +54,9 @@ public final class CancelTaskOperation implements Operation {
         List.of(Records.of(task.toBuilder().setCancelledBy(user).build())),
         done.setChanged(true).build());
   }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
 }

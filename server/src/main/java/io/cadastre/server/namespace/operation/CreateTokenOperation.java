@@ -117,4 +117,9 @@ public final class CreateTokenOperation implements Operation {
         .setExpiresMillis(life > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + life)
         .build();
   }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
 }

@@ -49,6 +49,7 @@ public final class OperationFactory {
               : new CancelChangeOperation(request.getCancelTask());
       case CREATE_TOKEN -> new CreateTokenOperation(request.getCreateToken());
       case REVOKE_TOKEN -> new RevokeTokenOperation(request.getRevokeToken());
+      case SET_READ_ONLY -> new SetReadOnlyOperation(request.getSetReadOnly());
       default ->
           throw new MetadataException(
               ErrorCode.UNSUPPORTED,

@@ -50,4 +50,9 @@ public final class RevokeTokenOperation implements Operation {
   public static boolean isVisible(KnownToken token, Caller caller) {
     return caller.superuser() || token.user().equals(caller.user());
   }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
 }

@@ -71,4 +71,9 @@ public final class StartLoadOperation implements Operation {
     return new Plan.Commit(
         List.of(Records.of(task)), Done.newBuilder().setTaskId(id).setChanged(true).build());
   }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
 }

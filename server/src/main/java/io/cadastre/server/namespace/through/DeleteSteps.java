@@ -120,15 +120,20 @@ final class DeleteSteps extends SubtreeSteps {
     if (!touched) {
       return Optional.empty();
     }
-    release();
-    comparison = null;
-    compared = false;
+    forgetComparison();
     boolean same =
         source instanceof StoreLookup.Present present
             && StoreState.matches(intent().getBefore(0), present.status(), store.raw());
     return same
         ? Optional.empty()
         : Optional.of(giveUp(store.call(), "another entry has replaced the directory"));
+  }
+
+  @Override
+  void forgetComparison() {
+    release();
+    comparison = null;
+    compared = false;
   }
 
   @Override

@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
  *   <li>any other failure is retried, and stops the change if it lasts for ten store deadlines.
  * </ul>
  *
+ * <p>While the cluster is read-only, a change pauses in the phases in which it can be cancelled.
+ *
  * <p>Used by one thread at a time.
  */
 abstract class SubtreeSteps implements Steps {
@@ -89,6 +91,9 @@ abstract class SubtreeSteps implements Steps {
   /** Called before the first step after an interruption; an outcome replaces that step. */
   abstract Optional<Outcome> resume(FencedStore store, StoreLookup source);
 
+  /** Called when other programs may have changed the store since it was compared. */
+  void forgetComparison() {}
+
   final OpenIntent intent() {
     return stepped.intent();
   }
@@ -118,6 +123,12 @@ abstract class SubtreeSteps implements Steps {
     try (AppliedView view = call.view()) {
       mount = view.mounts().byId(intent().getMountId());
       cancelledBy = OpenIntents.cancelledBy(view, intent());
+    }
+    if (stepped.freezes(leadership.readOnly(), isCancellable() && cancelledBy.isEmpty())) {
+      interrupted = true;
+      failingSinceNanos = System.nanoTime();
+      forgetComparison();
+      return new Pause("paused while the cluster is read-only");
     }
     if (mount.isEmpty()) {
       return giveUp(call, "its mount no longer exists");

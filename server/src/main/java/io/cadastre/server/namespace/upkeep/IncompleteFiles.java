@@ -78,6 +78,10 @@ public final class IncompleteFiles implements LeaderTask {
       current = leadership;
       next = new byte[0];
     }
+    if (leadership.readOnly().isOn()) {
+      // Writers cannot complete their files now.
+      return intervalMillis;
+    }
     List<Expired> expired = new ArrayList<>();
     try (AppliedView view = leadership.view()) {
       next = scan(view, next, leadership.clock().millis() - ttlMillis, expired);

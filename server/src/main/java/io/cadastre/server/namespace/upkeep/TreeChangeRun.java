@@ -21,6 +21,7 @@ import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.ReadOnlyGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +113,9 @@ final class TreeChangeRun {
       return false;
     }
     if (ending == null) {
+      if (!cancelled && leadership.readOnly().isOn()) {
+        return false;
+      }
       settle();
       goOn();
     }
@@ -183,8 +187,8 @@ final class TreeChangeRun {
   private void failed(Attempt attempt, MetadataException e) {
     if (cancelled) {
       fail(attempt.path(), e);
-    } else if (e.code() == ErrorCode.NOT_LEADER) {
-      // A hand-over was tried: if it fails, this goes on.
+    } else if (e.code() == ErrorCode.NOT_LEADER || ReadOnlyGate.isRefusal(e)) {
+      // The term outlasts a failed hand-over, and the read-only switch is off again.
       batch.add(again(attempt, attempt.tries()));
     } else if (e.code().retryable() && attempt.tries() < MAX_TRIES) {
       batch.add(again(attempt, attempt.tries() + 1));

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.run;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
@@ -13,10 +14,12 @@ import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.PathResolver;
+import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
+import java.util.Optional;
 
 /**
  * What all parts of one run share.
@@ -158,5 +161,24 @@ public record SyncContext(
     } catch (UfsException e) {
       return StoreLookup.unknown(e);
     }
+  }
+
+  /**
+   * Whether a lengthy rename or delete holds this path. That is no failure: until the change ends,
+   * the namespace is right to show the state before it. But a change that the read-only switch has
+   * paused does not end, so the run reports that its result is stale.
+   */
+  public boolean skipsForLengthyChange(NamespacePath path) {
+    Optional<SteppedIntent> holder =
+        leadership().intents().lengthyHolder(LockRequest.forWrite(path));
+    if (holder.isPresent() && holder.get().isFrozen()) {
+      progress()
+          .unreadable(
+              path.toString(),
+              ErrorCode.READ_ONLY.name(),
+              "not synced: its rename or delete is paused while the cluster is read-only",
+              true);
+    }
+    return holder.isPresent();
   }
 }

@@ -166,10 +166,7 @@ public final class DeleteCollector implements AutoCloseable {
   private void dropOwnChanges() throws InterruptedException {
     OpenIntents intents = context.leadership().intents();
     if (intents.stepped().stream().anyMatch(SteppedIntent::isLengthy)) {
-      deletes.removeIf(
-          0,
-          delete -> intents.lengthyHolder(LockRequest.forWrite(delete.path())).isPresent(),
-          this::drop);
+      deletes.removeIf(0, delete -> context.skipsForLengthyChange(delete.path()), this::drop);
     }
   }
 

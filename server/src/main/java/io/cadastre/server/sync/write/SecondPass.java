@@ -107,8 +107,7 @@ final class SecondPass {
   /** Waits for the entry's lock; empty if it was not to be had. */
   private Optional<LockedPaths> await(Pending pending) throws InterruptedException {
     NamespacePath path = pending.path();
-    if (context.leadership().intents().lengthyHolder(LockRequest.forWrite(path)).isPresent()) {
-      // No failure: until that change ends, the namespace is right to show the state before it.
+    if (context.skipsForLengthyChange(path)) {
       leave(pending);
       return Optional.empty();
     }

@@ -6,6 +6,8 @@ import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -35,6 +37,7 @@ public final class MemoryStore {
   private boolean ownership = true;
   private boolean directories = true;
   private int pageEntries;
+  private int stepEntries;
 
   private MemoryStore(String name) {
     this.name = name;
@@ -124,6 +127,19 @@ public final class MemoryStore {
     return this;
   }
 
+  /**
+   * Makes recursive deletes and renames work entry by entry, as in an object store, with at most
+   * this many entries in a step. 0, the default, does each with one request.
+   */
+  public synchronized MemoryStore setStepEntries(int entries) {
+    stepEntries = entries;
+    return this;
+  }
+
+  synchronized int stepEntries() {
+    return stepEntries;
+  }
+
   synchronized int pageEntries(int said) {
     return pageEntries == 0 ? said : pageEntries;
   }
@@ -204,6 +220,26 @@ public final class MemoryStore {
 
   public synchronized boolean exists(String path) {
     return find(path) != null;
+  }
+
+  /** Everything below a directory, by its path from there; empty if there is no directory. */
+  public synchronized NavigableMap<String, UfsStatus> entries(String path) {
+    NavigableMap<String, UfsStatus> entries = new TreeMap<>();
+    Node directory = find(path);
+    if (directory != null) {
+      collect(directory, "", entries);
+    }
+    return entries;
+  }
+
+  private void collect(Node node, String path, Map<String, UfsStatus> entries) {
+    if (node.isDirectory()) {
+      node.children.forEach(
+          (child, below) -> {
+            entries.put(UfsPath.child(path, child), status(below, child));
+            collect(below, UfsPath.child(path, child), entries);
+          });
+    }
   }
 
   /** What is at a path; null if nothing is. */

@@ -10,6 +10,7 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,6 +233,18 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return store.stepEntries() == 0
+        ? UnderFileSystem.super.step(step, deadline)
+        : new MemoryStep(this, step, deadline).run();
+  }
+
+  @Override
+  public boolean supportsRenameInSteps() {
+    return store.stepEntries() > 0;
+  }
+
+  @Override
   public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
     UfsPath.check(path);
     return request(
@@ -325,7 +338,7 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
     return answer;
   }
 
-  private String storePath(String path) {
+  String storePath(String path) {
     return prefix.isEmpty() || path.isEmpty() ? prefix + path : prefix + "/" + path;
   }
 
@@ -377,7 +390,7 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
     }
   }
 
-  private Node parentOf(String path) {
+  Node parentOf(String path) {
     Node parent = find(UfsPath.parent(path));
     if (parent.kind == UfsStatus.Kind.SYMLINK) {
       throw throughLink(UfsPath.parent(path));

@@ -49,6 +49,19 @@ final class Node {
     return new TreeMap<>(NamespacePath::compareNames);
   }
 
+  /** An entry with the same attributes and fingerprint, and without children. */
+  Node copy() {
+    Node copy = new Node(kind, inode, mtimeMillis);
+    copy.size = size;
+    copy.change = change;
+    copy.attributesChange = attributesChange;
+    copy.owner = owner;
+    copy.group = group;
+    copy.mode = mode;
+    copy.linkTarget = linkTarget;
+    return copy;
+  }
+
   boolean isDirectory() {
     return children != null;
   }

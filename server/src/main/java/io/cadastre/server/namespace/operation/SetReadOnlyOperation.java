@@ -1,0 +1,84 @@
+package io.cadastre.server.namespace.operation;
+
+import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.api.proto.SetReadOnly;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.ReadOnlySwitch;
+import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.Permissions;
+import io.cadastre.server.transaction.Plan;
+import io.cadastre.server.transaction.PlanContext;
+import java.util.List;
+
+/**
+ * Turns the cluster's read-only switch on or off. If it is in that position already, it keeps its
+ * user, time and reason.
+ */
+final class SetReadOnlyOperation implements Operation {
+  /** The reason is part of every refusal. */
+  private static final int MAX_REASON_CHARACTERS = 200;
+
+  private final boolean on;
+  private final String reason;
+
+  SetReadOnlyOperation(SetReadOnly request) {
+    on = request.getOn();
+    reason = request.getReason().strip();
+    int characters = reason.codePointCount(0, reason.length());
+    if (characters > MAX_REASON_CHARACTERS) {
+      throw MetadataException.invalid(
+          "reason", "has " + characters + " characters; the maximum is " + MAX_REASON_CHARACTERS);
+    }
+    if (reason.chars().anyMatch(Character::isISOControl)) {
+      throw MetadataException.invalid("reason", "expected one line without control characters");
+    }
+  }
+
+  @Override
+  public List<NamespacePath> comparedFirst() {
+    return List.of();
+  }
+
+  @Override
+  public LockRequest locks(AppliedView view) {
+    return LockRequest.nameLock("read-only");
+  }
+
+  @Override
+  public Plan plan(PlanContext context) {
+    Permissions.checkSuperuser(context.caller(), "change the read-only switch");
+    AppliedView view = context.view();
+    if (view.readOnly().getOn() == on) {
+      return new Plan.Nothing(Done.getDefaultInstance());
+    }
+    if (view.formatLevel() < FormatVersion.READ_ONLY_SWITCH) {
+      throw new MetadataException(
+              ErrorCode.UNSUPPORTED,
+              "The read-only switch needs format level "
+                  + FormatVersion.READ_ONLY_SWITCH
+                  + ", so the cluster is still writable. Upgrade all masters, and leave"
+                  + " cadastre.master.journal.format.raise on")
+          .with("format level", view.formatLevel());
+    }
+    ReadOnlySwitch position =
+        ReadOnlySwitch.newBuilder()
+            .setOn(on)
+            .setUser(context.caller().user())
+            .setMillis(context.nowMillis())
+            .setReason(reason)
+            .build();
+    return new Plan.Commit(
+        List.of(Records.of(position)), Done.newBuilder().setChanged(true).build());
+  }
+
+  @Override
+  public boolean runsWhileReadOnly() {
+    return true;
+  }
+}

@@ -181,6 +181,24 @@ class BackupCommandsTest {
   }
 
   @Test
+  @Tag("bad-input:restore.point")
+  void beforeAnIndexEndsAtThePreviousOne() {
+    repository = RESOURCES.resolve("log-archive-1").toAbsolutePath();
+    assertThat(restoreMaster("--before-index", "74").out())
+        .contains("all changes up to state index 73 ", " --to-index 73 ");
+    // The entry itself need not be archived yet.
+    assertThat(restore("--verify-only", "--before-index", "117").out())
+        .contains("to state index 116 ");
+    for (String wrong : List.of("0", "-5", "10m", "9".repeat(20))) {
+      refused(
+          restore("--verify-only", "--before-index=" + wrong),
+          2,
+          "--before-index: got '" + wrong + "'; expected a state index");
+    }
+    refused(restore("--before-index", "9", "--to-index", "8"), 2, "mutually exclusive");
+  }
+
+  @Test
   void aRestoreThatDoesNotAskPrintsThePointInTime() {
     repository = RESOURCES.resolve("log-archive-1").toAbsolutePath();
     CliRunner.Result result = restoreMaster("--to-time", "2026-12-21 19:41:35");

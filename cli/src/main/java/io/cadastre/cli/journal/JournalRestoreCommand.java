@@ -41,6 +41,15 @@ final class JournalRestoreCommand extends CliCommand {
         description = "Replay the archived log up to and including this state index.")
     private String index;
 
+    @Option(
+        names = "--before-index",
+        paramLabel = "N",
+        description =
+            "Replay the archived log up to but excluding this state index, as shown by"
+                + " `journal history` or the audit log. All operations that share the index are"
+                + " left out.")
+    private String beforeIndex;
+
     @Option(names = "--to-end", description = "Replay the whole archived log.")
     private boolean end;
   }
@@ -142,12 +151,20 @@ final class JournalRestoreCommand extends CliCommand {
   }
 
   private Long index() {
-    try {
-      // Output groups the digits.
-      return point.index == null ? null : Long.valueOf(point.index.replace(",", ""));
-    } catch (NumberFormatException e) {
-      throw CliFailure.usage("--to-index: got '" + point.index + "'; expected a state index");
+    if (point.beforeIndex != null) {
+      return stateIndex("--before-index", point.beforeIndex, 1) - 1;
     }
+    return point.index == null ? null : stateIndex("--to-index", point.index, 0);
+  }
+
+  private static long stateIndex(String option, String text, long min) {
+    // Output groups the digits.
+    String digits = text.replace(",", "");
+    if (!digits.matches("\\+?[0-9]{1,18}") || Long.parseLong(digits) < min) {
+      throw CliFailure.usage(
+          option + ": got '" + text + "'; expected a state index of at least " + min);
+    }
+    return Long.parseLong(digits);
   }
 
   private void print(BackupTools.Report report) {

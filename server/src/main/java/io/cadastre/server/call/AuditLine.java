@@ -12,6 +12,7 @@ import java.util.HexFormat;
  * bounded length, and the name cannot start another field or line.
  *
  * @param to the destination of a rename; null for other calls
+ * @param stateIndex at which the call changed the state; 0 if it changed nothing
  */
 record AuditLine(
     long millis,
@@ -23,7 +24,8 @@ record AuditLine(
     String result,
     long micros,
     String proof,
-    String actor) {
+    String actor,
+    long stateIndex) {
   /** No valid path is longer. */
   private static final int MAX_CHARACTERS = NamespacePath.MAX_PATH_BYTES;
 
@@ -43,7 +45,8 @@ record AuditLine(
       String path,
       String to,
       String result,
-      long nanos) {
+      long nanos,
+      long stateIndex) {
     return new AuditLine(
         millis,
         truncated(caller.user()),
@@ -54,7 +57,8 @@ record AuditLine(
         result,
         nanos / 1_000,
         truncated(caller.proof()),
-        truncated(caller.actor()));
+        truncated(caller.actor()),
+        stateIndex);
   }
 
   private static String truncated(String text) {
@@ -78,6 +82,9 @@ record AuditLine(
     }
     if (!actor.isEmpty()) {
       appendEscaped(line.append(" by="), actor);
+    }
+    if (stateIndex != 0) {
+      line.append(" index=").append(stateIndex);
     }
   }
 

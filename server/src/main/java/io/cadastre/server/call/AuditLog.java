@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One line for each call: time, master, user, client address, operation, path, result, duration,
- * and how the caller was authenticated.
+ * how the caller was authenticated, and the state index of a change.
  *
  * <p>Callers only queue the fields, because the applier is one of them. A background thread formats
  * the lines and passes them to the logger in batches, about 10 ms after the call. If too many lines
@@ -69,15 +69,21 @@ public final class AuditLog implements AutoCloseable {
     write(caller, what, path, null, result, nanos);
   }
 
+  /** As below, for a call that changed nothing. */
+  public void write(Caller caller, String what, String path, String to, String result, long nanos) {
+    write(caller, what, path, to, result, nanos, 0);
+  }
+
   /**
    * @param to where a rename leads; null of other calls
    * @param result OK or the name of an error code
+   * @param stateIndex at which the call changed the state; 0 if it changed nothing
    */
-  public void write(Caller caller, String what, String path, String to, String result, long nanos) {
+  public void write(Caller caller, String what, String path, String to, String result, long nanos, long stateIndex) {
     if (sink == null) {
       return;
     }
-    waiting.add(AuditLine.of(System.currentTimeMillis(), caller, what, path, to, result, nanos));
+    waiting.add(AuditLine.of(System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex));
     if (count.incrementAndGet() > MAX_WAITING) {
       writeSome();
     } else if (asleep || closed) {

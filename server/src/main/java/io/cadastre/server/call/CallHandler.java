@@ -155,7 +155,9 @@ public final class CallHandler {
         CallNames.path(request),
         CallNames.destination(request),
         result,
-        nanos);
+        nanos,
+        // Any other response has the index of the state that it read, which is another call's.
+        built.getDone().getChanged() ? built.getServed().getStateIndex() : 0);
     answer.accept(built.setCallId(request.getCallId()).build());
   }
 }

@@ -98,7 +98,8 @@ class BackupCommandsTest {
     assertThat(listed.lines()).hasSize(3);
     assertThat(listed.out()).contains("UNCONFIRMED", CLUSTER);
     assertThat(restore("--verify-only").out()).contains("The whole backup was read");
-    assertThat(restoreMaster("--dry-run").out()).contains("It becomes m1 of a new cluster");
+    assertThat(restoreMaster("--dry-run").out())
+        .contains("It becomes m1 of a new cluster", "starts as a voter");
     assertThat(target).doesNotExist();
     CliRunner.Result restored = restoreMaster();
     assertThat(restored.exit()).isZero();
@@ -181,7 +182,7 @@ class BackupCommandsTest {
   }
 
   @Test
-  @Tag("bad-input:restore.point")
+  @Tag("bad-input:restore.index")
   void beforeAnIndexEndsAtThePreviousOne() {
     repository = RESOURCES.resolve("log-archive-1").toAbsolutePath();
     assertThat(restoreMaster("--before-index", "74").out())

@@ -1,6 +1,7 @@
 package io.cadastre.cli.base;
 
 import io.cadastre.core.json.Json;
+import io.cadastre.core.path.NamespacePath;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,6 +119,28 @@ public interface BackupTools {
 
   /** Moments that can be restored, for people: from when to when. */
   List<String> recoveryWindows(Place repository);
+
+  /**
+   * Whose history to read, and for which period. Both times are included.
+   *
+   * @param backup the id of the only backup to start from; empty for all
+   * @param clusterOptions that the printed commands repeat
+   */
+  record History(
+      NamespacePath path,
+      boolean withChildren,
+      String backup,
+      long sinceMillis,
+      long untilMillis,
+      List<String> clusterOptions) {}
+
+  /**
+   * Reports each event and gap in the history of a path as it is found, and then a summary.
+   *
+   * @return PARTIAL if there is a gap; otherwise NO if the path did not exist in the period
+   */
+  ExitCodes history(
+      Place repository, History history, Consumer<Report> reports, Consumer<String> progress);
 
   /** Reads and checks all that a restore would read. */
   Report verify(Place repository, Moment moment, Consumer<String> progress);

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
   JournalFormatCommand.class,
   JournalBackupCommand.class,
   JournalBackupsCommand.class,
+  JournalHistoryCommand.class,
   JournalRestoreCommand.class,
   JournalUndoCommand.class,
   JournalPruneCommand.class

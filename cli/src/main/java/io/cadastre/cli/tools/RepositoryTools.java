@@ -1,6 +1,7 @@
 package io.cadastre.cli.tools;
 
 import io.cadastre.cli.base.BackupTools;
+import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Version;
 import io.cadastre.cli.format.ShellWords;
 import io.cadastre.cli.format.SizeText;
@@ -243,6 +244,15 @@ final class RepositoryTools implements BackupTools {
     }
   }
 
+  @Override
+  public ExitCodes history(
+      Place repository, History history, Consumer<Report> reports, Consumer<String> progress) {
+    try (RepositoryFiles files = open(repository)) {
+      return new HistoryReports(repository, history, reports)
+          .read(new Repository(files), new ProgressText(progress));
+    }
+  }
+
   private static RestorePoint point(Moment moment) {
     if (moment.index() != null) {
       return new RestorePoint(RestorePoint.Kind.INDEX, moment.index());
@@ -390,6 +400,9 @@ final class RepositoryTools implements BackupTools {
                     + RecoveryTools.GOES_ON
                 : " of a new cluster. Its mounts are inactive: it sends no requests to their"
                     + " stores until you run `cadastre fs update-mount --activate`."));
+    lines.add(
+        "Every master in cadastre.cluster.members starts as a voter. To have readers again, run"
+            + " `cadastre quorum demote NAME` afterwards.");
     lines.add(
         "About "
             + SizeText.human(preview.neededBytes())

@@ -281,7 +281,7 @@ public final class Repository {
    * @param id empty for all
    * @throws MetadataException NOT_FOUND and INVALID_ARGUMENT as {@link #find}
    */
-  List<Backup> fitting(String id) {
+  public List<Backup> fitting(String id) {
     return fitting(id, summaries());
   }
 

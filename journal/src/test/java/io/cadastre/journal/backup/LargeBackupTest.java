@@ -86,6 +86,24 @@ class LargeBackupTest {
   }
 
   @Test
+  void singleRowsAreFoundInEveryChunk() throws Exception {
+    backup(LEVEL, 1);
+    BackupRows rows = new BackupRows(repository, repository.summaries().get(0));
+    List<byte[]> keys = new ArrayList<>();
+    rows.scan(Family.CHILDREN, (key, value) -> keys.add(key));
+    assertThat(keys).hasSizeGreaterThanOrEqualTo(1_000);
+
+    for (byte[] key : keys.subList(keys.size() - 150, keys.size())) {
+      List<byte[]> found = new ArrayList<>();
+      rows.find(
+          Family.CHILDREN,
+          List.of(new byte[0], key, KeyLayout.after(key)),
+          (unused, value) -> found.add(value));
+      assertThat(found).containsExactly(store.get(Family.CHILDREN, key));
+    }
+  }
+
+  @Test
   void aBackupWithSeveralChunkListsIsRestored() throws Exception {
     Manifest manifest = backup(LEVEL, 1).manifest();
 

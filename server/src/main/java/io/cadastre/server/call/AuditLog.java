@@ -79,11 +79,20 @@ public final class AuditLog implements AutoCloseable {
    * @param result OK or the name of an error code
    * @param stateIndex at which the call changed the state; 0 if it changed nothing
    */
-  public void write(Caller caller, String what, String path, String to, String result, long nanos, long stateIndex) {
+  public void write(
+      Caller caller,
+      String what,
+      String path,
+      String to,
+      String result,
+      long nanos,
+      long stateIndex) {
     if (sink == null) {
       return;
     }
-    waiting.add(AuditLine.of(System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex));
+    waiting.add(
+        AuditLine.of(
+            System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex));
     if (count.incrementAndGet() > MAX_WAITING) {
       writeSome();
     } else if (asleep || closed) {

@@ -40,7 +40,7 @@ class AuditLogTest {
         List.of(
             "2026-01-31T23:59:59.999Z", "2026-02-01T00:00:00.000Z", "2026-02-01T00:00:00.042Z")) {
       StringBuilder line = new StringBuilder();
-      AuditLine.of(Instant.parse(time).toEpochMilli(), ALICE, "mkdir", "/a", null, "OK", 0)
+      AuditLine.of(Instant.parse(time).toEpochMilli(), ALICE, "mkdir", "/a", null, "OK", 0, 0)
           .appendTo(line, "m1");
       assertThat(line).startsWith(time + " m1 user=alice ");
     }

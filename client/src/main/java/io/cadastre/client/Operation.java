@@ -29,10 +29,12 @@ import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.Property;
 import io.cadastre.core.api.proto.ReadOnlyStatus;
 import io.cadastre.core.api.proto.Rename;
+import io.cadastre.core.api.proto.RestoreEntries;
 import io.cadastre.core.api.proto.RevokeToken;
 import io.cadastre.core.api.proto.SetPolicy;
 import io.cadastre.core.api.proto.SetReadOnly;
 import io.cadastre.core.api.proto.StartLoad;
+import io.cadastre.core.api.proto.StartRestore;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.api.proto.TokenList;
 import io.cadastre.core.api.proto.Unmount;
@@ -310,6 +312,16 @@ public final class Operation<T> {
   /** A recursive change of owner, group and mode in the background; its id is in the answer. */
   public static Operation<Done> startChange(String path, TreeChanges changes) {
     return mutation(CallRequest.newBuilder().setChangeTree(changes.toProto(path)));
+  }
+
+  /** Starts or finds the task of a subtree restore, as {@code cadastre journal restore} does. */
+  public static Operation<Done> startRestore(StartRestore request) {
+    return mutation(CallRequest.newBuilder().setStartRestore(request));
+  }
+
+  /** Sends the next entries of a subtree restore; the response has their outcomes. */
+  public static Operation<Done> restoreEntries(RestoreEntries request) {
+    return mutation(CallRequest.newBuilder().setRestoreEntries(request));
   }
 
   /** Stops a load or a recursive change in the background; `changed` is false if it had ended. */

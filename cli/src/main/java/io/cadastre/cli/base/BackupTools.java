@@ -142,6 +142,10 @@ public interface BackupTools {
   ExitCodes history(
       Place repository, History history, Consumer<Report> reports, Consumer<String> progress);
 
+  /** Finds the restore point for a subtree; reads none of its entries yet. */
+  PastSubtree subtree(
+      Place repository, Moment moment, NamespacePath path, Consumer<String> progress);
+
   /** Reads and checks all that a restore would read. */
   Report verify(Place repository, Moment moment, Consumer<String> progress);
 

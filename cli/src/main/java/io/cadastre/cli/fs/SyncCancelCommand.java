@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "sync-cancel",
     description = {
-      "Cancel a background load. Its changes so far are kept; its pending deletions"
+      "Cancel a background load or a subtree restore. Its changes so far are kept; its pending deletions"
           + " are not applied.",
       "You can cancel your own loads; a superuser can cancel any. A finished load is"
           + " not affected."

@@ -144,6 +144,9 @@ final class SyncStatusText {
   }
 
   private static String options(LoadTask load) {
+    if (load.hasRestore()) {
+      return "restore --to-index " + load.getRestore().getSource().getStateIndex();
+    }
     String options =
         (load.getRecursive() ? "-R " : "")
             + (load.getForce() ? "-F " : "")

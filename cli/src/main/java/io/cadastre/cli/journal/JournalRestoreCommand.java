@@ -6,6 +6,7 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Output;
+import io.cadastre.cli.base.PastSubtree;
 import io.cadastre.cli.format.TimeText;
 import java.util.UUID;
 import picocli.CommandLine.ArgGroup;
@@ -21,7 +22,11 @@ import picocli.CommandLine.Option;
           + " --take-over, as its replacement. Moves existing storage aside, after"
           + " confirmation.",
       "A clone sends no requests to its stores until you run `fs update-mount" + " --activate`.",
-      "Prints the command to run on the other masters."
+      "Prints the command to run on the other masters.",
+      "With --path and --into, restore one subtree into the running cluster instead, to undo a"
+          + " delete or an unmount. Requires a superuser, never changes existing entries or a"
+          + " store, and can be resumed. Lists the entries that it could not restore, and then"
+          + " exits with 7."
     })
 final class JournalRestoreCommand extends CliCommand {
   /** The moment, if it is not that of the backup. */
@@ -106,6 +111,8 @@ final class JournalRestoreCommand extends CliCommand {
               + " its active mounts and its peer clusters.")
   private boolean takeOver;
 
+  @Mixin private SubtreeOptions subtree;
+
   @ArgGroup private Point point = new Point();
 
   @ArgGroup private Extent extent = new Extent();
@@ -116,7 +123,15 @@ final class JournalRestoreCommand extends CliCommand {
   @Override
   protected ExitCodes run() throws InterruptedException {
     BackupTools tools = context().journalTools().backups();
+    boolean isSubtree = subtree.isChosen(spec().commandLine().getParseResult(), extent.dryRun);
     BackupTools.Place from = place.existing(context(), repository);
+    if (isSubtree) {
+      try (PastSubtree past =
+          tools.subtree(from, moment(), subtree.path, output()::progressAnywhere)) {
+        SubtreeRestore restore = new SubtreeRestore(context(), subtree, from, past);
+        return extent.dryRun ? restore.list() : restore.run(yes);
+      }
+    }
     if (extent.verifyOnly) {
       print(tools.verify(from, moment(), output()::progressAnywhere));
       return ExitCodes.OK;

@@ -2,12 +2,14 @@ package io.cadastre.cli.tools;
 
 import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.base.PastSubtree;
 import io.cadastre.cli.base.Version;
 import io.cadastre.cli.format.ShellWords;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupWriter;
@@ -261,6 +263,20 @@ final class RepositoryTools implements BackupTools {
       return new RestorePoint(RestorePoint.Kind.TIME, moment.millis());
     }
     return moment.end() ? RestorePoint.END : RestorePoint.BACKUP;
+  }
+
+  @Override
+  public PastSubtree subtree(
+      Place repository, Moment moment, NamespacePath path, Consumer<String> progress) {
+    try (RepositoryFiles files = open(repository)) {
+      RestorePlan plan = RestorePlan.find(new Repository(files), moment.backup(), point(moment));
+      return new RepositorySubtree(
+          repository,
+          plan,
+          new Report(summary(plan), json(plan)),
+          path,
+          new ProgressText(progress));
+    }
   }
 
   @Override

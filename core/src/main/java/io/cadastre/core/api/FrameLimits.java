@@ -5,5 +5,8 @@ public final class FrameLimits {
   /** Most calls of a request frame; a master ends the stream that sends more. */
   public static final int MAX_CALLS = 4_096;
 
+  /** Most entries of one {@code RestoreEntries} call. */
+  public static final int MAX_RESTORED_ENTRIES = 2_000;
+
   private FrameLimits() {}
 }

@@ -106,7 +106,9 @@ final class NewLife {
     try (RowCursor rows = batch.stored(Family.TASKS)) {
       for (; rows.valid(); rows.next()) {
         PutTask task = PutTask.parseFrom(rows.value());
-        if (task.getState() == PutTask.State.RUNNING || task.getState() == PutTask.State.CHANGING) {
+        if (task.getState() == PutTask.State.RUNNING
+            || task.getState() == PutTask.State.CHANGING
+            || task.getState() == PutTask.State.RESTORING) {
           PutTask ended =
               task.toBuilder()
                   .setState(PutTask.State.CANCELLED)

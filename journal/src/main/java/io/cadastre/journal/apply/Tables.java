@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads the small tables of the store that every view carries in memory. */
-final class Tables {
+public final class Tables {
   private static final byte[] FIRST = new byte[0];
 
   private Tables() {}
 
-  static MountTable mounts(RowReader store) {
+  public static MountTable mounts(RowReader store) {
     List<MountPoint> mounts = new ArrayList<>();
     try (RowCursor rows = store.scan(Family.MOUNTS, FIRST, null)) {
       for (; rows.valid(); rows.next()) {
@@ -41,7 +41,7 @@ final class Tables {
     return MountTable.of(mounts);
   }
 
-  static PutMount parseMount(byte[] row) {
+  public static PutMount parseMount(byte[] row) {
     try {
       return PutMount.parseFrom(row);
     } catch (InvalidProtocolBufferException e) {
@@ -69,7 +69,7 @@ final class Tables {
         row.getInactive());
   }
 
-  static PolicyTable policies(RowReader store) {
+  public static PolicyTable policies(RowReader store) {
     Map<NamespacePath, Map<String, String>> policies = new HashMap<>();
     try (RowCursor rows = store.scan(Family.POLICIES, FIRST, null)) {
       for (; rows.valid(); rows.next()) {

@@ -63,5 +63,8 @@ public final class FormatVersion {
   /** The level from which the cluster has a read-only switch. */
   public static final int READ_ONLY_SWITCH = 5;
 
+  /** From this level on, a task may be the restore of a subtree. */
+  public static final int RESTORE_TASKS = 5;
+
   private FormatVersion() {}
 }

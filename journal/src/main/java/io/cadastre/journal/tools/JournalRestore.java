@@ -204,7 +204,7 @@ public final class JournalRestore {
                 + " in docs/operating/recovery.md");
       }
     }
-    long needed = restorePlan.backup().manifest().plainBytes() / 2 + (32L << 20);
+    long needed = neededBytes(restorePlan);
     long free = free(target.storage());
     if (free < needed) {
       throw new UncheckedIOException(
@@ -217,6 +217,11 @@ public final class JournalRestore {
     }
     return new Preview(
         restorePlan, target.in(groupId), false, replaced, replacedMillis, needed, free);
+  }
+
+  /** An estimate of the disk space for the restored inode store. */
+  static long neededBytes(RestorePlan restorePlan) {
+    return restorePlan.backup().manifest().plainBytes() / 2 + (32L << 20);
   }
 
   private NewCluster cluster(RestorePlan restorePlan, Target target) {

@@ -26,6 +26,8 @@ final class CallNames {
       case EFFECTIVE_POLICY -> request.getEffectivePolicy().getPath();
       case START_LOAD -> request.getStartLoad().getPath();
       case CHANGE_TREE -> request.getChangeTree().getPath();
+      case START_RESTORE -> request.getStartRestore().getPath();
+      case RESTORE_ENTRIES -> request.getRestoreEntries().getPath();
       case CANCEL_TASK ->
           request.getCancelTask().getPath().isEmpty()
               ? "task=" + request.getCancelTask().getTaskId()

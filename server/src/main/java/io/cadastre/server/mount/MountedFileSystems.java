@@ -191,6 +191,15 @@ public final class MountedFileSystems implements AutoCloseable {
     return new DeadlineUnderFileSystem(openRaw(uri, options), 2);
   }
 
+  /**
+   * The store of an inactive mount, for a restore that checks which files the store still has. The
+   * caller only reads it, and closes it.
+   */
+  public UnderFileSystem openInactive(MountPoint mount) {
+    return new RootGuardUnderFileSystem(
+        openUnmounted(mount.storeUri(), mount.options()), mount.rootIdentity());
+  }
+
   private UnderFileSystem openRaw(String uri, List<MountOption> options) {
     return SecretOptions.areInFiles(options)
         ? RekeyedStore.open(

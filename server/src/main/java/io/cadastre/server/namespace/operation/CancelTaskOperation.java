@@ -33,7 +33,7 @@ public final class CancelTaskOperation implements Operation {
 
   @Override
   public LockRequest locks(AppliedView view) {
-    return LockRequest.nameLock(TaskRows.LOCK);
+    return LockRequest.nameLock(TaskRows.LOCK).and(RestoreEntriesOperation.taskLock(taskId));
   }
 
   @Override
@@ -50,9 +50,12 @@ public final class CancelTaskOperation implements Operation {
     if (!TaskRows.isOpen(task) || !task.getCancelledBy().isEmpty()) {
       return new Plan.Nothing(done.build());
     }
-    return new Plan.Commit(
-        List.of(Records.of(task.toBuilder().setCancelledBy(user).build())),
-        done.setChanged(true).build());
+    PutTask.Builder cancelled = task.toBuilder().setCancelledBy(user);
+    if (TaskRows.isRestore(task)) {
+      // The leader runs nothing that would have to stop first.
+      cancelled.setState(PutTask.State.CANCELLED).setEndedMillis(context.nowMillis());
+    }
+    return new Plan.Commit(List.of(Records.of(cancelled.build())), done.setChanged(true).build());
   }
 
   @Override

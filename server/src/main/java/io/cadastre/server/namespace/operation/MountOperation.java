@@ -7,7 +7,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountOption;
-import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -126,7 +125,7 @@ public final class MountOperation implements Operation {
     public Effect execute(StoreCall call) {
       UfsLocation location = stores.canonical(request.getStoreUri());
       if (!request.getShared()) {
-        checkIntersections(location);
+        MountRules.checkOverlap(mounts.all(), location, "mount it as shared if that is intended");
       }
       EventSourceLimit.check(stores, List.copyOf(mounts.all()), location.uri(), options);
       StoreDeadline deadline = stores.deadline(call.callerDeadlineNanos());
@@ -178,20 +177,6 @@ public final class MountOperation implements Operation {
                 + location.uri()
                 + " yet; if you expected data there, check the spelling"
             : "";
-      }
-    }
-
-    private void checkIntersections(UfsLocation location) {
-      for (MountPoint mount : mounts.all()) {
-        if (!mount.shared() && UfsLocation.parse(mount.storeUri()).intersects(location)) {
-          throw new MetadataException(
-                  ErrorCode.MOUNT_INTERSECTS,
-                  "The store path overlaps that of another mount; mount it as shared if that is"
-                      + " intended")
-              .with("store", location.uri())
-              .with("mount", mount.path())
-              .with("mounted", mount.storeUri());
-        }
       }
     }
 

@@ -7,6 +7,8 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.mount.InactiveMounts;
+import io.cadastre.ufs.spi.UfsLocation;
+import java.util.List;
 import java.util.Optional;
 
 /** What mounts forbid. Stateless. */
@@ -33,6 +35,24 @@ final class MountRules {
           .with("mount", mount.path());
     }
     return resolution;
+  }
+
+  /**
+   * Refuses a store path that overlaps that of one of these mounts, unless that mount is shared.
+   *
+   * @throws MetadataException MOUNT_INTERSECTS
+   */
+  static void checkOverlap(List<MountPoint> others, UfsLocation location, String remedy) {
+    for (MountPoint mount : others) {
+      if (!mount.shared() && UfsLocation.parse(mount.storeUri()).intersects(location)) {
+        throw new MetadataException(
+                ErrorCode.MOUNT_INTERSECTS,
+                "The store path overlaps that of another mount; " + remedy)
+            .with("store", location.uri())
+            .with("mount", mount.path())
+            .with("mounted", mount.storeUri());
+      }
+    }
   }
 
   /**

@@ -43,6 +43,8 @@ public final class OperationFactory {
       case UNSET_POLICY -> new UnsetPolicyOperation(request.getUnsetPolicy());
       case START_LOAD -> new StartLoadOperation(request.getStartLoad());
       case CHANGE_TREE -> new ChangeTreeOperation(request.getChangeTree());
+      case START_RESTORE -> new StartRestoreOperation(request.getStartRestore());
+      case RESTORE_ENTRIES -> new RestoreEntriesOperation(request.getRestoreEntries(), mounted);
       case CANCEL_TASK ->
           request.getCancelTask().getPath().isEmpty()
               ? new CancelTaskOperation(request.getCancelTask())

@@ -24,19 +24,30 @@ import java.util.TreeMap;
 /** Sets properties on a path, for it and everything below. The path need not exist yet. */
 public final class SetPolicyOperation implements Operation {
   private final NamespacePath path;
-  private final Map<String, String> properties = new TreeMap<>();
+  private final Map<String, String> properties;
 
   public SetPolicyOperation(SetPolicy request) {
     this.path = NamespacePath.of(request.getPath());
-    if (request.getPropertiesCount() == 0) {
+    this.properties = checked(path, request.getPropertiesList());
+  }
+
+  /**
+   * The properties as they are stored.
+   *
+   * @throws MetadataException INVALID_ARGUMENT
+   */
+  static Map<String, String> checked(NamespacePath path, List<Property> given) {
+    Map<String, String> properties = new TreeMap<>();
+    if (given.isEmpty()) {
       throw MetadataException.invalid("properties", "expected at least one KEY=VALUE");
     }
-    for (Property property : request.getPropertiesList()) {
+    for (Property property : given) {
       ConfigKey<?> key = ConfigKeys.require(property.getKey(), ConfigScope.POLICY);
       key.parse(property.getValue(), "policy " + path);
       // Every member of the cluster reads it, also one of another release.
       properties.put(key.name(), key.plain(property.getValue()));
     }
+    return properties;
   }
 
   @Override

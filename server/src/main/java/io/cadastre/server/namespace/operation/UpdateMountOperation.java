@@ -29,6 +29,7 @@ import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
@@ -93,6 +94,13 @@ public final class UpdateMountOperation implements Operation {
     if (mount.inactive()
         && request.getSetOptionsList().stream().anyMatch(one -> one.getName().equals(QUEUE))) {
       row.setOwnQueue(true);
+    }
+    if (activates && !mount.shared()) {
+      // A restored subtree may hold a second copy of a mount.
+      MountRules.checkOverlap(
+          context.view().mounts().all().stream().filter(other -> !other.inactive()).toList(),
+          UfsLocation.parse(mount.storeUri()),
+          "unmount that one first");
     }
     if (activates) {
       if (!row.getOwnQueue()) {

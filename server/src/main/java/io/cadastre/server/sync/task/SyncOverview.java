@@ -169,6 +169,9 @@ public final class SyncOverview {
               .setGroup(task.getChange().getGroup())
               .setMode(task.getChange().getMode()));
     }
+    if (!task.getRestore().isEmpty()) {
+      shown.setRestore(TaskRows.restoreState(task));
+    }
     if (!task.getErrorCode().isEmpty()) {
       shown.setError(
           ErrorInfo.newBuilder().setCode(task.getErrorCode()).setMessage(task.getErrorMessage()));
@@ -177,7 +180,7 @@ public final class SyncOverview {
   }
 
   private static String state(PutTask task, boolean atWork) {
-    if (TaskRows.isChange(task)) {
+    if (TaskRows.isChange(task) || TaskRows.isRestore(task)) {
       return PutTask.State.RUNNING.name();
     }
     return TaskRows.isOpen(task) && !atWork ? "WAITING" : task.getState().name();

@@ -176,7 +176,7 @@ public final class SyncTasks implements LeaderTask {
       index = view.stateIndex();
       all = TaskRows.all(view);
     }
-    open = all.stream().filter(TaskRows::isOpen).filter(task -> !TaskRows.isChange(task)).toList();
+    open = all.stream().filter(task -> task.getState() == PutTask.State.RUNNING).toList();
     for (PutTask task : open) {
       if (!task.getCancelledBy().isEmpty()) {
         cancel(leadership, task);

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.task;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -75,7 +76,21 @@ public final class TaskRows {
 
   /** Whether it has not ended. */
   public static boolean isOpen(PutTask task) {
-    return task.getState() == PutTask.State.RUNNING || isChange(task);
+    return task.getState() == PutTask.State.RUNNING || isChange(task) || isRestore(task);
+  }
+
+  /** Whether it is the restore of a subtree that has not ended. */
+  public static boolean isRestore(PutTask task) {
+    return task.getState() == PutTask.State.RESTORING;
+  }
+
+  /** The source and progress of a restore; the default instance for any other task. */
+  public static RestoreState restoreState(PutTask task) {
+    try {
+      return RestoreState.parseFrom(task.getRestore());
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A stored restore cannot be parsed", e);
+    }
   }
 
   /** Whether it is a recursive change of attributes that has not ended. */

@@ -1,0 +1,193 @@
+package io.cadastre.server.namespace.operation;
+
+import io.cadastre.core.api.proto.RestoreOutcome;
+import io.cadastre.core.api.proto.RestoredEntry;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsPath;
+import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Checks whether a store still has the entries of a restore. Only reads the store, and opens it at
+ * the first check. In an object store, one page of a listing answers for many names of a directory.
+ * Used by one thread, for one step.
+ */
+final class StoreProbe implements AutoCloseable {
+  /**
+   * @param entry to be created, with the attributes that the store holds; empty if there is none
+   */
+  record Finding(RestoreOutcome outcome, Optional<RestoredEntry> entry) {}
+
+  private static final Set<UfsException.Kind> UNREADABLE =
+      EnumSet.of(UfsException.Kind.DENIED, UfsException.Kind.UNSUPPORTED);
+
+  private final MountedFileSystems stores;
+  private final MountPoint mount;
+  private final long callerDeadlineNanos;
+
+  /** The last page of the current directory and of each ancestor, by store path. */
+  private final Map<String, Page> pages = new HashMap<>();
+
+  private UnderFileSystem store;
+
+  /**
+   * @param isComplete whether a name in its range that it lacks is absent
+   */
+  private record Page(NavigableMap<String, UfsStatus> entries, boolean isLast, boolean isComplete) {
+    boolean reaches(String name) {
+      return isLast || entries.ceilingKey(name) != null;
+    }
+  }
+
+  StoreProbe(MountedFileSystems stores, MountPoint mount, long callerDeadlineNanos) {
+    this.stores = stores;
+    this.mount = mount;
+    this.callerDeadlineNanos = callerDeadlineNanos;
+  }
+
+  /**
+   * Checks one entry. The names of one directory must ascend from call to call.
+   *
+   * @throws MetadataException if the store fails, which says nothing about the entry
+   */
+  Finding check(NamespacePath path, RestoredEntry entry) {
+    StoreLookup lookup = find(path.relativeTo(mount.path()));
+    if (lookup instanceof StoreLookup.Unknown unknown) {
+      if (UNREADABLE.contains(unknown.cause().kind())) {
+        return new Finding(RestoreOutcome.UNREADABLE_IN_STORE, Optional.empty());
+      }
+      throw failure(unknown.cause().kind().errorCode(), unknown.cause());
+    }
+    InodeBody body = entry.getBody();
+    if (!(lookup instanceof StoreLookup.Present present)
+        || !present.status().kind().name().equals(body.getKind().name())) {
+      return new Finding(RestoreOutcome.MISSING_IN_STORE, Optional.empty());
+    }
+    if (body.getIncomplete()) {
+      // It is completed from the store when it expires.
+      return new Finding(RestoreOutcome.RESTORED, Optional.of(entry));
+    }
+    UfsStatus status = present.status();
+    boolean changed =
+        !status.isDirectory()
+            && (!status.fingerprint().equals(body.getFingerprint())
+                || status.size() != body.getSize());
+    return new Finding(
+        changed ? RestoreOutcome.CHANGED_IN_STORE : RestoreOutcome.RESTORED,
+        Optional.of(asInStore(entry, status, changed)));
+  }
+
+  /** As in a sync, the store decides every attribute that it can hold. */
+  private RestoredEntry asInStore(RestoredEntry entry, UfsStatus status, boolean changed) {
+    RestoredEntry.Builder merged = entry.toBuilder();
+    InodeBody.Builder body =
+        merged
+            .getBodyBuilder()
+            .setFingerprint(status.fingerprint())
+            .setSize(status.isDirectory() ? 0 : status.size())
+            .setLinkTarget(status.linkTarget());
+    if (store.supportsOwnership()) {
+      body.setMode(status.mode())
+          .setOwner(status.owner().isEmpty() ? body.getOwner() : status.owner())
+          .setGroup(status.group().isEmpty() ? body.getGroup() : status.group());
+    }
+    if (changed || store.supportsModificationTimes()) {
+      merged.setMtimeMillis(status.mtimeMillis());
+    }
+    return merged.build();
+  }
+
+  private StoreLookup find(String path) {
+    if (store == null) {
+      open();
+    }
+    if (!store.supportsDirectories()) {
+      String name = UfsPath.name(path);
+      Page page = page(UfsPath.parent(path), name);
+      if (page.entries().containsKey(name)) {
+        return StoreLookup.present(page.entries().get(name));
+      }
+      if (page.isComplete() && page.reaches(name)) {
+        return StoreLookup.ABSENT;
+      }
+    }
+    return store.status(path, stores.deadline(callerDeadlineNanos));
+  }
+
+  private void open() {
+    try {
+      store = mount.inactive() ? stores.openInactive(mount) : stores.of(mount).store();
+      // Without this, invalid credentials would make every entry count as unreadable.
+      store.rootIdentity(stores.deadline(callerDeadlineNanos));
+    } catch (UfsException e) {
+      throw failure(e.kind().errorCode(), e);
+    } catch (MetadataException e) {
+      throw failure(e.code(), e);
+    }
+  }
+
+  private Page page(String directory, String name) {
+    Page page = pages.get(directory);
+    if (page == null || !page.reaches(name)) {
+      pages.keySet().removeIf(other -> !UfsPath.isPrefix(other, directory));
+      page = list(directory, name);
+      pages.put(directory, page);
+    }
+    return page;
+  }
+
+  /** One page that starts shortly before the name. */
+  private Page list(String directory, String name) {
+    String before = name.substring(0, name.offsetByCodePoints(name.length(), -1));
+    NavigableMap<String, UfsStatus> entries = new TreeMap<>(NamespacePath::compareNames);
+    StoreDeadline deadline = stores.deadline(callerDeadlineNanos);
+    try (UfsListing listing = store.list(directory, before.isEmpty() ? null : before, deadline)) {
+      UfsListing.Page page = listing.next(deadline);
+      page.entries().forEach(status -> entries.put(status.name(), status));
+      return new Page(entries, page.last(), page.unreadable().isEmpty());
+    } catch (UfsException e) {
+      if (e.retryable()) {
+        throw failure(e.kind().errorCode(), e);
+      }
+      // Lookups tell an absent directory from a denied one.
+      return new Page(entries, true, false);
+    }
+  }
+
+  private MetadataException failure(ErrorCode code, RuntimeException cause) {
+    return new MetadataException(
+            code,
+            "Cannot check the store of "
+                + mount.path()
+                + ": "
+                + cause.getMessage()
+                + (mount.inactive()
+                    ? ". To restore its entries without the check, pass --skip-store-check"
+                    : ""),
+            cause)
+        .with("store", mount.storeUri());
+  }
+
+  @Override
+  public void close() {
+    if (store != null && mount.inactive()) {
+      store.close();
+    }
+  }
+}

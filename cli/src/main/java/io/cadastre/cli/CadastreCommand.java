@@ -8,6 +8,9 @@ import io.cadastre.cli.base.JournalTools;
 import io.cadastre.cli.base.Subcommands;
 import io.cadastre.cli.base.Version;
 import io.cadastre.cli.crosscluster.CrossClusterCommand;
+import io.cadastre.cli.diagnostics.ConfigCommand;
+import io.cadastre.cli.diagnostics.DebugCommand;
+import io.cadastre.cli.diagnostics.LogLevelCommand;
 import io.cadastre.cli.fs.FsCommand;
 import io.cadastre.cli.journal.JournalCommand;
 import io.cadastre.cli.local.LocalCommand;
@@ -36,6 +39,9 @@ import picocli.CommandLine.ScopeType;
   ReadOnlyCommand.class,
   ReportCommand.class,
   HealthCommand.class,
+  ConfigCommand.class,
+  LogLevelCommand.class,
+  DebugCommand.class,
   VersionCommand.class,
   CompletionCommand.class
 })

@@ -59,6 +59,11 @@ public final class AdminClient {
     return answers.stream().map(CompletableFuture::join).toList();
   }
 
+  /** The settings, log levels and diagnostic files of single masters. */
+  public DiagnosticsClient diagnostics() {
+    return new DiagnosticsClient(engine, call);
+  }
+
   /** Every member as the leader sees it. */
   public QuorumInfo quorum() {
     return calls.atLeader(

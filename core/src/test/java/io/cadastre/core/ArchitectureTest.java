@@ -49,6 +49,8 @@ class ArchitectureTest {
           "javax.security.auth.x500..",
           "org.slf4j..");
 
+  @ArchTest static final ArchRule SECRET = onlyImports("io.cadastre.core.secret");
+
   @ArchTest static final ArchRule TOKEN = onlyImports("io.cadastre.core.token");
 
   @ArchTest

@@ -27,6 +27,7 @@ class ImportRulesTest {
       List.of(
           List.of("bootstrap"),
           List.of("rpc", "http", "checkpoint"),
+          List.of("diagnostics"),
           List.of("call"),
           List.of("backup"),
           List.of("quorum"),

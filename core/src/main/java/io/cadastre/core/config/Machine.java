@@ -27,7 +27,7 @@ public record Machine(
   /** The launcher sets this system property from $CADASTRE_MASTER_MEMORY. */
   public static final String MEMORY_PROPERTY = "cadastre.memory";
 
-  private static final String MEMORY_VARIABLE = "CADASTRE_MASTER_MEMORY";
+  static final String MEMORY_VARIABLE = "CADASTRE_MASTER_MEMORY";
   private static final ByteSizeType MEMORY = ByteSizeType.between("512MB", "1024TB");
   private static final long USUAL_OPEN_FILES = 2_048;
 
@@ -40,11 +40,7 @@ public record Machine(
    */
   public static Machine detect(Path storage) {
     OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    long memory = system.getTotalMemorySize();
-    String limit = System.getProperty(MEMORY_PROPERTY, "");
-    if (!limit.isEmpty()) {
-      memory = Math.min(memory, WrittenText.read(MEMORY, limit, MEMORY_VARIABLE, "", false));
-    }
+    long memory = Math.min(system.getTotalMemorySize(), limit(System.getProperty(MEMORY_PROPERTY)));
     long files =
         system instanceof UnixOperatingSystemMXBean unix ? unix.getMaxFileDescriptorCount() : 0;
     return new Machine(
@@ -54,6 +50,18 @@ public record Machine(
         files > 0 ? files : USUAL_OPEN_FILES,
         diskOf(storage.toFile()),
         diskOf(new File(System.getProperty("cadastre.logs.dir", "logs"))));
+  }
+
+  private static long limit(String text) {
+    return text == null || text.isEmpty()
+        ? Long.MAX_VALUE
+        : WrittenText.read(MEMORY, text, MEMORY_VARIABLE, "", false);
+  }
+
+  /** Whether the memory is the value of $CADASTRE_MASTER_MEMORY. */
+  boolean isLimitedByVariable() {
+    String text = System.getProperty(MEMORY_PROPERTY, "");
+    return text.equals(System.getenv(MEMORY_VARIABLE)) && limit(text) == memoryBytes;
   }
 
   /** The value of -Xmx. {@link Runtime#maxMemory} leaves out a survivor space. */

@@ -68,7 +68,7 @@ public final class MachineReport {
                 ConfigKeys.STORE_BLOCK_CACHE.name()));
   }
 
-  private static String size(long bytes) {
+  static String size(long bytes) {
     return bytes < 4L << 30
         ? (bytes >> 20) + "MB"
         : String.format(Locale.ROOT, "%.1fGB", bytes / (double) (1L << 30));

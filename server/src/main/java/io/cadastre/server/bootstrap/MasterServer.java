@@ -415,6 +415,8 @@ public final class MasterServer implements AutoCloseable {
             List.of(
                 checkpoints.service(),
                 clusters.service(audit),
+                DiagnosticsParts.service(
+                    configuration, storage, journal, status, metrics, callers(configuration), audit),
                 new EpochGrpcService(epochs.watch())),
             List.of(new EpochGuard(epochs::epoch))),
         new Authenticator(

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * a timer or histogram becomes a summary with quantiles of the last one to two minutes, timers in
  * microseconds.
  */
-final class PrometheusText {
+public final class PrometheusText {
   static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
@@ -29,7 +29,7 @@ final class PrometheusText {
 
   private PrometheusText() {}
 
-  static String of(Metrics metrics) {
+  public static String of(Metrics metrics) {
     PrometheusText page = new PrometheusText();
     MetricName name = null;
     for (Metrics.Series series : metrics.series()) {

@@ -24,6 +24,7 @@ import io.cadastre.core.api.proto.TransferRequest;
 import io.cadastre.core.api.proto.TransferResult;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.secret.Redactor;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.backup.MemberBackup;
 import io.cadastre.server.backup.Repositories;
@@ -199,7 +200,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     run(
         observer,
         "backup",
-        "repository=" + request.getRepository(),
+        "repository=" + Redactor.BY_FORM.redact(request.getRepository()),
         () ->
             backup.start(
                 new Repositories.Place(request.getRepository(), request.getOptionsMap()),

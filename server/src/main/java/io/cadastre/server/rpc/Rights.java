@@ -3,6 +3,7 @@ package io.cadastre.server.rpc;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.CheckpointServiceGrpc;
 import io.cadastre.core.api.proto.ClusterServiceGrpc;
+import io.cadastre.core.api.proto.DiagnosticsServiceGrpc;
 import io.cadastre.core.api.proto.EpochServiceGrpc;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
@@ -45,6 +46,13 @@ final class Rights {
         EpochServiceGrpc.getAnnounceMethod(),
         ClusterServiceGrpc.getExchangeMethod(),
         ClusterServiceGrpc.getFollowMethod());
+    put(
+        Right.OPERATOR,
+        DiagnosticsServiceGrpc.getGetMembersMethod(),
+        DiagnosticsServiceGrpc.getGetSettingsMethod(),
+        DiagnosticsServiceGrpc.getGetLogLevelsMethod(),
+        DiagnosticsServiceGrpc.getChangeLogLevelMethod(),
+        DiagnosticsServiceGrpc.getReadBundleFileMethod());
     put(Right.SUPERUSER, AdminServiceGrpc.getChangeMembersMethod());
     // The leader has another master make a backup; wherever it says.
     put(Right.MASTER, AdminServiceGrpc.getStartBackupMethod());

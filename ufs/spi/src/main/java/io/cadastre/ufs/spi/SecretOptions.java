@@ -4,6 +4,7 @@ import io.cadastre.core.config.SecretReference;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
+import io.cadastre.core.secret.ResolvedSecrets;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +79,9 @@ public final class SecretOptions {
 
   private static String read(String name, String reference) {
     try {
-      return SecretReference.of(reference).read();
+      String secret = SecretReference.of(reference).read();
+      ResolvedSecrets.remember(secret);
+      return secret;
     } catch (IOException | IllegalArgumentException e) {
       throw new MetadataException(
               ErrorCode.STORE_REFUSED, "Option " + name + ", on this master: " + e.getMessage())

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -88,7 +89,30 @@ final class CallEngine {
     CompletableFuture<Answer<T>> answer = send(operation, call);
     return settings.callbackExecutor() == null
         ? answer
-        : Completion.on(settings.callbackExecutor(), answer);
+        : completedOn(settings.callbackExecutor(), answer);
+  }
+
+  /** A future that gets the same value or error on the executor; here, if that refuses. */
+  private static <T> CompletableFuture<T> completedOn(
+      Executor executor, CompletableFuture<T> source) {
+    CompletableFuture<T> target = new CompletableFuture<>();
+    source.whenComplete(
+        (value, error) -> {
+          try {
+            executor.execute(() -> complete(target, value, error));
+          } catch (RejectedExecutionException e) {
+            complete(target, value, error);
+          }
+        });
+    return target;
+  }
+
+  private static <T> void complete(CompletableFuture<T> target, T value, Throwable error) {
+    if (error == null) {
+      target.complete(value);
+    } else {
+      target.completeExceptionally(error);
+    }
   }
 
   <T> Answer<T> await(Operation<T> operation, CallSettings call) {

@@ -43,7 +43,9 @@ public final class DiagnosticsClient {
   /** The settings in force, with secrets redacted. */
   public MasterSettings settings(String master) {
     return call(
-        master, DiagnosticsServiceGrpc.getGetSettingsMethod(), SettingsRequest.getDefaultInstance());
+        master,
+        DiagnosticsServiceGrpc.getGetSettingsMethod(),
+        SettingsRequest.getDefaultInstance());
   }
 
   public LoggerLevels logLevels(String master) {

@@ -105,7 +105,10 @@ final class BundleCollector {
   private void olderReport(Master master) throws IOException {
     archive.add(
         BundleArchive.path(master, BundleFile.REPORT.fileName()),
-        BundleFile.text(admin.report(master.address())).lines().map(Redactor.BY_FORM::redact).toList());
+        BundleFile.text(admin.report(master.address()))
+            .lines()
+            .map(Redactor.BY_FORM::redact)
+            .toList());
   }
 
   private void attempt(Master master, String name, Step step) throws IOException {

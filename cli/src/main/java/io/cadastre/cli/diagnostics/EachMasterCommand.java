@@ -145,7 +145,9 @@ abstract class EachMasterCommand extends ClusterCommand {
       return "this master is too old for the command; upgrade it";
     }
     if (error.code() == ErrorCode.DEADLINE_EXCEEDED) {
-      return "no response within " + TimeText.elapsed(timeoutOr(TIMEOUT).toMillis()) + " (--timeout)";
+      return "no response within "
+          + TimeText.elapsed(timeoutOr(TIMEOUT).toMillis())
+          + " (--timeout)";
     }
     return AddressTrouble.of(error, TlsFiles.of(address().configuration()).isPresent())
         .map(AddressTrouble::text)

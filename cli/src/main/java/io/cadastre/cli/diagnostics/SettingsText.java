@@ -61,7 +61,8 @@ final class SettingsText {
     List<String> sources = new ArrayList<>();
     bySource.forEach(
         (source, names) ->
-            sources.add(names.size() == masters ? source : String.join(", ", names) + ": " + source));
+            sources.add(
+                names.size() == masters ? source : String.join(", ", names) + ": " + source));
     MasterSetting first = setting.values().values().iterator().next();
     lines.add("  " + setting.key() + " = " + text(first, String.join("; ", sources)));
   }

@@ -5,7 +5,9 @@ import io.cadastre.core.error.MetadataException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** The files that a master produces for a debug bundle, in the order in which they are collected. */
+/**
+ * The files that a master produces for a debug bundle, in the order in which they are collected.
+ */
 public enum BundleFile {
   THREADS("threads.txt"),
   PROCESS("process.txt"),

@@ -114,7 +114,7 @@ public interface SecurityKeys {
           .doc(
               "The group whose members may operate the masters when callers are authenticated:"
                   + " transfer leadership, take snapshots, compare states, read reports and settings, change"
- + " log levels and collect debug bundles.");
+                  + " log levels and collect debug bundles.");
 
   ConfigKey<List<String>> SECURITY_IMPERSONATORS =
       key("cadastre.security.impersonators", ValueTypes.strings("user names"))

@@ -416,7 +416,13 @@ public final class MasterServer implements AutoCloseable {
                 checkpoints.service(),
                 clusters.service(audit),
                 DiagnosticsParts.service(
-                    configuration, storage, journal, status, metrics, callers(configuration), audit),
+                    configuration,
+                    storage,
+                    journal,
+                    status,
+                    metrics,
+                    callers(configuration),
+                    audit),
                 new EpochGrpcService(epochs.watch())),
             List.of(new EpochGuard(epochs::epoch))),
         new Authenticator(

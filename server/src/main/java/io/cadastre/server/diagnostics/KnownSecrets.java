@@ -91,7 +91,11 @@ final class KnownSecrets {
     Matcher login = USER_AND_PASSWORD.matcher(found);
     String secret = login.matches() ? login.group(1) : found;
     return Stream.of(
-        found, secret, decoded(secret), found.replaceAll("^[\"']|[\"']$", ""), found.split("[,;&]", 2)[0]);
+        found,
+        secret,
+        decoded(secret),
+        found.replaceAll("^[\"']|[\"']$", ""),
+        found.split("[,;&]", 2)[0]);
   }
 
   private static String decoded(String text) {

@@ -75,11 +75,13 @@ final class ProcessFacts {
     lines.add("pid: " + ProcessHandle.current().pid());
     lines.add("started: " + Instant.ofEpochMilli(jvm.getStartTime()));
     lines.add("clock: " + Instant.now());
-    lines.add("load average: " + ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+    lines.add(
+        "load average: " + ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     lines.add("JVM arguments:");
     jvm.getInputArguments().forEach(argument -> lines.add("  " + argument(argument)));
     lines.add("environment variables:");
-    new TreeMap<>(System.getenv()).forEach((name, value) -> lines.add("  " + variable(name, value)));
+    new TreeMap<>(System.getenv())
+        .forEach((name, value) -> lines.add("  " + variable(name, value)));
     return lines;
   }
 

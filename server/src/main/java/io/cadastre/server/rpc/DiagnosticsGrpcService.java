@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * {@link Diagnostics} over gRPC. Each request leaves the event loop immediately, for a thread that
  * no other work uses. A change of a log level and a read of a bundle file have an audit line.
  */
-public final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
+public final class DiagnosticsGrpcService
+    extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(DiagnosticsGrpcService.class);
   private static final String LOG_LEVELS = "log-levels";
   private static final Consumer<String> NOT_AUDITED = result -> {};

@@ -1,15 +1,11 @@
 package io.cadastre.server.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.cadastre.client.MetadataClient;
-import io.cadastre.core.api.proto.BundleFileRequest;
-import io.cadastre.core.error.MetadataException;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
+import io.cadastre.core.api.proto.BundleFileRequest;
 import io.cadastre.core.api.proto.KnownMembers;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.Report;
@@ -20,6 +16,7 @@ import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.config.Authentication;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.server.badinput.Said;
@@ -32,13 +29,16 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +121,8 @@ class DebugBundleTest {
 
   private static Report report(String warning) {
     return Report.newBuilder()
-        .addLines(ReportLine.newBuilder().setSection("warnings").setKey("warning").setValue(warning))
+        .addLines(
+            ReportLine.newBuilder().setSection("warnings").setKey("warning").setValue(warning))
         .build();
   }
 
@@ -176,7 +177,8 @@ class DebugBundleTest {
 
   @Test
   void aLogIsLimitedToItsEnd() throws IOException {
-    List<String> lines = IntStream.range(0, 200_000).mapToObj(i -> "line " + (1_000_000_000 + i)).toList();
+    List<String> lines =
+        IntStream.range(0, 200_000).mapToObj(i -> "line " + (1_000_000_000 + i)).toList();
     Files.write(log, lines);
     bundle(master(), "--log-size=2MB", "--timeout=3m").succeeds();
     String expected = String.join("\n", lines.subList(lines.size() - (2 << 20) / 16, lines.size()));
@@ -242,7 +244,8 @@ class DebugBundleTest {
 
     Said said = bundle(String.join(",", master(), older, raftPort), "--timeout=3m");
     assertThat(said.exit()).isEqualTo(7);
-    assertThat(said.err()).contains(older + ": this master is too old", raftPort + ": is a Raft port");
+    assertThat(said.err())
+        .contains(older + ": this master is too old", raftPort + ": is a Raft port");
     assertThat(Bundles.unpack(bundle).get(older.replace(':', '_') + "/report.txt"))
         .isEqualTo("[warnings] warning: cannot open s3://***@bucket/\n");
   }

@@ -40,8 +40,7 @@ class LogTailTest {
   void omitsALineThatIsTooLong() throws IOException {
     String longest = "\u00e9".repeat(LogTail.MAX_LINE_BYTES / 2);
     write("m1.log", "a\n" + longest + "\n" + longest + "x\nb\n");
-    assertThat(tail(1 << 20))
-        .containsExactly("a", longest, "[omitted a line of 65537 bytes]", "b");
+    assertThat(tail(1 << 20)).containsExactly("a", longest, "[omitted a line of 65537 bytes]", "b");
   }
 
   @Test

@@ -11,4 +11,8 @@ public final class ApplyException extends RuntimeException {
   public ApplyException(String message) {
     super(message);
   }
+
+  ApplyException(String what, long stateIndex) {
+    this(what + " (state index " + stateIndex + ")");
+  }
 }

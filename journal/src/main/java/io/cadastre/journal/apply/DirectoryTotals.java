@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Maintains the families `totals` and `incomplete` from format level 5 on. {@link RecordApplier}
- * reports every change of a `children` row. Used by the apply thread.
+ * Maintains the families `totals` and `incomplete` from format level 5 on. {@link TreeRows} reports
+ * every change of a `children` row. Used by the apply thread.
  *
  * <p>Invariant, after each {@link #fold}, for every directory that has a row in `directories`: its
  * sums are those of its counted entries plus the sums of all its subdirectories, and `incomplete`

@@ -1,0 +1,337 @@
+package io.cadastre.journal.apply;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.record.proto.CreateInode;
+import io.cadastre.journal.record.proto.CreateInodes;
+import io.cadastre.journal.record.proto.DeleteInode;
+import io.cadastre.journal.record.proto.DetachSubtree;
+import io.cadastre.journal.record.proto.PolicyMove;
+import io.cadastre.journal.record.proto.PutPolicy;
+import io.cadastre.journal.record.proto.ReclaimDetached;
+import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.journal.record.proto.UpdateInode;
+import io.cadastre.journal.store.DirectoryRow;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.StoreBatch;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The part of {@link RecordApplier} that creates, changes, moves and removes inodes.
+ *
+ * <p>What entries do to the directory above them (child count, times) is summed up per directory
+ * and written once a batch, or before a record that moves or replaces that directory's own row.
+ * Used by the apply thread.
+ */
+final class TreeRows {
+  private final StoreBatch batch;
+  private final ClusterState state;
+  private final SyncMarks marks;
+  private final DirectoryTotals totals;
+  private final Supplier<AppliedChanges> changes;
+  private final Map<Long, DirectoryDelta> deltas = new HashMap<>();
+
+  /**
+   * @param changes those of the current batch
+   */
+  TreeRows(
+      StoreBatch batch,
+      ClusterState state,
+      SyncMarks marks,
+      DirectoryTotals totals,
+      Supplier<AppliedChanges> changes) {
+    this.batch = batch;
+    this.state = state;
+    this.marks = marks;
+    this.totals = totals;
+    this.changes = changes;
+  }
+
+  /** What is pending for one directory. Its way up is settled before anything changes it. */
+  private static final class DirectoryDelta {
+    final DirectoryRow directory;
+    long childCount;
+    long millis;
+    long stateIndex;
+    long removalIndex;
+
+    DirectoryDelta(DirectoryRow directory) {
+      this.directory = directory;
+    }
+  }
+
+  void create(CreateInode create) {
+    create(create.getParentId(), create.getName().toByteArray(), create.getRow().toByteArray());
+    addToDirectory(create.getParentId(), 1, create.getParentMillis());
+  }
+
+  void createAll(CreateInodes create) {
+    int count = create.getNamesCount();
+    require(count > 0, "CreateInodes without inodes");
+    require(
+        create.getRowsCount() == count, "CreateInodes with different numbers of names and rows");
+    for (int i = 0; i < count; i++) {
+      create(
+          create.getParentId(), create.getNames(i).toByteArray(), create.getRows(i).toByteArray());
+    }
+    addToDirectory(create.getParentId(), count, create.getParentMillis());
+  }
+
+  private void create(long parentId, byte[] name, byte[] row) {
+    byte[] key = KeyLayout.child(parentId, name);
+    require(name.length > 0, "CreateInode without a name");
+    require(batch.isAbsentChild(key), "CreateInode over an existing inode");
+    InodeRow.check(row);
+    InodeRow.setChangeIndex(row, state.stateIndex());
+    batch.put(Family.CHILDREN, key, row);
+    totals.added(key, row);
+    long id = InodeRow.id(row);
+    state.nextInodeId = Math.max(state.nextInodeId, id + 1);
+    if (InodeRow.isDirectory(row)) {
+      require(
+          batch.get(Family.DIRECTORIES, KeyLayout.id(id)) == null,
+          "CreateInode of a directory with an id that is in use");
+      batch.put(
+          Family.DIRECTORIES, KeyLayout.id(id), new DirectoryRow(0, 0, parentId, name).encode());
+    }
+  }
+
+  void update(UpdateInode update) {
+    byte[] name = update.getName().toByteArray();
+    byte[] key = KeyLayout.child(update.getParentId(), name);
+    settle(update.getId());
+    byte[] old = existing(key, update.getId(), "UpdateInode");
+    byte[] row = InodeRow.check(update.getRow().toByteArray());
+    require(InodeRow.id(row) == update.getId(), "UpdateInode that changes the id");
+    require(
+        InodeRow.isDirectory(row) == InodeRow.isDirectory(old),
+        "UpdateInode that turns a file into a directory or back");
+    InodeRow.carryOver(row, old);
+    InodeRow.setChangeIndex(row, state.stateIndex());
+    batch.put(Family.CHILDREN, key, row);
+    totals.updated(key, old, row);
+    if (InodeRow.isDirectory(row)) {
+      changes.get().directoryEdge(update.getParentId(), name);
+    } else {
+      changes.get().directory(update.getParentId());
+    }
+  }
+
+  void delete(DeleteInode delete) {
+    byte[] name = delete.getName().toByteArray();
+    byte[] key = KeyLayout.child(delete.getParentId(), name);
+    settle(delete.getId());
+    byte[] row = existing(key, delete.getId(), "DeleteInode");
+    totals.unlinked(key, row);
+    batch.delete(Family.CHILDREN, key);
+    if (InodeRow.isDirectory(row)) {
+      require(InodeRow.childCount(row) == 0, "DeleteInode of a directory with entries");
+      forgetDirectory(delete.getId());
+      changes.get().directoryEdge(delete.getParentId(), name);
+    }
+    removeFromDirectory(delete.getParentId(), delete.getParentMillis());
+  }
+
+  void rename(RenameInode rename) {
+    byte[] fromName = rename.getFromName().toByteArray();
+    byte[] toName = rename.getToName().toByteArray();
+    byte[] from = KeyLayout.child(rename.getFromParentId(), fromName);
+    byte[] to = KeyLayout.child(rename.getToParentId(), toName);
+    settle(rename.getId());
+    byte[] moved = existing(from, rename.getId(), "RenameInode");
+    require(toName.length > 0, "RenameInode without a name");
+    require(batch.isAbsentChild(to), "RenameInode onto an existing inode");
+    byte[] row = InodeRow.check(rename.getRow().toByteArray());
+    require(InodeRow.id(row) == rename.getId(), "RenameInode that changes the id");
+    require(
+        InodeRow.isDirectory(row) == InodeRow.isDirectory(moved),
+        "RenameInode that turns a file into a directory or back");
+    InodeRow.carryOver(row, moved);
+    InodeRow.setChangeIndex(row, state.stateIndex());
+    batch.delete(Family.CHILDREN, from);
+    batch.put(Family.CHILDREN, to, row);
+    totals.unlinked(from, moved);
+    totals.linked(to, row);
+    removeFromDirectory(rename.getFromParentId(), rename.getParentMillis());
+    addToDirectory(rename.getToParentId(), 1, rename.getParentMillis());
+    if (InodeRow.isDirectory(row)) {
+      DirectoryRow old = directory(rename.getId());
+      batch.put(
+          Family.DIRECTORIES,
+          KeyLayout.id(rename.getId()),
+          new DirectoryRow(old.removalIndex(), state.stateIndex(), rename.getToParentId(), toName)
+              .encode());
+      changes.get().directory(rename.getId());
+      marks.moved(rename.getId(), rename.getToParentId());
+      changes.get().directoryEdge(rename.getFromParentId(), fromName);
+    }
+    for (PolicyMove move : rename.getPoliciesList()) {
+      movePolicy(move);
+    }
+  }
+
+  private void movePolicy(PolicyMove move) {
+    byte[] from = KeyLayout.policy(move.getFrom());
+    byte[] value = batch.get(Family.POLICIES, from);
+    require(value != null, "RenameInode that moves an unknown policy");
+    PutPolicy policy = parsePolicy(value).toBuilder().setPath(move.getTo()).build();
+    batch.delete(Family.POLICIES, from);
+    batch.put(Family.POLICIES, policyKey(move.getTo()), policy.toByteArray());
+    changes.get().policiesChanged();
+  }
+
+  /** Refuses a path that is none: the policy table could not be read again. */
+  byte[] policyKey(String path) {
+    require(NamespacePath.of(path).toString().equals(path), "PutPolicy with an invalid path");
+    return KeyLayout.policy(path);
+  }
+
+  private static PutPolicy parsePolicy(byte[] value) {
+    try {
+      return PutPolicy.parseFrom(value);
+    } catch (InvalidProtocolBufferException e) {
+      throw new ApplyException("A stored policy cannot be parsed: " + e.getMessage());
+    }
+  }
+
+  void detach(DetachSubtree detach) {
+    byte[] name = detach.getName().toByteArray();
+    byte[] key = KeyLayout.child(detach.getParentId(), name);
+    settle(detach.getId());
+    byte[] row = existing(key, detach.getId(), "DetachSubtree");
+    require(InodeRow.isDirectory(row), "DetachSubtree of a file");
+    batch.delete(Family.CHILDREN, key);
+    totals.unlinked(key, row);
+    markDetached(detach.getId());
+    state.detachIndex = state.stateIndex();
+    removeFromDirectory(detach.getParentId(), detach.getParentMillis());
+    changes.get().directoryEdge(detach.getParentId(), name);
+  }
+
+  void reclaim(ReclaimDetached reclaim) {
+    byte[] detachedKey = KeyLayout.id(reclaim.getId());
+    require(
+        batch.get(Family.DETACHED, detachedKey) != null,
+        "ReclaimDetached of a directory that is not detached");
+    ByteString toName = reclaim.getToName();
+    byte[] from = KeyLayout.firstChild(reclaim.getId());
+    byte[] to =
+        toName.isEmpty()
+            ? KeyLayout.afterChildren(reclaim.getId())
+            : KeyLayout.child(reclaim.getId(), toName.toByteArray());
+    totals.fold();
+    for (long id : reclaim.getDetachedIdsList()) {
+      DirectoryRow directory = directory(id);
+      require(
+          directory.parentId() == reclaim.getId()
+              && (toName.isEmpty()
+                  || Arrays.compareUnsigned(directory.name(), toName.toByteArray()) < 0),
+          "ReclaimDetached that detaches a directory outside of its range");
+      // What is pending for the directory was meant for its row, which goes.
+      deltas.remove(id);
+      markDetached(id);
+    }
+    if (toName.isEmpty()) {
+      batch.deleteAll(Family.CHILDREN, from, to);
+      batch.delete(Family.DETACHED, detachedKey);
+    } else {
+      // The leader splits only large directories.
+      batch.deleteRange(Family.CHILDREN, from, to);
+    }
+  }
+
+  private void markDetached(long id) {
+    forgetDirectory(id);
+    batch.put(Family.DETACHED, KeyLayout.id(id), KeyLayout.id(state.stateIndex()));
+  }
+
+  private void forgetDirectory(long id) {
+    byte[] key = KeyLayout.id(id);
+    require(batch.get(Family.DIRECTORIES, key) != null, "a directory has no parent row");
+    batch.delete(Family.DIRECTORIES, key);
+    marks.forget(id);
+    totals.forget(id);
+    changes.get().directory(id);
+  }
+
+  private void addToDirectory(long id, long children, long millis) {
+    DirectoryDelta delta = deltas.computeIfAbsent(id, key -> new DirectoryDelta(directory(key)));
+    delta.childCount += children;
+    delta.millis = Math.max(delta.millis, millis);
+    delta.stateIndex = state.stateIndex();
+    totals.entriesChanged(id, millis);
+  }
+
+  private void removeFromDirectory(long id, long millis) {
+    addToDirectory(id, -1, millis);
+    deltas.get(id).removalIndex = state.stateIndex();
+  }
+
+  /** Writes what is pending for this directory, before a record that reads or moves its row. */
+  private void settle(long id) {
+    DirectoryDelta delta = deltas.remove(id);
+    if (delta != null) {
+      writeDelta(id, delta);
+    }
+  }
+
+  void settleAll() {
+    deltas.forEach(this::writeDelta);
+    deltas.clear();
+  }
+
+  private void writeDelta(long id, DirectoryDelta delta) {
+    DirectoryRow directory = delta.directory;
+    byte[] key = KeyLayout.child(directory.parentId(), directory.name());
+    byte[] row =
+        existing(key, batch.getOften(Family.CHILDREN, key), id, "a change below a directory")
+            .clone();
+    InodeRow.applyDirectoryDelta(row, delta.childCount, delta.millis, delta.stateIndex);
+    require(InodeRow.childCount(row) >= 0, "a directory has a negative entry count");
+    batch.put(Family.CHILDREN, key, row);
+    changes.get().directory(id);
+    if (delta.removalIndex > 0) {
+      batch.put(
+          Family.DIRECTORIES, KeyLayout.id(id), directory.withRemoval(delta.removalIndex).encode());
+    }
+  }
+
+  private DirectoryRow directory(long id) {
+    byte[] row = batch.getOften(Family.DIRECTORIES, KeyLayout.id(id));
+    require(row != null, "a directory has no parent row");
+    return DirectoryRow.decode(row);
+  }
+
+  private byte[] existing(byte[] key, long id, String what) {
+    return existing(key, batch.get(Family.CHILDREN, key), id, what);
+  }
+
+  private static byte[] existing(byte[] key, byte[] row, long id, String what) {
+    if (row == null || InodeRow.id(row) != id) {
+      throw new ApplyException(
+          what
+              + ": expected inode "
+              + id
+              + " at "
+              + KeyLayout.parentOf(key)
+              + "/"
+              + new String(KeyLayout.nameBytesOf(key), StandardCharsets.UTF_8)
+              + ", found "
+              + (row == null ? "none" : InodeRow.id(row)));
+    }
+    return row;
+  }
+
+  private void require(boolean condition, String what) {
+    if (!condition) {
+      throw new ApplyException(what, state.stateIndex());
+    }
+  }
+}

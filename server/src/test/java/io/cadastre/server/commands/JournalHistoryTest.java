@@ -113,6 +113,12 @@ class JournalHistoryTest {
         .toList();
   }
 
+  /** Runs the command at the end of the output. */
+  private void paste(Said history) {
+    String command = history.out().substring(history.out().lastIndexOf("  cadastre ")).strip();
+    shell.run((command.substring("cadastre ".length()) + " --yes").split(" ")).succeeds();
+  }
+
   private void awaitAudit(String pattern) {
     await()
         .atMost(MasterCluster.PATIENCE)
@@ -141,6 +147,10 @@ class JournalHistoryTest {
             "\"index\":%d,\"beforeIndex\":%d,\"cause\":\"call\",\"user\":\"admin\",\"ancestor\":\"/team\""
                 .formatted(index, index));
     assertThat(run("/new").out()).endsWith("history --from " + repository + " /team\n");
+
+    paste(said);
+    assertThat(shell.run("fs", "ls", "-ld", "/team/sales").succeeds().out()).contains("drwx------");
+    assertThat(events(history("/team/sales"))).endsWith("created admin directory");
   }
 
   @Test
@@ -188,6 +198,17 @@ class JournalHistoryTest {
         .contains("deleted - file, by a sync with the store")
         .endsWith("deleted admin file, with /m, by an unmount");
     assertThat(events(run("/m"))).startsWith("created admin directory, by a mount");
+
+    paste(run("/m/kept"));
+    assertThat(shell.run("fs", "ls", "/m").succeeds().out()).contains("/m/kept");
+  }
+
+  @Test
+  void aFileThatWasReplacedIsRestoredBesideTheNewOne() {
+    fs("touch /f", "rm /f", "touch /f");
+
+    paste(history("/f"));
+    fs("stat /f.restored");
   }
 
   @Test

@@ -9,6 +9,7 @@ declare -A TEST_TOOLS=(
   [lz4]="verifying a backup without Cadastre"
   [mypy]="types of the Python client"
   [node-typescript]="types of the web page's scripts"
+  [prometheus]="the alert rules and the scrape configurations"
   [python-env]="the Python client with s3fs, fsspec's own suite, and the wheel"
   [python3-fsspec]="the Python client with the oldest supported fsspec"
   [python3-pytest]="the Python client with the oldest supported fsspec"
@@ -36,6 +37,7 @@ has_tool() {
     chromium) command -v chromium || command -v chromium-browser ;;
     jq | lz4) [ -x "/usr/bin/$1" ] ;;
     node-typescript) command -v tsc ;;
+    prometheus) command -v promtool ;;
     python-env)
       "${CADASTRE_TEST_PYTHON:-python3}" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' \
         fsspec.tests.abstract pip pytest s3fs setuptools 2>/dev/null

@@ -16,6 +16,7 @@ const WARNING_COMMANDS = {
   CERTIFICATE_EXPIRING: 'cadastre security check',
   CERTIFICATE_REJECTED: 'cadastre security check',
   BACKUP_OVERDUE: 'cadastre journal backup',
+  BACKUP_FAILING: 'cadastre journal backup',
   BACKUP_REPOSITORY_IN_USE: 'cadastre journal backups',
   LOG_ARCHIVE_INCOMPLETE: 'cadastre journal backups',
   STORE_EVENTS_INCOMPLETE: 'cadastre fs mounts',

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Optional;
@@ -46,7 +47,7 @@ final class MetricsApi {
     switch (name.kind()) {
       case COUNTER -> metrics.counter(name, values);
       case METER -> metrics.meter(name, values);
-      case TIMER -> metrics.timer(name, values);
+      case TIMER -> metrics.timer(name, values).update(Duration.ZERO);
       case HISTOGRAM -> metrics.histogram(name, values);
       case GAUGE -> metrics.gauge(name, () -> 0, values);
     }

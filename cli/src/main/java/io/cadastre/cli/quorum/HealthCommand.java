@@ -2,24 +2,29 @@ package io.cadastre.cli.quorum;
 
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.NodeAnswer;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
 @Command(
     name = "health",
     description = {
-      "Check the health of the cluster, and report it in the exit code.",
+      "Check the health of the cluster, report it in the exit code, and print the warnings of all masters.",
       "0: the leader is serving, and has had contact with all other masters within 5"
           + " s. 7: the leader is serving, but a master is unreachable, stalled, rolled"
           + " back or fetching a snapshot, or a master of another epoch is running. 5: no"
-          + " leader is serving within --timeout (default 10 s)."
+          + " leader is serving within --timeout (default 10 s). Other warnings do not change the exit code."
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -32,9 +37,7 @@ public final class HealthCommand extends ClusterCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client) {
-    // A leader without a majority behind it still knows its members, but answers no read.
-    client.exists("/");
-    QuorumInfo quorum = client.admin().quorum();
+    QuorumInfo quorum = servingQuorum(client);
     List<QuorumMember> silent =
         quorum.getMembersList().stream()
             .filter(member -> !member.getNode().equals(quorum.getLeader()))
@@ -45,17 +48,23 @@ public final class HealthCommand extends ClusterCommand {
             .filter(member -> !silent.contains(member) && !follows(member))
             .toList();
     boolean healthy = silent.isEmpty() && unready.isEmpty() && quorum.getConflictsCount() == 0;
+    Map<String, String> addresses = new LinkedHashMap<>();
+    quorum.getMembersList().stream()
+        .filter(member -> !silent.contains(member) && !member.getClientAddress().isEmpty())
+        .forEach(member -> addresses.put(member.getNode(), member.getClientAddress()));
+    MasterWarnings warnings = MasterWarnings.of(client.admin(), addresses);
     if (json()) {
       output()
           .json(
-              Json.object()
-                  .put("healthy", healthy)
-                  .put("epoch", quorum.getEpoch())
-                  .put("conflicts", quorum.getConflictsList())
-                  .put("leader", quorum.getLeader())
-                  .put("members", quorum.getMembersCount())
-                  .putAll("silent", silent, QuorumMember::getNode)
-                  .putAll("notServing", unready, QuorumMember::getNode));
+              warnings.addTo(
+                  Json.object()
+                      .put("healthy", healthy)
+                      .put("epoch", quorum.getEpoch())
+                      .put("conflicts", quorum.getConflictsList())
+                      .put("leader", quorum.getLeader())
+                      .put("members", quorum.getMembersCount())
+                      .putAll("silent", silent, QuorumMember::getNode)
+                      .putAll("notServing", unready, QuorumMember::getNode)));
     } else {
       output().line(quorum.getLeader() + " is the leader and is serving");
       quorum.getConflictsList().forEach(conflict -> output().line("Conflict: " + conflict));
@@ -70,8 +79,29 @@ public final class HealthCommand extends ClusterCommand {
                           + " is unreachable; the last contact was "
                           + TimeText.elapsed(member.getLastContactMillis())
                           + " ago"));
+      warnings.lines().forEach(line -> output().line("Warning: " + output().name(line)));
     }
     return healthy ? ExitCodes.OK : ExitCodes.PARTIAL;
+  }
+
+  /** Without a leader, first prints the warnings of the running masters, which may say why. */
+  private QuorumInfo servingQuorum(MetadataClient client) {
+    try {
+      // A leader without a majority behind it still knows its members, but answers no read.
+      client.exists("/");
+      return client.admin().quorum();
+    } catch (MetadataException e) {
+      if (ExitCodes.of(e.code()) == ExitCodes.UNAVAILABLE) {
+        Map<String, String> addresses = new LinkedHashMap<>();
+        for (NodeAnswer answer : client.admin().nodeInfos()) {
+          answer.info().ifPresent(info -> addresses.put(info.getNode(), answer.master()));
+        }
+        MasterWarnings.of(client.admin(), addresses)
+            .lines()
+            .forEach(line -> output().warn(ListingFormat.printable(line)));
+      }
+      throw e;
+    }
   }
 
   /** A member that is catching up makes progress. A leader of an older release reports no state. */

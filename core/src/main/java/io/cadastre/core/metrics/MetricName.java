@@ -36,6 +36,13 @@ public record MetricName(String name, Kind kind, String help, List<String> label
     return kind == Kind.COUNTER || kind == Kind.METER ? base + "_total" : base;
   }
 
+  /**
+   * The name of a timer's histogram at {@code /metrics}, such as {@code cadastre_calls_seconds}.
+   */
+  public String prometheusHistogramName() {
+    return prometheusName().replaceFirst("(_micros)?$", "_seconds");
+  }
+
   @Override
   public String toString() {
     return name;

@@ -49,6 +49,7 @@ public final class MetricNames
         EVENTS,
         STORES,
         LISTINGS,
+        HEALTH,
         PROCESS);
   }
 }

@@ -6,7 +6,6 @@ import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
-import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Timer;
 import io.cadastre.core.metrics.MetricName.Kind;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -37,12 +35,15 @@ public final class Metrics {
    * One metric with its labels' values, as a publisher sees it.
    *
    * @param sum the sum of all values of a timer (nanoseconds) or histogram; 0 for the other kinds
+   * @param buckets of a timer: the number of durations up to each of {@link
+   *     LatencyBuckets#BOUNDS_NANOS}, followed by the number of all; empty for the other kinds
    */
-  public record Series(MetricName name, List<String> labelValues, Metric metric, long sum) {}
+  public record Series(
+      MetricName name, List<String> labelValues, Metric metric, long sum, List<Long> buckets) {}
 
-  private record Running(Metric metric, LongSupplier sum) {
+  private record Running(Metric metric, LongSupplier sum, Supplier<List<Long>> buckets) {
     static Running withoutSum(Metric metric) {
-      return new Running(metric, () -> 0);
+      return new Running(metric, () -> 0, List::of);
     }
   }
 
@@ -64,17 +65,23 @@ public final class Metrics {
 
   /** A timer whose quantiles are those of the last one to two minutes. */
   public Timer timer(MetricName name, String... labelValues) {
-    return (Timer) metric(name, Kind.TIMER, () -> recent(Timer::new), labelValues);
+    return (Timer) metric(name, Kind.TIMER, Metrics::newTimer, labelValues);
   }
 
   /** A histogram whose quantiles are those of the last one to two minutes. */
   public Histogram histogram(MetricName name, String... labelValues) {
-    return (Histogram) metric(name, Kind.HISTOGRAM, () -> recent(Histogram::new), labelValues);
+    return (Histogram) metric(name, Kind.HISTOGRAM, Metrics::newHistogram, labelValues);
   }
 
-  private static Running recent(Function<Reservoir, Metric> maker) {
+  private static Running newTimer() {
     RecentReservoir reservoir = new RecentReservoir();
-    return new Running(maker.apply(reservoir), reservoir::sum);
+    LatencyBuckets buckets = new LatencyBuckets(reservoir);
+    return new Running(new Timer(buckets), reservoir::sum, buckets::cumulativeCounts);
+  }
+
+  private static Running newHistogram() {
+    RecentReservoir reservoir = new RecentReservoir();
+    return new Running(new Histogram(reservoir), reservoir::sum, List::of);
   }
 
   /**
@@ -131,7 +138,11 @@ public final class Metrics {
         (key, running) ->
             series.add(
                 new Series(
-                    key.name(), key.labelValues(), running.metric, running.sum.getAsLong())));
+                    key.name(),
+                    key.labelValues(),
+                    running.metric,
+                    running.sum.getAsLong(),
+                    running.buckets.get())));
     series.sort(
         Comparator.comparing((Series one) -> one.name().name())
             .thenComparing(one -> String.join("\0", one.labelValues())));

@@ -1,7 +1,28 @@
 package io.cadastre.core.metrics;
 
-/** The metrics of the process and its disk. */
+/** The metrics of the process, its health and its disk. */
 public interface ProcessMetricNames {
+  MetricGroup HEALTH = new MetricGroup("Health");
+  MetricName MASTER_INFO =
+      HEALTH
+          .gauge("cadastre.master.info", "member", "version")
+          .unit("always 1")
+          .help("The name and release of this master.");
+  MetricName HEALTH_READY =
+      HEALTH
+          .gauge("cadastre.health.ready")
+          .unit("0 or 1")
+          .help(
+              "1 if this master is the serving leader or follows a leader, as at `/health/ready`.");
+  MetricName HEALTH_WARNINGS =
+      HEALTH
+          .gauge("cadastre.health.warnings", "code")
+          .unit("warnings")
+          .advice(
+              "Above 0, `cadastre health` prints the text. See the"
+                  + " [codes](../operating/monitoring.md#health-endpoints).")
+          .help("Warnings of this master with this code.");
+
   MetricGroup PROCESS = new MetricGroup("Process");
   MetricName PROCESS_START_SECONDS =
       PROCESS
@@ -39,6 +60,12 @@ public interface ProcessMetricNames {
           .gauge("cadastre.disk.free.bytes")
           .unit("bytes")
           .help("Free space on the disk of the storage directory.");
+  MetricName DISK_USED_BYTES =
+      PROCESS
+          .gauge("cadastre.disk.used.bytes")
+          .unit("bytes")
+          .help(
+              "Used space on the disk of the storage directory, including other programs' files.");
   MetricName DISK_LOW =
       PROCESS
           .gauge("cadastre.disk.low")

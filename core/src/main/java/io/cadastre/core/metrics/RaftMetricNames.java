@@ -27,6 +27,16 @@ public interface RaftMetricNames {
           .unit("entries")
           .advice("If it rises, the member is slow.")
           .help("On the leader: the replication lag of the member.");
+  MetricName RAFT_FOLLOWER_SILENT_SECONDS =
+      RAFT.gauge("cadastre.raft.follower.silent.seconds", "member")
+          .unit("seconds")
+          .advice("Above 10, the member is down or its Raft port is unreachable.")
+          .help("On the leader: time since the member last replied. 0 on other masters.");
+  MetricName RAFT_FOLLOWER_STALLED =
+      RAFT.gauge("cadastre.raft.follower.stalled", "member")
+          .unit("0 or 1")
+          .advice("At 1, check the member's log and its disk.")
+          .help("On the leader: 1 while the member replies, but is behind and applies no entries.");
 
   MetricGroup FOLLOWER_READS = new MetricGroup("Follower reads");
   MetricName REPLICA_BARRIER_MICROS =

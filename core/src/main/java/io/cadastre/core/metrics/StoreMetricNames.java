@@ -99,6 +99,13 @@ public interface StoreMetricNames {
                   + " change is unresolved.")
           .help("Changes of stores whose outcome is not yet in the journal.");
 
+  MetricName INTENTS_UNSETTLED =
+      STORES
+          .gauge("cadastre.intents.unsettled")
+          .unit("changes")
+          .advice("Above 0, their paths stay locked. `cadastre report` names them.")
+          .help("Changes of stores whose outcome the leader has not been able to determine.");
+
   MetricName INTENTS_ADVANCING =
       STORES
           .gauge("cadastre.intents.advancing")

@@ -8,6 +8,11 @@ class MetricNamesTest {
   @Test
   void everyNameIsDocumentedAndThereOnce() {
     assertThat(MetricNames.all()).extracting(MetricName::name).doesNotHaveDuplicates();
+    assertThat(MetricNames.all())
+        .filteredOn(name -> name.kind() == MetricName.Kind.TIMER)
+        .extracting(MetricName::prometheusHistogramName)
+        .doesNotContainAnyElementsOf(
+            MetricNames.all().stream().map(MetricName::prometheusName).toList());
     for (MetricName name : MetricNames.all()) {
       assertThat(name.name()).matches("cadastre(\\.[a-z]+)+");
       assertThat(name.help()).as(name.name()).matches("[A-Z0-9].*\\.");

@@ -14,6 +14,7 @@ public final class BackupBackoff {
   private long pauseNanos;
   private long endedNanos;
   private boolean running;
+  private boolean failed;
 
   public BackupBackoff(Duration interval) {
     this.maxPauseNanos = interval.toNanos();
@@ -30,15 +31,22 @@ public final class BackupBackoff {
     return running;
   }
 
+  /** Whether an attempt has failed, and no backup has been confirmed since. */
+  public boolean hasFailed() {
+    return failed;
+  }
+
   /** The attempt has ended without a confirmed backup. */
   public void failed(long nowNanos) {
     running = false;
+    failed = true;
     endedNanos = nowNanos;
   }
 
   /** Ends the backoff, because a backup was confirmed. */
   public void reset() {
     running = false;
+    failed = false;
     pauseNanos = 0;
   }
 

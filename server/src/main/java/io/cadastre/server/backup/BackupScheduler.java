@@ -114,8 +114,12 @@ public final class BackupScheduler implements LeaderTask {
   void look(Leadership leadership) {
     try {
       if (!claim.mayWrite()) {
+        shelf.failing(false);
         return;
       }
+      // Before the repository is read, so that a backup that ends in between is not taken as
+      // failed.
+      boolean ended = backoff.isRunning() && !isUnderWay();
       Repository.Newest newest = shelf.look();
       long now = System.currentTimeMillis();
       boolean due =
@@ -124,7 +128,7 @@ public final class BackupScheduler implements LeaderTask {
       // A backup's name gives its time only to the second.
       if (newest.confirmedMillis() + 1_000 > begunMillis) {
         backoff.reset();
-      } else if (backoff.isRunning() && !isUnderWay()) {
+      } else if (ended) {
         backoff.failed(System.nanoTime());
       }
       if (due && backoff.mayBegin(System.nanoTime()) && !isUnderWay()) {
@@ -136,12 +140,14 @@ public final class BackupScheduler implements LeaderTask {
         begunMillis = now;
         backoff.began();
       }
+      shelf.failing(backoff.hasFailed());
     } catch (MetadataException e) {
       if (leadership.isClosed() || e.code() == ErrorCode.NOT_LEADER) {
         // The repository is not at fault.
         return;
       }
       shelf.failed(e.getMessage());
+      shelf.failing(true);
       LOG.warn("The backup to {} failed: {}", repository.uri(), e.getMessage());
     }
   }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,21 +28,30 @@ public final class BackupShelf {
   private final String groupId;
   private final long intervalMillis;
   private final Duration keep;
+  private final BooleanSupplier leads;
   private final Map<String, Boolean> confirmed = new HashMap<>();
   private volatile long confirmedMillis;
   private volatile long firstMillis;
   private volatile long lookedMillis;
   private volatile String failure = "";
+  private volatile boolean failing;
 
   /**
    * @param interval the newest backup is not to be older
    * @param keep older ones go
+   * @param leads whether this master is the leader; what a former leader has seen is outdated
    */
-  public BackupShelf(Repositories repositories, String groupId, Duration interval, Duration keep) {
+  public BackupShelf(
+      Repositories repositories,
+      String groupId,
+      Duration interval,
+      Duration keep,
+      BooleanSupplier leads) {
     this.repositories = repositories;
     this.groupId = groupId;
     this.intervalMillis = interval.toMillis();
     this.keep = keep;
+    this.leads = leads;
   }
 
   /**
@@ -83,8 +93,32 @@ public final class BackupShelf {
     failure = why;
   }
 
+  /** Records whether scheduled backups are failing at present. */
+  void failing(boolean now) {
+    failing = now;
+  }
+
   private boolean isWatched() {
-    return System.currentTimeMillis() - lookedMillis <= LEADS_MILLIS;
+    return leads.getAsBoolean() && System.currentTimeMillis() - lookedMillis <= LEADS_MILLIS;
+  }
+
+  /** Unix time of the newest confirmed backup; 0 if none is known, -1 unless this master leads. */
+  public long confirmedSeconds() {
+    return isWatched() ? confirmedMillis / 1_000 : -1;
+  }
+
+  /** On the leader: a warning while backups fail, long before the newest one is overdue. */
+  public List<String> failureWarnings() {
+    if (!failing || !leads.getAsBoolean()) {
+      return List.of();
+    }
+    return List.of(
+        "Scheduled backups to "
+            + repositories.configured().uri()
+            + " are failing: "
+            + (failure.isEmpty()
+                ? "the last one was not confirmed; see the leader's log"
+                : failure));
   }
 
   /**

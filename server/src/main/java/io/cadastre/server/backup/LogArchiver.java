@@ -45,6 +45,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   /** An entry is applied by then, or its leader steps down. */
   private static final long SETTLED_MILLIS = 15_000;
 
+  /** The lag reaches the interval between two rounds; beyond that it may grow by this much. */
   private static final long LATE_SECONDS = 60;
 
   private static final long BACKLOG_SAMPLE_MILLIS = 500;
@@ -114,6 +115,11 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   /** Whether there is to be an archive. */
   public boolean isOn() {
     return intervalMillis > 0;
+  }
+
+  /** The time between two rounds; 0 without an archive. */
+  public double intervalSeconds() {
+    return intervalMillis / 1_000.0;
   }
 
   @Override
@@ -411,7 +417,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   /** What an operator should know. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (lagSeconds() > LATE_SECONDS) {
+    if (lagSeconds() > intervalMillis / 1_000 + LATE_SECONDS) {
       warnings.add("The log of the last " + lagSeconds() + " s is not archived: " + failure);
     } else if (otherHistory && journal.leadingTerm() > 0) {
       warnings.add(failure);

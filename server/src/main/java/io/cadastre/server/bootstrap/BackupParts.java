@@ -67,8 +67,8 @@ record BackupParts(
             repositories,
             storage.groupId(),
             configuration.get(ConfigKeys.BACKUP_INTERVAL),
-            configuration.get(ConfigKeys.BACKUP_KEEP));
-    metrics.gauge(MetricNames.BACKUP_AGE_SECONDS, shelf::ageSeconds);
+            configuration.get(ConfigKeys.BACKUP_KEEP),
+            () -> journal.leadingTerm() > 0);
     LogArchiver archiver =
         new LogArchiver(
             repositories,
@@ -79,8 +79,7 @@ record BackupParts(
     if (archiver.isOn()) {
       journal.waitForArchive(configuration.get(ConfigKeys.ARCHIVE_HOLD), isDiskLow);
     }
-    metrics.gauge(MetricNames.ARCHIVE_LAG_SECONDS, archiver::lagSeconds);
-    metrics.gauge(MetricNames.ARCHIVE_GAPS, archiver::gaps);
+    register(metrics, configuration, shelf, archiver);
     BackupScheduler scheduler =
         new BackupScheduler(
             name,
@@ -94,6 +93,20 @@ record BackupParts(
             journal::members,
             dialer);
     return new BackupParts(repositories, claim, backup, shelf, archiver, scheduler);
+  }
+
+  private static void register(
+      Metrics metrics, Configuration configuration, BackupShelf shelf, LogArchiver archiver) {
+    long interval =
+        configuration.get(ConfigKeys.BACKUP_REPOSITORY).isEmpty()
+            ? 0
+            : configuration.get(ConfigKeys.BACKUP_INTERVAL).toSeconds();
+    metrics.gauge(MetricNames.BACKUP_INTERVAL_SECONDS, () -> interval);
+    metrics.gauge(MetricNames.BACKUP_AGE_SECONDS, shelf::ageSeconds);
+    metrics.gauge(MetricNames.BACKUP_CONFIRMED_SECONDS, shelf::confirmedSeconds);
+    metrics.gauge(MetricNames.ARCHIVE_INTERVAL_SECONDS, archiver::intervalSeconds);
+    metrics.gauge(MetricNames.ARCHIVE_LAG_SECONDS, archiver::lagSeconds);
+    metrics.gauge(MetricNames.ARCHIVE_GAPS, archiver::gaps);
   }
 
   private static void follow(JournalMember journal, MemberBackup backup, StateCheckService checks) {
@@ -118,6 +131,7 @@ record BackupParts(
   List<HealthWarning> warnings() {
     List<HealthWarning> warnings =
         new ArrayList<>(WarningCode.BACKUP_OVERDUE.warnings(shelf.warnings()));
+    warnings.addAll(WarningCode.BACKUP_FAILING.warnings(shelf.failureWarnings()));
     warnings.addAll(WarningCode.BACKUP_REPOSITORY_IN_USE.warnings(claim.warnings()));
     warnings.addAll(WarningCode.LOG_ARCHIVE_INCOMPLETE.warnings(archiver.warnings()));
     return warnings;

@@ -65,6 +65,7 @@ final class MasterMetrics {
   /** Returns the gauges that must be updated when the members change. */
   static MemberMetrics register(
       Metrics metrics,
+      MasterStatus status,
       JournalMember journal,
       MasterRole role,
       DirectoryCache cache,
@@ -81,6 +82,7 @@ final class MasterMetrics {
         metrics, MetricNames.JOURNAL_ENTRIES_IN_FLIGHT, role, l -> l.writer().entriesInFlight());
     leading(metrics, MetricNames.LOCKS_HELD, role, l -> l.locks().snapshot(0).locks());
     leading(metrics, MetricNames.INTENTS_OPEN, role, l -> l.intents().open());
+    leading(metrics, MetricNames.INTENTS_UNSETTLED, role, l -> l.intents().unsettled().size());
     leading(metrics, MetricNames.INTENTS_ADVANCING, role, l -> l.intents().advancing());
     viewed(metrics, MetricNames.OPERATIONS_STORED, journal, AppliedView::operationCount);
     viewed(metrics, MetricNames.READ_ONLY, journal, view -> view.readOnly().getOn() ? 1 : 0);
@@ -102,9 +104,11 @@ final class MasterMetrics {
     metrics.count(MetricNames.FRESHNESS_CACHE_MISSES, cache.facts().misses()::sum);
     metrics.count(MetricNames.STORE_READS, journal.store()::viewReads);
     metrics.gauge(MetricNames.DISK_FREE_BYTES, disk::free);
+    metrics.gauge(MetricNames.DISK_USED_BYTES, disk::used);
     metrics.gauge(MetricNames.DISK_LOW, () -> disk.isLow() ? 1 : 0);
     store(metrics, journal.store());
     ProcessMetrics.register(metrics);
+    HealthMetrics.register(metrics, status.node(), status);
     return new MemberMetrics(metrics, journal, role);
   }
 

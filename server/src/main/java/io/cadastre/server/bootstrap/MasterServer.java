@@ -241,7 +241,8 @@ public final class MasterServer implements AutoCloseable {
     httpConnections = configuration.get(ConfigKeys.HTTP_CONNECTIONS_MAX);
     rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
     httpAddress = new InetSocketAddress(rpcAddress.host(), self.httpPort());
-    memberMetrics = MasterMetrics.register(metrics, journal, role, following.cache(), views, disk);
+    memberMetrics =
+        MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
   }
 
   private void wire(Configuration configuration, MasterParts parts, List<LeaderTask> work) {

@@ -4,9 +4,14 @@ import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
+import io.cadastre.core.metrics.LatencyBuckets;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.Metrics;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A counter or meter {@code cadastre.calls.errors} becomes {@code cadastre_calls_errors_total};
  * a timer or histogram becomes a summary with quantiles of the last one to two minutes, timers in
- * microseconds.
+ * microseconds. A timer also becomes a histogram in seconds.
  */
 public final class PrometheusText {
   static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -24,6 +29,14 @@ public final class PrometheusText {
   private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
   private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
   private static final double NANOS_PER_MICRO = 1_000;
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final List<String> BUCKET_LABELS =
+      Stream.concat(
+              LatencyBuckets.BOUNDS_NANOS.stream()
+                  .map(nanos -> BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString()),
+              Stream.of("+Inf"))
+          .map(bound -> "le=\"" + bound + '"')
+          .toList();
 
   private final StringBuilder text = new StringBuilder(16_384);
 
@@ -31,29 +44,45 @@ public final class PrometheusText {
 
   public static String of(Metrics metrics) {
     PrometheusText page = new PrometheusText();
-    MetricName name = null;
-    for (Metrics.Series series : metrics.series()) {
-      if (!series.name().equals(name)) {
-        name = series.name();
-        page.head(name);
-      }
-      page.series(series);
-    }
+    metrics.series().stream()
+        .collect(
+            Collectors.groupingBy(Metrics.Series::name, LinkedHashMap::new, Collectors.toList()))
+        .forEach(page::family);
     return page.text.toString();
   }
 
-  private void head(MetricName name) {
+  private void family(MetricName name, List<Metrics.Series> all) {
     String type =
         switch (name.kind()) {
           case COUNTER, METER -> "counter";
           case TIMER, HISTOGRAM -> "summary";
           case GAUGE -> "gauge";
         };
-    text.append("# HELP ")
-        .append(name.prometheusName())
-        .append(' ')
-        .append(escaped(name.help(), false));
-    text.append("\n# TYPE ").append(name.prometheusName()).append(' ').append(type).append('\n');
+    head(name.prometheusName(), name.help(), type);
+    all.forEach(this::series);
+    if (name.kind() == MetricName.Kind.TIMER) {
+      String histogramName = name.prometheusHistogramName();
+      head(histogramName, name.help(), "histogram");
+      all.forEach(series -> histogram(histogramName, series));
+    }
+  }
+
+  private void head(String name, String help, String type) {
+    text.append("# HELP ").append(name).append(' ').append(escaped(help, false));
+    text.append("\n# TYPE ").append(name).append(' ').append(type).append('\n');
+  }
+
+  /** Omits an unused timer: most operations never occur on a given master. */
+  private void histogram(String name, Metrics.Series series) {
+    long count = series.buckets().get(BUCKET_LABELS.size() - 1);
+    if (count == 0) {
+      return;
+    }
+    for (int i = 0; i < BUCKET_LABELS.size(); i++) {
+      line(name + "_bucket", series, BUCKET_LABELS.get(i), series.buckets().get(i).toString());
+    }
+    line(name + "_sum", series, "", number(series.sum() / NANOS_PER_SECOND));
+    line(name + "_count", series, "", String.valueOf(count));
   }
 
   private void series(Metrics.Series series) {
@@ -93,15 +122,20 @@ public final class PrometheusText {
   }
 
   private void sample(Metrics.Series series, String suffix, String quantile, String value) {
-    text.append(series.name().prometheusName()).append(suffix);
+    String extraLabel = quantile == null ? "" : "quantile=\"" + quantile + '"';
+    line(series.name().prometheusName() + suffix, series, extraLabel, value);
+  }
+
+  private void line(String name, Metrics.Series series, String extraLabel, String value) {
+    text.append(name);
     List<String> names = series.name().labels();
     char separator = '{';
     for (int i = 0; i < names.size(); i++) {
       label(separator, names.get(i), series.labelValues().get(i));
       separator = ',';
     }
-    if (quantile != null) {
-      label(separator, "quantile", quantile);
+    if (!extraLabel.isEmpty()) {
+      text.append(separator).append(extraLabel);
       separator = ',';
     }
     text.append(separator == ',' ? "} " : " ").append(value).append('\n');

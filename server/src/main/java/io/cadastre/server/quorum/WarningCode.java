@@ -34,6 +34,8 @@ public enum WarningCode {
   ISSUER_UNREACHABLE,
   /** The newest confirmed backup is too old, or there is none. */
   BACKUP_OVERDUE,
+  /** The repository cannot be read, or the last scheduled backup failed or was not confirmed. */
+  BACKUP_FAILING,
   /** This clone makes no backups, because its repository belongs to another cluster. */
   BACKUP_REPOSITORY_IN_USE,
   /** The log archive lags, has a gap, or holds another history. */

@@ -56,18 +56,23 @@ class BackupSchedulerTest {
     try (LeadershipOfOne one = new LeadershipOfOne(directory.resolve("master"));
         LogArchiver archiver = new LogArchiver(repositories, claim, GROUP, null, Duration.ZERO);
         MemberBackup own = new MemberBackup(maker, repositories, () -> 0, () -> 1, index -> 0)) {
-      BackupShelf shelf = new BackupShelf(repositories, GROUP, DAY, DAY);
+      BackupShelf shelf = new BackupShelf(repositories, GROUP, DAY, DAY, () -> true);
       Dialer dialer = new Dialer(Optional.empty());
       BackupScheduler scheduler =
           new BackupScheduler(
               "m1", place, DAY, claim, shelf, archiver, own, checks, List::of, dialer);
 
       scheduler.look(one.leadership());
+      assertThat(shelf.failureWarnings()).singleElement().asString().contains("the term has ended");
       scheduler.look(one.leadership());
+      assertThat(shelf.failureWarnings()).as("while the next attempt runs").isEmpty();
       assertThat(checks.requested).as("after a failed start").isEqualTo(2);
 
       scheduler.look(one.leadership());
       assertThat(checks.requested).as("after a start without a confirmed backup").isEqualTo(2);
+      assertThat(shelf.failureWarnings()).hasSize(1);
+      scheduler.look(one.leadership());
+      assertThat(shelf.failureWarnings()).as("during the backoff").hasSize(1);
     } finally {
       repositories.close();
     }

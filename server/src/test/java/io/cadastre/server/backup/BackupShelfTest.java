@@ -26,6 +26,7 @@ class BackupShelfTest {
 
   @TempDir Path directory;
   private Path root;
+  private boolean leads = true;
 
   @BeforeEach
   void backUp() throws Exception {
@@ -53,7 +54,7 @@ class BackupShelfTest {
             Duration.ofSeconds(60),
             new Repositories.Place(root.toString(), Map.of()),
             1 << 30);
-    return new BackupShelf(repositories, CLUSTER, interval, Duration.ZERO);
+    return new BackupShelf(repositories, CLUSTER, interval, Duration.ZERO, () -> leads);
   }
 
   private List<Backup> backups(String cluster) {
@@ -86,5 +87,18 @@ class BackupShelfTest {
         .asString()
         .contains("no confirmed backup", root.toString(), "the disk is full");
     assertThat(shelf.facts()).containsEntry("newest confirmed", "none");
+    assertThat(shelf.confirmedSeconds()).isZero();
+  }
+
+  @Test
+  void aFormerLeaderReportsNothing() {
+    BackupShelf shelf = shelf(Duration.ofMillis(-1));
+    shelf.look();
+    shelf.failing(true);
+    leads = false;
+    assertThat(shelf.ageSeconds()).isEqualTo(-1);
+    assertThat(shelf.confirmedSeconds()).isEqualTo(-1);
+    assertThat(shelf.warnings()).isEmpty();
+    assertThat(shelf.failureWarnings()).isEmpty();
   }
 }

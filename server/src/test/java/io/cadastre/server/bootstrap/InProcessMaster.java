@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import com.codahale.metrics.Gauge;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
@@ -198,6 +199,16 @@ public final class InProcessMaster {
         .filter(series -> series.name() == name)
         .map(series -> series.labelValues().get(0))
         .toList();
+  }
+
+  /** The value of a gauge. */
+  public long gauge(MetricName name, String... labelValues) {
+    return lifecycle.current().metrics().series().stream()
+        .filter(
+            series -> series.name() == name && series.labelValues().equals(List.of(labelValues)))
+        .mapToLong(series -> ((Number) ((Gauge<?>) series.metric()).getValue()).longValue())
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Has it apply nothing after the next entry, as on a disk that hangs, until this completes. */

@@ -3,6 +3,7 @@ package io.cadastre.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.ReportLine;
+import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,17 @@ class SettingWarningsInHealthTest {
           .extracting(ReportLine::getValue)
           .anyMatch(text -> text.startsWith("cadastre.master.backup.keep"))
           .noneMatch(text -> text.contains("fsync"));
+      assertThat(master.http("/metrics"))
+          .containsPattern("cadastre_health_warnings\\{code=\"DOUBTFUL_SETTING\"} [2-9]")
+          .contains("cadastre_health_warnings{code=\"DISK_LOW\"} 0");
+      Shell shell = new Shell(directory, master.address());
+      assertThat(shell.run("health").succeeds().out())
+          .contains("\nWarning: m1: ", "'604800' has no unit");
+      assertThat(shell.run("health", "--json").succeeds().out())
+          .contains(
+              "\"healthy\":true",
+              "{\"master\":\"m1\",\"code\":\"DOUBTFUL_SETTING\",\"text\":\"",
+              "\"warningsUnknown\":[]");
     }
   }
 }

@@ -285,7 +285,8 @@ final class FamiliarCommandsTest extends CommandsAgainstMaster {
 
   @Test
   void healthIsAnExitCode() {
-    assertThat(shell.run("health").succeeds().out()).isEqualTo("m1 is the leader and is serving\n");
+    assertThat(shell.run("health").succeeds().out())
+        .startsWith("m1 is the leader and is serving\n");
     new Shell(directory, "127.0.0.1:1")
         .run("health", "--timeout", "300ms")
         .refuses(5, "127.0.0.1:1");

@@ -46,6 +46,29 @@ class PrometheusTextTest {
   }
 
   @Test
+  void usedTimersAreAlsoHistogramsInSeconds() {
+    metrics.timer(MetricNames.CALL_MICROS, "rename");
+    for (long nanos : new long[] {0, 25_000, 25_001, 1_000_000_000_000L}) {
+      metrics.timer(MetricNames.CALL_MICROS, "stat").update(nanos, TimeUnit.NANOSECONDS);
+    }
+    assertThat(PrometheusText.of(metrics))
+        .contains(
+            """
+            # TYPE cadastre_calls_seconds histogram
+            cadastre_calls_seconds_bucket{op="stat",le="0.00001"} 1
+            cadastre_calls_seconds_bucket{op="stat",le="0.000025"} 2
+            cadastre_calls_seconds_bucket{op="stat",le="0.00005"} 3
+            """)
+        .endsWith(
+            """
+            cadastre_calls_seconds_bucket{op="stat",le="500"} 3
+            cadastre_calls_seconds_bucket{op="stat",le="+Inf"} 4
+            cadastre_calls_seconds_sum{op="stat"} 1000.000050001
+            cadastre_calls_seconds_count{op="stat"} 4
+            """);
+  }
+
+  @Test
   void aSummaryWithoutValuesHasNoQuantiles() {
     metrics.histogram(MetricNames.JOURNAL_ENTRY_BYTES);
     assertThat(PrometheusText.of(metrics))

@@ -160,7 +160,11 @@ class MemberChangesTest {
 
   private static void awaitSeriesOf(MasterCluster cluster, List<String> members) {
     for (MetricName name :
-        List.of(MetricNames.RAFT_FOLLOWER_LAG, MetricNames.RAFT_LOG_HELD_ENTRIES)) {
+        List.of(
+            MetricNames.RAFT_FOLLOWER_LAG,
+            MetricNames.RAFT_LOG_HELD_ENTRIES,
+            MetricNames.RAFT_FOLLOWER_SILENT_SECONDS,
+            MetricNames.RAFT_FOLLOWER_STALLED)) {
       await()
           .atMost(MasterCluster.PATIENCE)
           .untilAsserted(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.ChangeMembersRequest;
+import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.journal.snapshot.DirectoryTree;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
@@ -56,10 +57,17 @@ class UnwellMemberTest {
         awaitLeaderWarning(cluster, name + " is behind");
         eventually(
             () -> {
+              InProcessMaster leader = cluster.master(cluster.leader());
+              assertThat(leader.gauge(MetricNames.RAFT_FOLLOWER_STALLED, name)).isOne();
+              assertThat(follower.gauge(MetricNames.HEALTH_READY)).isZero();
+              assertThat(follower.gauge(MetricNames.HEALTH_WARNINGS, "MEMBER_STALLED")).isOne();
               assertThat(shell.run("quorum", "info").out()).contains("stalled");
               Said health = shell.run("health");
               assertThat(health.exit()).isEqualTo(7);
-              assertThat(health.out()).contains(name + " is not serving: it is stalled");
+              assertThat(health.out())
+                  .contains(
+                      name + " is not serving: it is stalled",
+                      "Warning: " + name + ": This master is behind the leader");
               shell.run("quorum", "wait", name, "--timeout", "1s").refuses(5, "it is stalled");
             });
       } finally {
@@ -84,6 +92,13 @@ class UnwellMemberTest {
           .until(() -> reader.health().role().equals("READER") && reader.health().ready());
       cluster.kill(member);
       awaitLeaderWarning(cluster, name + " is down");
+      eventually(
+          () ->
+              assertThat(
+                      cluster
+                          .master(cluster.leader())
+                          .gauge(MetricNames.RAFT_FOLLOWER_SILENT_SECONDS, name))
+                  .isGreaterThanOrEqualTo(10));
 
       cluster.startAll();
       eventually(() -> assertThat(cluster.master(member).health().ready()).isTrue());
@@ -120,6 +135,13 @@ class UnwellMemberTest {
       eventually(() -> assertThat(rolledBack.health().state()).isEqualTo("rolled back"));
       assertThat(rolledBack.health().ready()).isFalse();
       assertThat(rolledBack.health().warnings()).anyMatch(text -> text.contains("does not vote"));
+      eventually(
+          () -> {
+            Said health = shell.run("health", "--timeout", "2s");
+            assertThat(health.exit()).isEqualTo(5);
+            assertThat(health.err())
+                .containsPattern("Warning: " + MasterCluster.name(old) + ": .*does not vote");
+          });
 
       cluster.killAll();
       shell.run("quorum", "recover", "--dir", cluster.storage(best).toString(), "--yes").succeeds();

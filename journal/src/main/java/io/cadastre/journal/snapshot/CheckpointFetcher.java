@@ -32,20 +32,20 @@ public final class CheckpointFetcher {
   public static final int PARALLEL_FILES = 4;
 
   /**
-   * How patient it is.
+   * How long a fetch waits.
    *
-   * @param retry pause before anybody is asked again
-   * @param loyalty how long a lender that has broken off is waited for: another one's files are
-   *     never the same
-   * @param leftOut how long a lender of bad files is left out
-   * @param standstill how long a lender may prepare its checkpoint without any progress
+   * @param retry the pause before the next request to any lender
+   * @param resume how long to wait for a lender whose transfer was interrupted, because the files
+   *     of another lender are never the same
+   * @param exclusion how long a lender is excluded after it has sent damaged files
+   * @param noProgress how long a lender may prepare its checkpoint without any progress
    */
-  public record Patience(Duration retry, Duration loyalty, Duration leftOut, Duration standstill) {
-    public static final Patience DEFAULT =
-        new Patience(Duration.ofSeconds(1), Duration.ofSeconds(20), Duration.ofMinutes(10));
+  public record Timeouts(Duration retry, Duration resume, Duration exclusion, Duration noProgress) {
+    public static final Timeouts DEFAULT =
+        new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(20), Duration.ofMinutes(10));
 
-    public Patience(Duration retry, Duration loyalty, Duration leftOut) {
-      this(retry, loyalty, leftOut, Duration.ofMinutes(5));
+    public Timeouts(Duration retry, Duration resume, Duration exclusion) {
+      this(retry, resume, exclusion, Duration.ofMinutes(5));
     }
   }
 
@@ -76,7 +76,7 @@ public final class CheckpointFetcher {
   private final IncomingCheckpoint incoming;
   private final Supplier<List<CheckpointLender>> lenders;
   private final LongSupplier leastIndex;
-  private final Patience patience;
+  private final Timeouts timeouts;
   private final Map<String, Long> leftOutUntil = new HashMap<>();
   private final Map<String, String> refusals = new ConcurrentSkipListMap<>();
   private volatile long cameNanos;
@@ -93,12 +93,12 @@ public final class CheckpointFetcher {
       CheckpointFiles files,
       Supplier<List<CheckpointLender>> lenders,
       LongSupplier leastIndex,
-      Patience patience) {
+      Timeouts timeouts) {
     this.files = files;
     this.incoming = files.incoming();
     this.lenders = lenders;
     this.leastIndex = leastIndex;
-    this.patience = patience;
+    this.timeouts = timeouts;
   }
 
   public Progress progress() {
@@ -126,7 +126,7 @@ public final class CheckpointFetcher {
         }
       }
       first = "";
-      TimeUnit.MILLISECONDS.sleep(patience.retry().toMillis());
+      TimeUnit.MILLISECONDS.sleep(timeouts.retry().toMillis());
     }
   }
 
@@ -151,7 +151,7 @@ public final class CheckpointFetcher {
 
   private Optional<CheckpointManifest> tryFrom(CheckpointLender lender)
       throws InterruptedException {
-    cameNanos = System.nanoTime() - patience.loyalty().toNanos();
+    cameNanos = System.nanoTime() - timeouts.resume().toNanos();
     while (true) {
       try {
         return Optional.of(from(lender));
@@ -165,23 +165,23 @@ public final class CheckpointFetcher {
           LOG.error(
               "Not requesting a checkpoint from {} again for {}",
               lender.node(),
-              patience.leftOut(),
+              timeouts.exclusion(),
               e);
-          leftOutUntil.put(lender.node(), System.nanoTime() + patience.leftOut().toNanos());
+          leftOutUntil.put(lender.node(), System.nanoTime() + timeouts.exclusion().toNanos());
           return stopped("");
         }
         if (!repeated) {
           LOG.info("No checkpoint from {}: {}", lender.node(), e.getMessage());
         }
-        if (System.nanoTime() - cameNanos >= patience.loyalty().toNanos()) {
+        if (System.nanoTime() - cameNanos >= timeouts.resume().toNanos()) {
           return stopped("");
         }
       } catch (IOException e) {
         LOG.error("Cannot write the checkpoint to {}", incoming.path(), e);
         stopped(e.getMessage());
-        TimeUnit.MILLISECONDS.sleep(patience.loyalty().toMillis());
+        TimeUnit.MILLISECONDS.sleep(timeouts.resume().toMillis());
       }
-      TimeUnit.MILLISECONDS.sleep(patience.retry().toMillis());
+      TimeUnit.MILLISECONDS.sleep(timeouts.retry().toMillis());
     }
   }
 
@@ -269,7 +269,7 @@ public final class CheckpointFetcher {
     long advancedNanos = System.nanoTime();
     int percent = 0;
     try {
-      while (System.nanoTime() - advancedNanos < patience.standstill().toNanos()) {
+      while (System.nanoTime() - advancedNanos < timeouts.noProgress().toNanos()) {
         Optional<CheckpointManifest> borrowed = lender.borrow(leastIndex.getAsLong());
         refusals.clear();
         if (borrowed.isPresent()) {
@@ -281,7 +281,7 @@ public final class CheckpointFetcher {
           advancedNanos = System.nanoTime();
           activity = lender.node() + " is hashing its files: " + percent + " %";
         }
-        TimeUnit.MILLISECONDS.sleep(Math.min(500, patience.retry().toMillis()));
+        TimeUnit.MILLISECONDS.sleep(Math.min(500, timeouts.retry().toMillis()));
       }
     } finally {
       activity = "";
@@ -289,7 +289,7 @@ public final class CheckpointFetcher {
     throw new MetadataException(
         ErrorCode.DEADLINE_EXCEEDED,
         "The member has made no progress with its checkpoint for "
-            + patience.standstill().toSeconds()
+            + timeouts.noProgress().toSeconds()
             + " s");
   }
 }

@@ -96,7 +96,7 @@ class BehindTheLogTest {
                   new CheckpointFiles.Room(() -> Long.MAX_VALUE, 0)),
               () -> List.of(new LocalLender(lender.name(), () -> source)),
               () -> receiver.behind,
-              CheckpointFetcher.Patience.DEFAULT)
+              CheckpointFetcher.Timeouts.DEFAULT)
           .fetch();
     }
   }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checkpoints between real stores; what a network does to them is played. */
 @Timeout(300)
 class CheckpointTransferTest {
-  private static final CheckpointFetcher.Patience SHORT =
-      new CheckpointFetcher.Patience(
+  private static final CheckpointFetcher.Timeouts SHORT =
+      new CheckpointFetcher.Timeouts(
           Duration.ofMillis(10), Duration.ofMillis(300), Duration.ofMinutes(10));
   private static final StorePosition NEW = new StorePosition(0, -1, "", 0, 0, null);
 
@@ -47,7 +47,7 @@ class CheckpointTransferTest {
   }
 
   private CheckpointFetcher fetcher(
-      StorePosition own, CheckpointFetcher.Patience patience, CheckpointLender... lenders) {
+      StorePosition own, CheckpointFetcher.Timeouts timeouts, CheckpointLender... lenders) {
     return new CheckpointFetcher(
         new CheckpointFiles(
             storage,
@@ -57,7 +57,7 @@ class CheckpointTransferTest {
             new CheckpointFiles.Room(free::get, 1_000)),
         () -> List.of(lenders),
         () -> 0,
-        patience);
+        timeouts);
   }
 
   private StateHash received() {
@@ -188,13 +188,13 @@ class CheckpointTransferTest {
     try (Lending lending = lending("m1", 12).apply(100)) {
       SlowLender stuck =
           new SlowLender("stuck", lending.lender, new AtomicInteger(), Integer.MAX_VALUE, false);
-      // Its pauses alone add up to more than the allowed standstill.
+      // Its pauses alone add up to more than the timeout for no progress.
       SlowLender slow = new SlowLender("slow", lending.lender, new AtomicInteger(), 150, true);
       CheckpointFetcher fetcher =
           fetcher(
               NEW,
-              new CheckpointFetcher.Patience(
-                  SHORT.retry(), SHORT.loyalty(), SHORT.leftOut(), Duration.ofSeconds(1)),
+              new CheckpointFetcher.Timeouts(
+                  SHORT.retry(), SHORT.resume(), SHORT.exclusion(), Duration.ofSeconds(1)),
               stuck,
               slow);
 

@@ -117,7 +117,7 @@ public final class CheckpointFetch implements AutoCloseable {
                   room),
               this::lenders,
               () -> leastIndex,
-              CheckpointFetcher.Patience.DEFAULT);
+              CheckpointFetcher.Timeouts.DEFAULT);
       fetcher = running;
       running.fetch();
       report();

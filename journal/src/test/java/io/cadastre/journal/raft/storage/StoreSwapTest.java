@@ -71,7 +71,7 @@ class StoreSwapTest {
                       new CheckpointFiles.Room(() -> Long.MAX_VALUE, 0)),
                   () -> List.of(new LocalLender("m2", () -> source)),
                   () -> 0,
-                  CheckpointFetcher.Patience.DEFAULT)
+                  CheckpointFetcher.Timeouts.DEFAULT)
               .fetch();
     }
   }

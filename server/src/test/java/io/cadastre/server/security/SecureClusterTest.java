@@ -201,6 +201,16 @@ class SecureClusterTest {
     }
   }
 
+  @Test
+  void plainHttpIsToldToUseHttps() throws Exception {
+    URI plain = URI.create(to(0, "/").build().uri().toString().replace("https:", "http:"));
+    HttpRequest request = HttpRequest.newBuilder(plain).header("Cookie", "a".repeat(8_000)).build();
+    HttpResponse<String> response =
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).isEqualTo(400);
+    assertThat(response.body()).contains("use https://");
+  }
+
   private HttpRequest.Builder to(int master, String request) {
     int port = ClusterMembers.parse(cluster.place(master)).all().get(0).httpPort();
     return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + request));

@@ -162,7 +162,7 @@ public final class HttpListener implements AutoCloseable {
       engine.setWantClientAuth(true);
       encryption = new SslHandler(engine, handshakes);
       encryption.setHandshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
-      channel.pipeline().addLast(encryption);
+      channel.pipeline().addLast(new PlainRequestGuard(), encryption);
     }
     Connection connection = new Connection(channel, encryption, capacity, handlers);
     channel.pipeline().addLast(connection.decoder(), connection);

@@ -83,7 +83,7 @@ public final class Redactor {
                   + VALUE),
           // Netty's dumps of buffers and frames.
           Form.of(List.of("|"), "^\\|[0-9a-f]{8}\\|(.++)"),
-          Form.of(List.of("bytes="), "bytes=([0-9a-f]{24,}+)"));
+          Form.of(List.of("bytes=", "record: "), "(?:bytes=|record: )([0-9a-f]{24,}+)"));
 
   private final List<String> values;
 

@@ -68,6 +68,13 @@ class RedactorTest {
   }
 
   @Test
+  void hidesNetworkTrafficInHexadecimal() {
+    String traffic = "417574686f72697a6174696f6e3a20";
+    assertThat(BY_FORM.redact("not an SSL/TLS record: " + traffic + ", DATA bytes=" + traffic))
+        .isEqualTo("not an SSL/TLS record: ***, DATA bytes=***");
+  }
+
+  @Test
   void hidesTheLinesOfAPrivateKeyInALog() {
     assertThat(BY_FORM.redactLogLine("MEECAQAwEwYHKoZIzj0CAQYIKoZIzj0DAQcEJzAlAgEBBCD+/a9z"))
         .isEqualTo("***");

@@ -91,13 +91,20 @@ final class LogTail {
 
   /** Returns the number of bytes that it added. */
   private static long open(Path path, long maxBytes, Deque<Range> ranges) throws IOException {
+    FileChannel file;
     try {
-      long size = Files.size(path);
-      long bytes = Math.min(size, maxBytes);
-      ranges.addFirst(new Range(FileChannel.open(path), size - bytes, size));
-      return bytes;
+      file = FileChannel.open(path);
     } catch (NoSuchFileException rotated) {
       return 0;
+    }
+    try {
+      long size = file.size();
+      long bytes = Math.min(size, maxBytes);
+      ranges.addFirst(new Range(file, size - bytes, size));
+      return bytes;
+    } catch (IOException e) {
+      file.close();
+      throw e;
     }
   }
 

@@ -1,7 +1,10 @@
 package io.cadastre.server.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.DirectoryOptions;
+import io.cadastre.client.MetadataClient;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.MasterCluster;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -159,6 +163,30 @@ class IncidentCommandsTest {
     run("debug", "bundle", out.toString(), "--log-size", "16").refuses(2, "--log-size", "4KB");
     assertThat(existing).hasContent("old");
     assertThat(out.toFile().list()).containsExactly("old.zip");
+  }
+
+  @Test
+  void aBundleShowsWhereTheApplierIsStuck(@TempDir Path out) throws IOException {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    int leader = cluster.leader();
+    cluster.master(leader).stallUntil(end);
+    try (MetadataClient client = cluster.client()) {
+      var unused = client.async().createDirectory("/stuck", DirectoryOptions.DEFAULT);
+      await().atMost(MasterCluster.PATIENCE).until(IncidentCommandsTest::isAnyThreadStalled);
+      run("debug", "bundle", out + "/b.zip");
+    } finally {
+      end.complete(null);
+    }
+    Map<String, String> files = Bundles.unpack(out.resolve("b.zip"));
+    String name = MasterCluster.name(leader);
+    assertThat(files.get(name + "/threads.txt")).contains("stallUntil");
+    assertThat(files).containsKeys(name + "/report.txt", name + "/metrics.txt");
+  }
+
+  private static boolean isAnyThreadStalled() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(frame -> frame.getMethodName().contains("stallUntil"));
   }
 
   @Test

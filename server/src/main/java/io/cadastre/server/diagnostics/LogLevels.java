@@ -31,12 +31,15 @@ final class LogLevels {
   static final int MAX_CHANGES = 100;
 
   /**
-   * A level that was set at run time.
+   * A logger before it was changed.
    *
-   * @param added whether the logger has no entry in the logging configuration
-   * @param configured the level of that entry; null if it inherits one
+   * @param configured whether it had an entry in the logging configuration
+   * @param level of that entry; null if it inherited one
    */
-  private record Change(boolean added, Level configured, OptionalLong endNanos) {}
+  private record Original(boolean configured, Level level) {}
+
+  /** A level that was set at run time. */
+  private record Change(Original original, OptionalLong endNanos) {}
 
   /** A master is reopened within its process after a snapshot transfer; its levels must stay. */
   private static final class OfProcess {
@@ -47,6 +50,9 @@ final class LogLevels {
   private final LoggerContext context;
   private final TimeSource time;
   private final Map<String, Change> changes = new HashMap<>();
+
+  /** The loggers that must not inherit a change; valid while there are changes. */
+  private final Map<String, Original> pinned = new HashMap<>();
 
   /** Not the master's timer, which may be stuck during an incident. */
   private final ScheduledThreadPoolExecutor timer =
@@ -137,23 +143,26 @@ final class LogLevels {
   }
 
   private void set(String name, Level level, Duration duration) {
-    // A logger with a level of its own inherits none.
-    for (String fixed : LoggerRules.FIXED) {
-      setLevel(fixed, changed.getLoggerConfig(fixed).getLevel());
+    if (changes.isEmpty()) {
+      // A logger with a level of its own inherits none.
+      for (String fixed : LoggerRules.FIXED) {
+        pinned.put(fixed, original(fixed));
+        setLevel(fixed, changed.getLoggerConfig(fixed).getLevel());
+      }
     }
     OptionalLong end =
         duration.isZero()
             ? OptionalLong.empty()
             : OptionalLong.of(time.nanoTime() + duration.toNanos());
     Change earlier = changes.get(name);
-    LoggerConfig entry = changed.getLoggers().get(name);
-    changes.put(
-        name,
-        earlier == null
-            ? new Change(entry == null, entry == null ? null : entry.getExplicitLevel(), end)
-            : new Change(earlier.added(), earlier.configured(), end));
+    changes.put(name, new Change(earlier == null ? original(name) : earlier.original(), end));
     setLevel(name, level);
     context.updateLoggers();
+  }
+
+  private Original original(String name) {
+    LoggerConfig entry = changed.getLoggers().get(name);
+    return entry == null ? new Original(false, null) : new Original(true, entry.getExplicitLevel());
   }
 
   private void setLevel(String name, Level level) {
@@ -170,12 +179,19 @@ final class LogLevels {
     if (change == null) {
       return;
     }
-    if (change.added()) {
-      changed.removeLogger(name);
-    } else {
-      setLevel(name, change.configured());
+    restore(name, change.original());
+    if (changes.isEmpty()) {
+      pinned.forEach(this::restore);
     }
     context.updateLoggers();
+  }
+
+  private void restore(String name, Original original) {
+    if (original.configured()) {
+      setLevel(name, original.level());
+    } else {
+      changed.removeLogger(name);
+    }
   }
 
   /** Resets the levels whose time is up, and schedules itself for the next one. */

@@ -65,6 +65,7 @@ class LogLevelsTest {
 
   @Test
   void aLevelAppliesBelowItsLoggerUntilItIsReset() {
+    LoggerLevels before = levels.levels();
     assertThat(level(SYNC_SERVICE)).isEqualTo(Level.INFO);
     change(SYNC, "debug");
     change(SYNC, "TRACE");
@@ -75,7 +76,7 @@ class LogLevelsTest {
     assertThat(level(SYNC_SERVICE)).isEqualTo(Level.ERROR);
     change("", "");
     assertThat(level(SYNC_SERVICE)).isEqualTo(Level.INFO);
-    assertThat(levels.levels().getLoggersList()).noneMatch(LoggerLevel::getChanged);
+    assertThat(levels.levels()).isEqualTo(before);
   }
 
   @Test

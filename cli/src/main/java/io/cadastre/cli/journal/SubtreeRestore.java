@@ -26,7 +26,8 @@ import java.util.Optional;
  * the running cluster. The cluster keeps the position, so the same command resumes on any machine.
  */
 final class SubtreeRestore {
-  private static final int LISTING_PAGE = 1_000;
+  /** Entries held at a time; each may have 64 KB of extended attributes. */
+  private static final int LISTING_PAGE = 250;
 
   private final CliContext context;
   private final SubtreeOptions options;

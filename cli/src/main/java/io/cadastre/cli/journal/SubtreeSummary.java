@@ -76,7 +76,7 @@ final class SubtreeSummary {
     return String.join(
         ", ",
         counted(directories, "directory", "directories"),
-        counted(files, "file", "files") + " with " + SizeText.human(bytes),
+        counted(files, "file", "files") + " (" + counted(bytes, "byte", "bytes") + ")",
         counted(policies, "path policy", "path policies"),
         counted(mounts.size(), "mount", "mounts"));
   }

@@ -56,6 +56,17 @@ public final class FakeMaster implements AutoCloseable {
   Function<CallRequest, CallResponse.Builder> answer = call -> done();
   String staleReason = "";
 
+  /** Replaces the two default members. */
+  volatile QuorumInfo quorum;
+
+  /** While this is null, a request for the report fails. */
+  volatile Report report =
+      Report.newBuilder()
+          .addLines(ReportLine.newBuilder().setSection("raft").setKey("role").setValue("LEADER"))
+          .addLines(ReportLine.newBuilder().setSection("raft").setKey("term").setValue("3"))
+          .addLines(ReportLine.newBuilder().setSection("store").setKey("inodes").setValue("9"))
+          .build();
+
   /** On a free port for 0. */
   public FakeMaster(int port, NodeInfo info) throws IOException {
     this.info = info;
@@ -188,13 +199,24 @@ public final class FakeMaster implements AutoCloseable {
     public void getQuorum(QuorumRequest request, StreamObserver<QuorumInfo> observer) {
       FakeMaster.answer(
           observer,
-          QuorumInfo.newBuilder()
-              .setClusterId("c")
-              .setTerm(3)
-              .setLeader("m1")
-              .addMembers(member("m1", "LEADER", 0))
-              .addMembers(member("m2", "FOLLOWER", 1_500))
-              .build());
+          quorum != null
+              ? quorum
+              : QuorumInfo.newBuilder()
+                  .setClusterId("c")
+                  .setTerm(3)
+                  .setLeader("m1")
+                  .addMembers(member("m1", "LEADER", 0))
+                  .addMembers(member("m2", "FOLLOWER", 1_500))
+                  .build());
+    }
+
+    @Override
+    public void getReport(ReportRequest request, StreamObserver<Report> observer) {
+      if (report == null) {
+        super.getReport(request, observer);
+      } else {
+        FakeMaster.answer(observer, report);
+      }
     }
 
     private QuorumMember member(String node, String role, long heardMillis) {
@@ -238,18 +260,6 @@ public final class FakeMaster implements AutoCloseable {
               .setIndex(12)
               .setTerm(3)
               .setElapsedMillis(250)
-              .build());
-    }
-
-    @Override
-    public void getReport(ReportRequest request, StreamObserver<Report> observer) {
-      FakeMaster.answer(
-          observer,
-          Report.newBuilder()
-              .addLines(
-                  ReportLine.newBuilder().setSection("raft").setKey("role").setValue("LEADER"))
-              .addLines(ReportLine.newBuilder().setSection("raft").setKey("term").setValue("3"))
-              .addLines(ReportLine.newBuilder().setSection("store").setKey("inodes").setValue("9"))
               .build());
     }
   }

@@ -45,7 +45,6 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   /** An entry is applied by then, or its leader steps down. */
   private static final long SETTLED_MILLIS = 15_000;
 
-  /** The lag reaches the interval between two rounds; beyond that it may grow by this much. */
   private static final long LATE_SECONDS = 60;
 
   private static final long BACKLOG_SAMPLE_MILLIS = 500;
@@ -414,10 +413,15 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
         : Math.max(0, System.currentTimeMillis() - complete) / 1_000;
   }
 
+  /** Between two rounds, the lag of a healthy archive reaches the interval. */
+  boolean isLate(long lagSeconds) {
+    return lagSeconds > intervalMillis / 1_000 + LATE_SECONDS;
+  }
+
   /** What an operator should know. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    if (lagSeconds() > intervalMillis / 1_000 + LATE_SECONDS) {
+    if (isLate(lagSeconds())) {
       warnings.add("The log of the last " + lagSeconds() + " s is not archived: " + failure);
     } else if (otherHistory && journal.leadingTerm() > 0) {
       warnings.add(failure);

@@ -64,6 +64,26 @@ class LogArchiverTest {
     }
   }
 
+  @Test
+  void aLongIntervalIsNotALateArchive() {
+    UUID group = UUID.randomUUID();
+    Repositories.Place place = new Repositories.Place(directory.toString(), Map.of());
+    try (TestMaster master =
+            TestMaster.in(directory.resolve("master")).withInMemoryJournal().start();
+        Repositories repositories =
+            new Repositories(new UnderFileSystems(), Duration.ofMinutes(2), place, 1 << 30);
+        LogArchiver archiver =
+            new LogArchiver(
+                repositories,
+                new RepositoryClaim(repositories, group, group.toString()),
+                group.toString(),
+                master.raft(),
+                Duration.ofMinutes(10))) {
+      assertThat(archiver.isLate(660)).isFalse();
+      assertThat(archiver.isLate(661)).isTrue();
+    }
+  }
+
   /** Adds about so many megabytes to the log. */
   private static void grow(TestMaster master, int megabytes) {
     MetadataClient client = master.client();

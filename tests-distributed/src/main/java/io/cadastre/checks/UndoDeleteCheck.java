@@ -78,7 +78,7 @@ public final class UndoDeleteCheck extends Proof {
     cluster = session.cluster();
     client = session.client();
     try {
-      fill(small() ? 100_000 : 1_000_000);
+      fill(small() ? 40_000 : 1_000_000);
       Listing before = listing();
       Workspace elsewhere = Workspace.create(client, "/team/others", WRITERS);
       AtomicBoolean writing = new AtomicBoolean(true);

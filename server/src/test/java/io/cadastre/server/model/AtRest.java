@@ -40,12 +40,17 @@ final class AtRest {
 
   /** All members up, nothing on its way. */
   void check() {
+    checkCluster();
+    checkStores();
+    world.readMarks();
+  }
+
+  /** The part of {@link #check} that needs no model. */
+  void checkCluster() {
     faults.heal();
     checkReplicas();
     checkTotals();
-    checkStores();
     checkNothingLeft();
-    world.readMarks();
     world.checkHalted();
   }
 

@@ -20,12 +20,7 @@ final class FaultSchedule {
 
   /** Draws the faults of so many steps. */
   static NavigableMap<Integer, Fault> draw(Dice dice, int steps) {
-    // Each seed leaves some kinds out, so the others come often (swarm testing, Groce et al. 2012).
-    List<Fault.Kind> kinds =
-        Arrays.stream(Fault.Kind.values())
-            .filter(kind -> kind != Fault.Kind.RESTART)
-            .filter(kind -> kind == Fault.Kind.STEP_DOWN || dice.chance(50))
-            .toList();
+    List<Fault.Kind> kinds = kinds(dice);
     NavigableMap<Integer, Fault> faults = new TreeMap<>();
     faults.put(FIRST_FAULT, fault(dice, Fault.Kind.LATE_ENTRY));
     for (int at = FIRST_FAULT + 5; at < steps; at += dice.between(3, 30)) {
@@ -39,7 +34,17 @@ final class FaultSchedule {
     return faults;
   }
 
-  private static Fault fault(Dice dice, Fault.Kind kind) {
+  /**
+   * Each seed leaves some kinds out, so the others come often (swarm testing, Groce et al. 2012).
+   */
+  static List<Fault.Kind> kinds(Dice dice) {
+    return Arrays.stream(Fault.Kind.values())
+        .filter(kind -> kind != Fault.Kind.RESTART)
+        .filter(kind -> kind == Fault.Kind.STEP_DOWN || dice.chance(50))
+        .toList();
+  }
+
+  static Fault fault(Dice dice, Fault.Kind kind) {
     return new Fault(
         kind,
         dice.below(SimulatedCluster.SIZE),

@@ -37,6 +37,13 @@ final class Invariants {
     INVALIDATIONS(
         "Only a directory of a change that was given up is said to differ from its store, and it is"
             + " compared before it is shown."),
+    CONVERGENCE(
+        "Without any access, the namespace catches up with the changes that events report."),
+    LARGE_CHANGES(
+        "A rename or delete in steps is complete if it succeeds, is undone if it fails, and keeps"
+            + " one complete side of a rename if it is given up."),
+    RESUMED_LOADS("A load that a new leader resumes makes the namespace equal to the store."),
+    READ_ONLY("From the acknowledgement of the read-only switch to its end, no change commits."),
     MASTERS("No master halts.");
 
     private final String sentence;

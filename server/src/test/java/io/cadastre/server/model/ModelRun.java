@@ -11,7 +11,7 @@ import java.util.Optional;
  * One scenario on a cluster of its own: does step after step, beside the faults, and holds every
  * answer against the plain namespace. Between two steps nothing is on its way but faults.
  */
-final class ModelRun implements AutoCloseable {
+final class ModelRun implements Run {
   private static final int STEPS_BETWEEN_LISTINGS = 50;
   private static final int STEPS_BETWEEN_CHECKS = 200;
   private static final int OBSERVED_PERCENT = 15;
@@ -32,7 +32,7 @@ final class ModelRun implements AutoCloseable {
 
   ModelRun(Scheduler scheduler, Scenario scenario, Path directory, PlantedBug bug) {
     this.scenario = scenario;
-    this.world = new World(scheduler, scenario.seed(), directory, bug);
+    this.world = new World(scheduler, scenario.seed(), directory, bug, Map.of());
     this.faults = new Faults(world);
     Comparison comparison = new Comparison(world);
     this.reads = new Reads(world, comparison);
@@ -45,15 +45,18 @@ final class ModelRun implements AutoCloseable {
     this.rest = new AtRest(world, faults, reads, comparison);
   }
 
-  Invariants invariants() {
+  @Override
+  public Invariants invariants() {
     return world.invariants;
   }
 
-  History history() {
+  @Override
+  public History history() {
     return world.history;
   }
 
-  Map<Fault.Kind, Integer> faults() {
+  @Override
+  public Map<Fault.Kind, Integer> faults() {
     return faults.done();
   }
 
@@ -62,8 +65,8 @@ final class ModelRun implements AutoCloseable {
     return world.changesGivenUp;
   }
 
-  /** Runs all steps, and returns the first failure. */
-  Optional<Throwable> run() {
+  @Override
+  public Optional<Throwable> run() {
     int number = 0;
     try {
       world.mountStores();

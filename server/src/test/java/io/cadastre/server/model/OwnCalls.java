@@ -37,7 +37,11 @@ final class OwnCalls implements AutoCloseable {
   private static final long PATIENCE_NANOS = SimulatedCluster.TIMEOUT.toNanos();
 
   /** What a call ended with: done at an index, or refused. */
-  record Answer(Optional<ErrorCode> refusal, Done done, long stateIndex, String text) {}
+  record Answer(Optional<ErrorCode> refusal, Done done, long stateIndex, String text) {
+    boolean isGivenUp() {
+      return text.endsWith(GIVEN_UP);
+    }
+  }
 
   /** A mutation that was stored, with its first answer. */
   record Sent(Change change, CallRequest request, Answer answer) {}
@@ -139,7 +143,7 @@ final class OwnCalls implements AutoCloseable {
       Answer answer = once(request, CALL_MILLIS);
       boolean settled =
           answer.refusal().isEmpty()
-              || answer.text().endsWith(GIVEN_UP)
+              || answer.isGivenUp()
               || (answer.refusal().get().fault() != ErrorCode.Fault.CLUSTER
                   && (mayBeUnavailable || answer.refusal().get() != ErrorCode.STORE_UNAVAILABLE));
       if (settled || System.nanoTime() - giveUp >= 0) {

@@ -34,8 +34,10 @@ record SeedResult(
     return Scheduler.run(
         seed,
         scheduler -> {
-          try (ModelRun run =
-              new ModelRun(scheduler, Scenario.draw(seed, operations), directory, bug)) {
+          try (Run run =
+              BucketRun.takes(seed, bug)
+                  ? new BucketRun(scheduler, seed, operations, directory)
+                  : new ModelRun(scheduler, Scenario.draw(seed, operations), directory, bug)) {
             Optional<Throwable> failure = run.run();
             Map<Invariant, Long> checks = new EnumMap<>(Invariant.class);
             for (Invariant invariant : Invariant.values()) {

@@ -58,7 +58,8 @@ final class SimulatedCluster implements AutoCloseable {
           Map.entry("cadastre.master.ufs.breaker.failures", "0"),
           // Resting depends on the real CPU load.
           Map.entry("cadastre.master.metadata.sync.rest", "0"),
-          // The model changes only at its steps, so it cannot predict a background sync.
+          // The model changes only at its steps, so it cannot predict a background sync. BucketRun
+          // turns it on.
           Map.entry("cadastre.master.metadata.sync.invalidated.rate", "0"),
           // Nothing is loaded unless a step asks for it, so the model knows what is loaded.
           Map.entry("cadastre.user.file.metadata.load.type", "NEVER"));
@@ -70,6 +71,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final InMemoryGroup log;
   private final Path directory;
   private final PlantedBug bug;
+  private final Map<String, String> overrides;
   private final Member[] members = new Member[SIZE];
   private final List<String> halted = new ArrayList<>();
 
@@ -77,12 +79,18 @@ final class SimulatedCluster implements AutoCloseable {
    * @param firstFormatLevel what the masters support until they are restarted
    */
   SimulatedCluster(
-      Scheduler scheduler, Network network, Path directory, PlantedBug bug, int firstFormatLevel) {
+      Scheduler scheduler,
+      Network network,
+      Path directory,
+      PlantedBug bug,
+      Map<String, String> overrides,
+      int firstFormatLevel) {
     this.scheduler = scheduler;
     this.network = network;
     this.log = new InMemoryGroup(network);
     this.directory = directory;
     this.bug = bug;
+    this.overrides = overrides;
     for (int member = 0; member < SIZE; member++) {
       NodeIdentity.format(storage(member), name(member), CLUSTER_ID, CLUSTER_ID, false, false);
     }
@@ -123,6 +131,7 @@ final class SimulatedCluster implements AutoCloseable {
   private Map<String, String> settings(int member) {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.putAll(bug.settings());
+    settings.putAll(overrides);
     settings.put("cadastre.master.name", name(member));
     settings.put("cadastre.master.storage.dir", storage(member).toString());
     settings.put(

@@ -5,6 +5,7 @@ import io.cadastre.server.simulation.scheduler.Scheduler;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
+import java.time.Duration;
 
 /** Random latency and random failures of the stores. Used by simulated threads. */
 final class StoreFaults {
@@ -70,6 +71,11 @@ final class StoreFaults {
         .on(CHANGES)
         .matching(path -> strikes(Mode.LATE_ANSWERS, path))
         .run(() -> delay(LATE_NANOS));
+  }
+
+  /** Adds latency to one kind of request, until the next {@link #reset}. */
+  void slowDown(MemoryStore store, StoreOperation operation, Duration latency) {
+    store.faults().on(operation).run(() -> delay(latency.toNanos()));
   }
 
   /**

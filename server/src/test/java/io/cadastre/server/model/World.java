@@ -8,6 +8,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /**
  * A cluster with its real stores beside the plain namespace with its plain ones, and what all parts
@@ -33,7 +35,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class World implements AutoCloseable {
   /** These runs begin at the previous format level, and each restart upgrades a master. */
-  private static final int UPGRADE_EVERY_SEEDS = 4;
+  static final int UPGRADE_EVERY_SEEDS = 4;
 
   /** Longer than any call waits. */
   static final long PATIENCE_NANOS = SimulatedCluster.TIMEOUT.toNanos() + SECONDS.toNanos(30);
@@ -70,7 +72,15 @@ final class World implements AutoCloseable {
   /** Whether this step may have started a sync. */
   boolean touchedMount;
 
-  World(Scheduler scheduler, long seed, Path directory, PlantedBug bug) {
+  /**
+   * @param settings of the masters, in place of those that the model needs
+   */
+  World(
+      Scheduler scheduler,
+      long seed,
+      Path directory,
+      PlantedBug bug,
+      Map<String, String> settings) {
     this.scheduler = scheduler;
     this.history = new History(scheduler);
     this.network = Network.install(scheduler);
@@ -83,7 +93,7 @@ final class World implements AutoCloseable {
     this.upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
     this.cluster =
         new SimulatedCluster(
-            scheduler, network, directory, bug, FormatVersion.LEVEL - (upgrades ? 1 : 0));
+            scheduler, network, directory, bug, settings, FormatVersion.LEVEL - (upgrades ? 1 : 0));
     this.client =
         cluster.client(ReadFrom.values()[scheduler.random().nextInt(ReadFrom.values().length)]);
     Machine elsewhere = scheduler.addMachine("observers", 1, 0);
@@ -193,6 +203,21 @@ final class World implements AutoCloseable {
       marks = cluster.askLeader(this::marksOf);
     }
     return marks.get();
+  }
+
+  /** Reads the state of a leader that has applied this index, without a call. */
+  <T> T awaitLeaderView(long stateIndex, Function<AppliedView, T> question) {
+    Function<AppliedView, Optional<T>> current =
+        view ->
+            view.stateIndex() < stateIndex ? Optional.empty() : Optional.of(question.apply(view));
+    while (true) {
+      Optional<T> answer =
+          cluster.inside(cluster.leader(), leader -> leader.look(current).flatMap(found -> found));
+      if (answer.isPresent()) {
+        return answer.get();
+      }
+      scheduler.sleep(POLL_NANOS);
+    }
   }
 
   /** No master has stopped by itself, no thread has died, and no observer has read stale state. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.tools.JournalRestore;
+import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Files;
@@ -54,7 +55,8 @@ class ReadOnlyCommandsTest {
     assertThat(run("read-only", "on", "--reason", "other", "--json"))
         .contains("\"readOnly\":true", "\"changed\":false", "INC-7");
     assertThat(run("report")).contains("set by admin: INC-7");
-    run("health");
+    Said health = shell.run("health").succeeds();
+    assertThat(health.out()).contains("has been read-only since");
     assertThat(master.http("/health")).contains("READ_ONLY").doesNotContain("INC-7");
     assertThat(master.http("/metrics")).contains("cadastre_cluster_readonly 1");
 

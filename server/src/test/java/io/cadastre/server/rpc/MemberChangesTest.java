@@ -101,8 +101,15 @@ class MemberChangesTest {
       assertThat(away.getBehindMillis()).isBetween(1L, MasterCluster.PATIENCE.toMillis());
       assertThat(away.getVersion()).isEmpty();
       cluster.startAll();
+      // The read-only switch does not stop the change, and reaches the new disk.
+      client.readOnly().turnOn("", waiting -> {});
       change(client, request().setReplace(name));
+
       assertThat(members(client)).hasSize(MasterCluster.SIZE).contains(name);
+      await()
+          .atMost(MasterCluster.PATIENCE)
+          .until(() -> cluster.master(lost).health().warningCodes().contains("READ_ONLY"));
+      client.readOnly().turnOff();
       write(client, "three-again");
       assertEqualStates(client);
       await()

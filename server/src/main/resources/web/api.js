@@ -45,12 +45,14 @@ export class Refused extends Error {
   }
 }
 
-async function ask(place, fields = {}) {
+async function ask(place, fields = {}, body = undefined) {
   const query = new URLSearchParams(fields).toString();
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
   const answer = await fetch(query ? `${place}?${query}` : place, {
-    headers: { ...headers(), ...(epoch && { 'Cadastre-Epoch': epoch }) },
+    method: body ? 'POST' : 'GET',
+    body,
+    headers: { ...headers(), ...(epoch && { 'Cadastre-Epoch': epoch }), ...(body && { 'Content-Type': 'application/json' }) },
     cache: 'no-store',
     signal: timeout.signal,
   });
@@ -71,6 +73,10 @@ async function ask(place, fields = {}) {
 
 export async function get(place, fields) {
   return JSON.parse(await ask(place, fields));
+}
+
+export async function post(place, fields) {
+  return JSON.parse(await ask(place, {}, JSON.stringify(fields)));
 }
 
 /** Entries of a directory; fails if the answer was cut off. */

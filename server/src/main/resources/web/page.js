@@ -5,9 +5,10 @@ import { browse } from './browse.js';
 import { loads, mounts, overview } from './cluster.js';
 import { h, show, visible } from './elements.js';
 import { sizes } from './sizes.js';
+import { top } from './top.js';
 
 const PERIOD_MILLIS = 1500;
-const VIEWS = { '': overview, browse, sizes, mounts, loads };
+const VIEWS = { '': overview, browse, sizes, mounts, loads, top };
 
 const main = document.getElementById('main');
 const lost = document.getElementById('lost');

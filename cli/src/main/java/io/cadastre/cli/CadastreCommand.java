@@ -21,6 +21,7 @@ import io.cadastre.cli.quorum.HealthCommand;
 import io.cadastre.cli.quorum.QuorumCommand;
 import io.cadastre.cli.readonly.ReadOnlyCommand;
 import io.cadastre.cli.security.SecurityCommand;
+import io.cadastre.cli.top.TopCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +39,7 @@ import picocli.CommandLine.ScopeType;
   SecurityCommand.class,
   ReadOnlyCommand.class,
   ReportCommand.class,
+  TopCommand.class,
   HealthCommand.class,
   ConfigCommand.class,
   LogLevelCommand.class,

@@ -8,9 +8,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Unary calls to one master or to the leader, wherever it is. Thread-safe; each call blocks. */
 final class AdminCalls {
@@ -62,6 +65,47 @@ final class AdminCalls {
         }
       }
     }
+  }
+
+  /**
+   * To the first master that is reachable and knows the method; a pinned view uses its master.
+   *
+   * @throws MetadataException UNSUPPORTED if all reachable masters are too old
+   */
+  <Q, T> T atAny(MethodDescriptor<Q, T> method, Q request) {
+    MetadataException failure = null;
+    for (MasterChannel master : settings.pin() == null ? byResponse() : List.of(settings.pin())) {
+      try {
+        return at(master, method, request);
+      } catch (MetadataException e) {
+        // A status with an error of Cadastre comes from the service, and has no gRPC code.
+        boolean ofTransport = e.context().containsKey("grpc");
+        if (ofTransport && e.code() == ErrorCode.UNSUPPORTED) {
+          failure =
+              new MetadataException(
+                  ErrorCode.UNSUPPORTED,
+                  "The master " + master.address() + " is too old for this request; upgrade it");
+        } else if (!ofTransport || e.code() != ErrorCode.UNAVAILABLE) {
+          throw e;
+        } else if (failure == null) {
+          failure = e;
+        }
+      }
+    }
+    throw failure;
+  }
+
+  /** The masters that answer a probe, so that a frozen one is not waited for; else all. */
+  private List<MasterChannel> byResponse() {
+    engine.refuseOnLoop();
+    List<MasterChannel> all = engine.masters().configured();
+    List<CompletableFuture<NodeAnswer>> probes = all.stream().map(engine::ask).toList();
+    List<MasterChannel> answering =
+        IntStream.range(0, all.size())
+            .filter(i -> probes.get(i).join().info().isPresent())
+            .mapToObj(all::get)
+            .toList();
+    return answering.isEmpty() ? all : answering;
   }
 
   private static MetadataException noAnswer() {

@@ -4,6 +4,7 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.AwaitCluster;
 import io.cadastre.core.api.proto.BackupStatus;
+import io.cadastre.core.api.proto.CancelCallRequest;
 import io.cadastre.core.api.proto.ChangeMembersRequest;
 import io.cadastre.core.api.proto.ChangeMembersResult;
 import io.cadastre.core.api.proto.CheckStateRequest;
@@ -22,6 +23,9 @@ import io.cadastre.core.api.proto.ReportRequest;
 import io.cadastre.core.api.proto.StartBackupRequest;
 import io.cadastre.core.api.proto.StateHashRequest;
 import io.cadastre.core.api.proto.StateHashResult;
+import io.cadastre.core.api.proto.TopReport;
+import io.cadastre.core.api.proto.TopRequest;
+import io.cadastre.core.api.proto.TopServiceGrpc;
 import io.cadastre.core.api.proto.TransferRequest;
 import io.cadastre.core.api.proto.TransferResult;
 import java.time.Duration;
@@ -168,6 +172,26 @@ public final class AdminClient {
         engine.master(master),
         AdminServiceGrpc.getGetReportMethod(),
         ReportRequest.getDefaultInstance());
+  }
+
+  /**
+   * The heaviest users, clients, operations and paths of the last seconds, and the running work,
+   * merged across all members. Needs no leader. For operators and superusers.
+   */
+  public TopReport top(TopRequest request) {
+    return calls.atAny(TopServiceGrpc.getGetTopMethod(), request);
+  }
+
+  /**
+   * Cancels a listing, a diff or a foreground load, on whichever master runs it.
+   *
+   * @param id as {@link #top} reports it, such as {@code mjx3k2a1@m1}
+   * @throws io.cadastre.core.error.MetadataException NOT_FOUND if the call has ended
+   */
+  public void cancelCall(String id) {
+    calls.atAny(
+        TopServiceGrpc.getCancelCallMethod(),
+        CancelCallRequest.newBuilder().setId(id).setCaller(call.caller()).build());
   }
 
   /** Hands leadership over to the member of this name; returns when it leads. */

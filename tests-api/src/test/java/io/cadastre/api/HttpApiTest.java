@@ -53,13 +53,15 @@ class HttpApiTest {
 
   @Test
   void everyDocumentedFieldOccursInAResponse() {
-    // These need an unreachable store, a store with a notice, and a master with a warning.
+    // These need an unreachable store, a store with a notice, a master with a warning, and a
+    // rename that is cancelled too late.
     assertThat(schemas.unseenFields())
         .isSubsetOf(
             "Count.staleReason",
             "ListEnd.staleReason",
             "Status.staleReason",
             "Mounted.notice",
+            "Cancelled.notice",
             "ReportLine.code");
   }
 

@@ -86,6 +86,7 @@ final class HttpExamples {
         .until(() -> master.client().listTasks(id, 1).value().getTasks(0).getEndedMillis() > 0);
     get("/v1/loads");
     post("/v1/loads/cancel", "{'id':" + id + "}");
+    post("/v1/cancel", "{'id':'" + id + "'}");
     post("/v1/mounts/remove", "{'path':'/m'}");
     post("/v1/attributes", "{'path':'/d','mode':'0700','recursive':true}");
   }
@@ -97,6 +98,7 @@ final class HttpExamples {
         .until(() -> !send(request("/v1/recent"), 200).contains("[]"));
     get("/v1/quorum");
     get("/v1/report");
+    get("/v1/top");
     get("/health");
     get("/health/live");
     get("/health/ready");

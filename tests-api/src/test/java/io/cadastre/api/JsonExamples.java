@@ -11,6 +11,7 @@ import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.RunningChange;
 import io.cadastre.core.api.proto.SyncSchedule;
+import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.json.DifferenceJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.LoadJson;
@@ -18,6 +19,7 @@ import io.cadastre.core.json.MountJson;
 import io.cadastre.core.json.QuorumJson;
 import io.cadastre.core.json.RunningChangeJson;
 import io.cadastre.core.json.StatusJson;
+import io.cadastre.core.json.TopJson;
 import java.util.List;
 import java.util.Map;
 
@@ -36,6 +38,7 @@ final class JsonExamples {
           "suspect", List.of("SuspectMount"),
           "mount", List.of("Mount"),
           "quorum", List.of("Quorum"),
+          "top", List.of("Top"),
           "difference", List.of("Difference"),
           "diff summary", List.of("DiffEnd"));
 
@@ -51,6 +54,7 @@ final class JsonExamples {
             "suspect", LoadJson.suspect(full(MountEntry.newBuilder()).build()),
             "mount", MountJson.of(full(MountEntry.newBuilder()).build()),
             "quorum", QuorumJson.of(full(QuorumInfo.newBuilder()).build()),
+            "top", TopJson.of(full(TopReport.newBuilder()).build()),
             "difference",
                 DifferenceJson.of(
                     full(Difference.newBuilder()).setKind(Difference.Kind.CHANGED).build()),

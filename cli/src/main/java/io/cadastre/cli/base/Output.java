@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -70,6 +71,18 @@ public final class Output {
    */
   public String name(String text) {
     return outTerminal ? ListingFormat.printable(text) : text;
+  }
+
+  /** Whether standard output is a terminal. */
+  public boolean isTerminal() {
+    return outTerminal;
+  }
+
+  /** Replaces what the terminal shows with these lines, which it cuts at its right edge. */
+  public void screen(List<String> lines) {
+    text("\u001b[H" + NO_WRAP);
+    lines.forEach(line -> text("\u001b[K" + line + "\n"));
+    text(WRAP + "\u001b[J");
   }
 
   /** A line of the result. */

@@ -12,6 +12,18 @@ public interface CallKeys {
           .defaultValue("30s")
           .doc("The timeout of a call that does not specify one.");
 
+  ConfigKey<Duration> CALL_SLOW_THRESHOLD =
+      key("cadastre.master.call.slow.threshold", DurationType.betweenOrNever("1ms", "24h"))
+          .defaultValue("1s")
+          .doc(
+              "A call that takes at least this long is logged as slow, in at most one line per"
+                  + " operation every 5 seconds. -1 disables these lines.");
+
+  ConfigKey<Boolean> TOP_ENABLED =
+      key("cadastre.master.top.enabled", ValueTypes.bool())
+          .defaultValue("true")
+          .doc("Whether the master counts calls by user, operation and path for `cadastre top`.");
+
   ConfigKey<Duration> READ_WAIT_MAX =
       key("cadastre.master.read.wait.max", DurationType.between("1ms", "1h"))
           .defaultValue("2s")

@@ -54,7 +54,7 @@ public enum ErrorCode {
   /** The request is for another cluster, or for an earlier life of this one. */
   EPOCH_CHANGED(Fault.CALLER, Retry.NEVER),
 
-  /** A user has cancelled the change, and it was undone. */
+  /** A user has cancelled the call. A change was undone. */
   CANCELLED(Fault.CALLER, Retry.NEVER),
 
   /** This master does not lead; the context may name the one that does. Nothing was done. */

@@ -90,6 +90,8 @@ class ConfigKeysTest {
       cadastre.master.list.view.idle = 60s
       cadastre.master.list.view.ttl = 10m
       cadastre.master.call.timeout = 30s
+      cadastre.master.call.slow.threshold = 1s
+      cadastre.master.top.enabled = true
       cadastre.master.read.wait.max = 2s
       cadastre.master.calls.max = 10000
       cadastre.master.queue.max = 10000

@@ -16,6 +16,7 @@ import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.admission.Limit;
@@ -53,7 +54,10 @@ import io.cadastre.server.rpc.EpochGrpcService;
 import io.cadastre.server.rpc.EpochGuard;
 import io.cadastre.server.rpc.MetadataGrpcService;
 import io.cadastre.server.rpc.RpcServer;
+import io.cadastre.server.rpc.TopGrpcService;
+import io.cadastre.server.rpc.TopLinks;
 import io.cadastre.server.sync.task.SyncOverview;
+import io.cadastre.server.top.ClusterTop;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
@@ -109,6 +113,7 @@ public final class MasterServer implements AutoCloseable {
   private final FatalHandler fatal;
   private final AtomicBoolean ends = new AtomicBoolean();
   private volatile Consumer<String> again = this::haltToOpenAgain;
+  private ClusterTop top;
   private HttpEndpoint http;
 
   /**
@@ -388,7 +393,10 @@ public final class MasterServer implements AutoCloseable {
             new OperationFactory(changes.resolver(), ufs.access(), mounted),
             syncs.sync(),
             overview);
-    AuditLog audit = new AuditLog(name);
+    AuditLog audit =
+        new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
+    TopLinks peers = new TopLinks(storage.groupId(), journal::membership, dialer);
+    top = new ClusterTop(name, audit, namespace, callers(configuration), peers, executors.scans);
     MasterHosts hosts = new MasterHosts(journal::memberHosts);
     return new RpcServer(
         new RpcServer.Settings(
@@ -415,6 +423,7 @@ public final class MasterServer implements AutoCloseable {
             replica.service(),
             List.of(
                 checkpoints.service(),
+                new TopGrpcService(top),
                 clusters.service(audit),
                 DiagnosticsParts.service(
                     configuration,
@@ -516,6 +525,7 @@ public final class MasterServer implements AutoCloseable {
         rpc.calls(),
         status,
         replica.link(),
+        top,
         journal::leader,
         new HttpPorts(journal::membership),
         () -> Stream.concat(journal.memberHosts().stream(), httpHosts.stream()).toList(),

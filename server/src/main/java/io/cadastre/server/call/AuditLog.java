@@ -1,5 +1,6 @@
 package io.cadastre.server.call;
 
+import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.transaction.Caller;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,6 +17,8 @@ import org.slf4j.LoggerFactory;
  * <p>Callers only queue the fields, because the applier is one of them. A background thread formats
  * the lines and passes them to the logger in batches, about 10 ms after the call. If too many lines
  * are queued, callers write them themselves, so no line is dropped. Thread-safe.
+ *
+ * <p>Every protocol reports its calls here, so this is also where they reach {@link CallActivity}.
  */
 public final class AuditLog implements AutoCloseable {
   /** The logger's name, for the logging configuration. Its messages hold one line or many. */
@@ -30,6 +33,7 @@ public final class AuditLog implements AutoCloseable {
 
   private final String node;
   private final Consumer<CharSequence> sink;
+  private final CallActivity activity;
   private final ConcurrentLinkedQueue<AuditLine> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
   private final Thread thread;
@@ -41,19 +45,29 @@ public final class AuditLog implements AutoCloseable {
    *
    * @param node who writes
    */
-  public AuditLog(String node) {
-    this(node, LOG.isInfoEnabled() ? lines -> LOG.info("{}", lines) : null);
+  public AuditLog(String node, CallActivity activity) {
+    this(node, LOG.isInfoEnabled() ? lines -> LOG.info("{}", lines) : null, activity);
   }
 
   /**
    * @param sink takes complete lines, without the last line's end; null if nobody wants them
    */
   public AuditLog(String node, Consumer<CharSequence> sink) {
+    this(node, sink, new CallActivity(node, CallActivity.Settings.DEFAULT));
+  }
+
+  private AuditLog(String node, Consumer<CharSequence> sink, CallActivity activity) {
     this.node = node;
+    this.activity = activity;
     this.sink = sink;
     this.thread = new Thread(this::run, node + "-audit");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** The calls that were written here recently, and those that are running. */
+  public CallActivity activity() {
+    return activity;
   }
 
   /** Who is there: of a request that was refused before that was known, or does not say so. */
@@ -87,6 +101,7 @@ public final class AuditLog implements AutoCloseable {
       String result,
       long nanos,
       long stateIndex) {
+    activity.record(caller, what, path, result, nanos);
     if (sink == null) {
       return;
     }

@@ -4,7 +4,9 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.ErrorInfo;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.admission.User;
@@ -23,9 +25,15 @@ import java.util.concurrent.TimeUnit;
 public final class CallAdmission {
   private final Admission admission;
   private final CallerResolver callers;
+  private final CallActivity activity;
   private final long defaultTimeoutMillis;
 
-  public CallAdmission(Admission admission, CallerResolver callers, long defaultTimeoutMillis) {
+  public CallAdmission(
+      Admission admission,
+      CallerResolver callers,
+      CallActivity activity,
+      long defaultTimeoutMillis) {
+    this.activity = activity;
     this.admission = admission;
     this.callers = callers;
     this.defaultTimeoutMillis = defaultTimeoutMillis;
@@ -111,8 +119,41 @@ public final class CallAdmission {
     admission.sweep();
   }
 
-  /** The responses to calls that were not admitted. */
-  public static List<CallResponse> refusals(List<CallRequest> calls, MetadataException reason) {
+  /** Counts a request that was refused before it started, and therefore has no audit line. */
+  public void countRefusal(
+      io.cadastre.core.api.proto.Caller requested,
+      Principal principal,
+      String operation,
+      String path,
+      ErrorCode code) {
+    Caller caller;
+    try {
+      caller = callers.resolve(requested, principal);
+    } catch (MetadataException e) {
+      caller = AuditLog.somebody(principal);
+    }
+    activity.record(caller, operation, path, code.name(), 0);
+  }
+
+  /** Counts a call that was not admitted, and returns its response. */
+  CallResponse refuse(CallRequest call, Principal principal, MetadataException reason) {
+    return refuse(List.of(call), call.getCaller(), principal, reason).get(0);
+  }
+
+  /** Counts calls that were not admitted, and returns their responses. */
+  public List<CallResponse> refuse(
+      List<CallRequest> calls,
+      io.cadastre.core.api.proto.Caller frameCaller,
+      Principal principal,
+      MetadataException reason) {
+    for (CallRequest call : calls) {
+      countRefusal(
+          call.hasCaller() ? call.getCaller() : frameCaller,
+          principal,
+          CallNames.operation(call.getOpCase()),
+          CallNames.path(call),
+          reason.code());
+    }
     ErrorInfo error = ErrorInfos.toProto(reason);
     return calls.stream()
         .map(call -> CallResponse.newBuilder().setCallId(call.getCallId()).setError(error).build())

@@ -100,7 +100,7 @@ public final class CallBatch {
 
     @Override
     public void refused(MetadataException busy) {
-      answer.accept(CallAdmission.refusals(List.of(request), busy).get(0));
+      answer.accept(calls.admission().refuse(request, principal, busy));
     }
 
     void run() {

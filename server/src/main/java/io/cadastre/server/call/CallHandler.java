@@ -39,7 +39,6 @@ public final class CallHandler {
   private final LongAdder inProgress = new LongAdder();
   private final Counter repeated;
   private final Map<CallRequest.OpCase, Timer> timers = new EnumMap<>(CallRequest.OpCase.class);
-  private final Map<CallRequest.OpCase, String> names = new EnumMap<>(CallRequest.OpCase.class);
 
   public CallHandler(
       NamespaceService namespace,
@@ -55,8 +54,7 @@ public final class CallHandler {
     this.metrics = metrics;
     this.audit = audit;
     for (CallRequest.OpCase op : CallRequest.OpCase.values()) {
-      names.put(op, op.name().toLowerCase(java.util.Locale.ROOT));
-      timers.put(op, metrics.timer(MetricNames.CALL_MICROS, names.get(op)));
+      timers.put(op, metrics.timer(MetricNames.CALL_MICROS, CallNames.operation(op)));
     }
     metrics.gauge(MetricNames.CALLS_IN_PROGRESS, inProgress::sum);
     repeated = metrics.counter(MetricNames.CALLS_REPEATED);
@@ -139,7 +137,9 @@ public final class CallHandler {
         result = "RUNNING";
       } else {
         result = error.code().name();
-        metrics.counter(MetricNames.CALL_ERRORS, names.get(request.getOpCase()), result).inc();
+        metrics
+            .counter(MetricNames.CALL_ERRORS, CallNames.operation(request.getOpCase()), result)
+            .inc();
       }
       built = CallResponse.newBuilder().setError(ErrorInfos.toProto(error));
     }
@@ -151,7 +151,7 @@ public final class CallHandler {
     timers.get(request.getOpCase()).update(nanos, TimeUnit.NANOSECONDS);
     audit.write(
         caller,
-        names.get(request.getOpCase()),
+        CallNames.operation(request.getOpCase()),
         CallNames.path(request),
         CallNames.destination(request),
         result,

@@ -1,10 +1,26 @@
 package io.cadastre.server.call;
 
 import io.cadastre.core.api.proto.CallRequest;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
 
 /** How calls are named in the audit log and in metrics, and the path they are about. */
 final class CallNames {
+  private static final Map<CallRequest.OpCase, String> OPERATIONS =
+      new EnumMap<>(CallRequest.OpCase.class);
+
+  static {
+    for (CallRequest.OpCase op : CallRequest.OpCase.values()) {
+      OPERATIONS.put(op, op.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
   private CallNames() {}
+
+  static String operation(CallRequest.OpCase op) {
+    return OPERATIONS.get(op);
+  }
 
   static String path(CallRequest request) {
     return switch (request.getOpCase()) {

@@ -89,7 +89,7 @@ public final class CallerResolver {
   }
 
   /** Whether the caller is a super-user or a member of the operators' group. */
-  boolean isOperator(Caller caller) {
+  public boolean isOperator(Caller caller) {
     return caller.superuser() || caller.groups().contains(names.operators());
   }
 

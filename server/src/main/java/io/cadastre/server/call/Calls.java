@@ -11,7 +11,6 @@ import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,7 +55,8 @@ public final class Calls {
     this.authenticator = authenticator;
     this.callers = callers;
     this.handler = handler;
-    this.admission = new CallAdmission(admission, callers, settings.defaultTimeoutMillis());
+    this.admission =
+        new CallAdmission(admission, callers, audit.activity(), settings.defaultTimeoutMillis());
     this.scans = scans;
     this.planner = planner;
     this.audit = audit;
@@ -105,7 +105,7 @@ public final class Calls {
         new Start(
             planner,
             permit -> run(request, principal, arrival, permit, answer),
-            busy -> answer.accept(CallAdmission.refusals(List.of(request), busy).get(0))));
+            busy -> answer.accept(admission.refuse(request, principal, busy))));
   }
 
   /** For a network thread that receives many single calls. */

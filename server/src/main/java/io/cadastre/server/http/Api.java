@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 final class Api {
   static final String PREFIX = "/v1/";
 
+  private static final String REJECTED = "rejected_request";
   private static final String JSON = "application/json";
 
   private final Map<String, List<Route>> routes;
@@ -55,12 +56,46 @@ final class Api {
           throw e;
         }
         // A token is refused as unknown only by a master that would know it.
-        afterCatchingUp(call, () -> serve(route, call, arguments, principal(call, sender)));
+        afterCatchingUp(call, () -> serveAgain(route, call, arguments, sender));
         return;
       }
       serve(route, call, arguments, principal);
     } catch (RuntimeException e) {
-      call.fail(e);
+      reject(call, sender, e);
+    }
+  }
+
+  private void serveAgain(Route route, ApiExchange call, Arguments arguments, Sender sender) {
+    try {
+      serve(route, call, arguments, principal(call, sender));
+    } catch (RuntimeException e) {
+      reject(call, sender, e);
+    }
+  }
+
+  /** Fails a request that has not become a call, and counts it for `top`. */
+  private void reject(ApiExchange call, Sender sender, RuntimeException failure) {
+    if (!call.isAudited()) {
+      Principal principal =
+          call.principal() == null ? identify(call, sender, failure) : call.principal();
+      sources
+          .calls()
+          .admission()
+          .countRefusal(
+              call.caller(principal), principal, REJECTED, "", ErrorCode.INVALID_ARGUMENT);
+    }
+    call.fail(failure);
+  }
+
+  /** The sender of a request that failed early. Invalid credentials are not verified twice. */
+  private Principal identify(ApiExchange call, Sender sender, RuntimeException failure) {
+    if (failure instanceof MetadataException error && error.code() == ErrorCode.UNAUTHENTICATED) {
+      return Principal.unproven(sender.address());
+    }
+    try {
+      return principal(call, sender);
+    } catch (MetadataException e) {
+      return Principal.unproven(sender.address());
     }
   }
 

@@ -7,6 +7,7 @@ import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.call.Calls;
 import io.cadastre.server.call.Principal;
 import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -30,6 +31,7 @@ final class ApiExchange {
   private final String groupId;
   private Arguments arguments;
   private Principal principal;
+  private boolean audited;
 
   ApiExchange(Exchange exchange, Workers workers, String groupId) {
     this.exchange = exchange;
@@ -67,10 +69,30 @@ final class ApiExchange {
 
   /** Whom the request names; who is nobody proven and names nobody is nobody. */
   Caller caller() {
-    String user = text(USER).orElse(principal.proof() == null ? NOBODY : "");
+    return caller(principal);
+  }
+
+  /** The same, before the request is read. */
+  Caller caller(Principal sender) {
+    String user = text(USER).orElse(sender.proof() == null ? NOBODY : "");
     Caller.Builder caller = Caller.newBuilder().setUser(user);
     text(GROUPS).ifPresent(groups -> caller.addAllGroups(List.of(COMMA.split(groups.trim()))));
     return caller.build();
+  }
+
+  /**
+   * Resolves the caller of a listing or a diff.
+   *
+   * @throws MetadataException as {@link Calls#caller} does, which has then written an audit line
+   */
+  io.cadastre.server.transaction.Caller resolveCaller(Calls calls, String operation, String path) {
+    audited = true;
+    return calls.caller("", caller(), principal, operation, path);
+  }
+
+  /** Whether the request has an audit line, or will get one. */
+  boolean isAudited() {
+    return audited;
   }
 
   /** A header that holds names: in UTF-8 as curl sends it, or else in Latin-1 as Python does. */

@@ -4,6 +4,7 @@ import io.cadastre.core.config.HostPort;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.call.LeaderCalls;
 import io.cadastre.server.quorum.NodeStatus;
+import io.cadastre.server.top.ClusterTop;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ public record ApiSources(
     Calls calls,
     NodeStatus status,
     LeaderCalls leader,
+    ClusterTop top,
     Supplier<String> leaderName,
     Supplier<Map<String, HostPort>> ports,
     Supplier<? extends Collection<String>> hosts,

@@ -25,8 +25,7 @@ final class DiffResource implements Route.Resource {
   @Override
   public void answer(ApiExchange exchange) {
     String path = exchange.arguments().path("path").toString();
-    Caller caller =
-        sources.calls().caller("", exchange.caller(), exchange.principal(), "diff", path);
+    Caller caller = exchange.resolveCaller(sources.calls(), "diff", path);
     DiffRequest request =
         DiffRequest.newBuilder()
             .setPath(path)

@@ -30,13 +30,7 @@ final class ListResource implements Route.Resource {
     ListRequest request = request(exchange);
     ListResponse.Options options =
         new ListResponse.Options(fields(exchange), exchange.arguments().flag("allowNewerView"));
-    Caller caller =
-        calls.caller(
-            "",
-            request.getCaller(),
-            exchange.principal(),
-            ListResponse.AUDIT_NAME,
-            request.getPath());
+    Caller caller = exchange.resolveCaller(calls, ListResponse.AUDIT_NAME, request.getPath());
     new ListResponse(calls, exchange, request, caller, options).start();
   }
 

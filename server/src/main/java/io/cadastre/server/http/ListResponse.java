@@ -9,6 +9,7 @@ import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusLines;
+import io.cadastre.server.activity.RunningCalls;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.namespace.listing.Listing;
@@ -16,6 +17,7 @@ import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -25,9 +27,10 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>The steps form one chain, which ends in {@link #finish}; no two of them run concurrently.
  * Between two steps the listing is parked. Whichever thread takes it from there owns it: the next
- * step, or a thread that releases the view because it has expired or the connection is closed.
+ * step, or a thread that releases the view because it has expired, the listing is cancelled, or the
+ * connection is closed.
  */
-final class ListResponse {
+final class ListResponse implements RunningCalls.Cancellable {
   static final String AUDIT_NAME = "list";
 
   /**
@@ -44,6 +47,10 @@ final class ListResponse {
   private final LineStream out;
   private final long startNanos = System.nanoTime();
   private final AtomicReference<Open> parked = new AtomicReference<>();
+  private final RunningCalls.Registration running;
+  private volatile CompletableFuture<Listing> opening;
+  private volatile MetadataException cancellation;
+  private volatile long sent;
 
   /** Of the first view; null until the first page is read. */
   private ServedAt served;
@@ -62,6 +69,8 @@ final class ListResponse {
     this.caller = caller;
     this.options = options;
     this.out = new LineStream(http);
+    this.running =
+        calls.audit().activity().running().register(caller, AUDIT_NAME, request.getPath(), this);
   }
 
   void start() {
@@ -71,22 +80,45 @@ final class ListResponse {
             release(parked.getAndSet(null));
           }
         });
+    running.begin();
     open(request);
   }
 
+  @Override
+  public long entries() {
+    return sent;
+  }
+
+  /**
+   * Frees the view immediately, but keeps the connection of a client that does not read: it would
+   * take a disconnect for a network failure, and resume the listing.
+   */
+  @Override
+  public void cancel(MetadataException reason) {
+    cancellation = reason;
+    stopIfCancelled();
+  }
+
+  private void stopIfCancelled() {
+    if (cancellation != null) {
+      Optional.ofNullable(opening).ifPresent(wait -> wait.completeExceptionally(cancellation));
+      release(parked.getAndSet(null));
+    }
+  }
+
   private void open(ListRequest wanted) {
-    calls
-        .list(wanted, caller)
-        .whenComplete(
-            (listing, failure) -> {
-              if (failure != null) {
-                fail(failure);
-                return;
-              }
-              String directory = listing.directory().toString();
-              parked.set(new Open(listing, new StatusLines(directory, options.fields())));
-              schedule(true);
-            });
+    opening = calls.list(wanted, caller);
+    stopIfCancelled();
+    opening.whenComplete(
+        (listing, failure) -> {
+          if (failure != null) {
+            fail(failure);
+            return;
+          }
+          String directory = listing.directory().toString();
+          parked.set(new Open(listing, new StatusLines(directory, options.fields())));
+          schedule(true);
+        });
   }
 
   private void schedule(boolean newView) {
@@ -107,6 +139,8 @@ final class ListResponse {
       if (!http.isOpen()) {
         close(open);
         disconnected();
+      } else if (cancellation != null) {
+        throw cancellation;
       } else if (open == null || (!newView && !open.listing().isLive())) {
         expired(open);
       } else if (served != null || !answerIfUnchanged(open)) {
@@ -172,7 +206,9 @@ final class ListResponse {
     if (newView) {
       listing.onOverdue(() -> overdue(open));
     }
+    sent = listing.sent();
     parked.set(open);
+    stopIfCancelled();
     out.flush()
         .whenComplete(
             (unused, failure) -> {
@@ -245,6 +281,7 @@ final class ListResponse {
   }
 
   private void finish(String result) {
+    running.end();
     release(parked.getAndSet(null));
     long nanos = System.nanoTime() - startNanos;
     calls.audit().write(caller, AUDIT_NAME, request.getPath(), result, nanos);

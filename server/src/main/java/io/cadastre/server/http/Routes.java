@@ -9,7 +9,7 @@ final class Routes {
 
   /** The routes and the probes, for documentation only: they cannot serve a request. */
   static List<Route> all() {
-    List<Route> api = of(new ApiSources("", null, null, null, null, null, null, null), null);
+    List<Route> api = of(new ApiSources("", null, null, null, null, null, null, null, null), null);
     return Stream.concat(api.stream(), ClusterRoutes.probes().stream()).toList();
   }
 
@@ -19,7 +19,8 @@ final class Routes {
             FileRoutes.of(sources, calls),
             SyncRoutes.of(sources, calls),
             MountRoutes.of(calls),
-            ClusterRoutes.of(sources, recent))
+            ClusterRoutes.of(sources, recent),
+            new TopRoutes(sources.top(), calls).routes())
         .flatMap(List::stream)
         .toList();
   }

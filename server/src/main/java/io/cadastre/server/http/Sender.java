@@ -27,6 +27,11 @@ final class Sender {
     this.address = peer.remote().getAddress().getHostAddress() + ":" + peer.remote().getPort();
   }
 
+  /** Its host and port. */
+  String address() {
+    return address;
+  }
+
   /** Whether it has connected to a loopback address. */
   boolean usesLoopback() {
     return peer.local().getAddress().isLoopbackAddress();

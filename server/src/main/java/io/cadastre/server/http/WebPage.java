@@ -31,7 +31,8 @@ final class WebPage {
           "charts.js",
           "cluster.js",
           "elements.js",
-          "sizes.js");
+          "sizes.js",
+          "top.js");
   private static final Map<String, String> TYPE_BY_EXTENSION =
       Map.of(
           "html", "text/html", "css", "text/css", "svg", "image/svg+xml", "js", "text/javascript");

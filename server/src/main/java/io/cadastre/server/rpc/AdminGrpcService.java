@@ -132,7 +132,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     tell(quorum, observer);
   }
 
-  private static <T> void tell(CompletableFuture<T> answer, StreamObserver<T> observer) {
+  static <T> void tell(CompletableFuture<T> answer, StreamObserver<T> observer) {
     answer.whenComplete(
         (info, failure) -> {
           if (failure == null) {

@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.activity.RunningCalls;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.SyncCommands;
 import io.cadastre.server.sync.Loads;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * client, in bounded memory, and ends if the client leaves, takes nothing for as long as a reader
  * is waited for, or the term ends meanwhile. Called by the run's threads and the network's.
  */
-final class DiffStream implements DifferenceListener {
+final class DiffStream implements DifferenceListener, RunningCalls.Cancellable {
   private static final int MAX_WAITING = 2_000;
   private static final int PAGE = 500;
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -36,6 +37,7 @@ final class DiffStream implements DifferenceListener {
   private final AuditLog audit;
   private final long patienceNanos;
   private final long startNanos = System.nanoTime();
+  private final RunningCalls.Registration running;
   // Guarded by this.
   private final Deque<Difference> waiting = new ArrayDeque<>();
   private SyncCommands.FollowedLoad run;
@@ -58,6 +60,7 @@ final class DiffStream implements DifferenceListener {
     this.caller = caller;
     this.served = ServedAt.newBuilder().setNode(node).build();
     this.audit = audit;
+    this.running = audit.activity().running().register(caller, "diff", request.getPath(), this);
     this.patienceNanos = patience.toNanos();
     client.setOnReadyHandler(this::send);
     client.setOnCancelHandler(this::left);
@@ -69,8 +72,21 @@ final class DiffStream implements DifferenceListener {
     synchronized (this) {
       run = followed;
       stopUnread();
+      if (!over) {
+        running.begin();
+      }
     }
     load.done().whenComplete((progress, failure) -> finish(load, failure));
+  }
+
+  @Override
+  public synchronized long entries() {
+    return run.load().progress().entries();
+  }
+
+  @Override
+  public void cancel(MetadataException reason) {
+    fail(reason);
   }
 
   @Override
@@ -174,6 +190,7 @@ final class DiffStream implements DifferenceListener {
   }
 
   private void audit(String how) {
+    running.end();
     audit.write(caller, "diff", request.getPath(), how, System.nanoTime() - startNanos);
   }
 }

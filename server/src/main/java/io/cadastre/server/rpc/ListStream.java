@@ -4,6 +4,7 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.activity.RunningCalls;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Sends the pages of one listing as fast as the client takes them, on the scan pool; holds no
  * thread while it waits.
  */
-final class ListStream {
+final class ListStream implements RunningCalls.Cancellable {
   /** Opens the listing without blocking. */
   interface Opener {
     CompletableFuture<Listing> open();
@@ -33,7 +34,11 @@ final class ListStream {
   private final AuditLog audit;
   private final long startNanos = System.nanoTime();
   private final AtomicInteger pumping = new AtomicInteger();
+  private final RunningCalls.Registration running;
+  private volatile CompletableFuture<Listing> opening;
   private volatile Listing listing;
+  private volatile MetadataException cancellation;
+  private volatile long sent;
   private boolean over;
 
   ListStream(
@@ -47,23 +52,36 @@ final class ListStream {
     this.caller = caller;
     this.scans = scans;
     this.audit = audit;
+    this.running = audit.activity().running().register(caller, "list", request.getPath(), this);
     client.setOnReadyHandler(this::schedule);
     client.setOnCancelHandler(this::schedule);
   }
 
   void start(Opener opener) {
-    opener
-        .open()
-        .whenComplete(
-            (opened, failure) -> {
-              if (failure != null) {
-                fail(MetadataExceptions.unwrap(failure));
-              } else {
-                listing = opened;
-                opened.onOverdue(this::schedule);
-                schedule();
-              }
-            });
+    opening = opener.open();
+    running.begin();
+    opening.whenComplete(
+        (opened, failure) -> {
+          if (failure != null) {
+            fail(MetadataExceptions.unwrap(failure));
+          } else {
+            listing = opened;
+            opened.onOverdue(this::schedule);
+            schedule();
+          }
+        });
+  }
+
+  @Override
+  public long entries() {
+    return sent;
+  }
+
+  @Override
+  public void cancel(MetadataException reason) {
+    cancellation = reason;
+    opening.completeExceptionally(reason);
+    schedule();
   }
 
   /** Has it pumped. Nothing yet while it is not open: the opener comes by here with the listing. */
@@ -113,6 +131,10 @@ final class ListStream {
     }
     try {
       for (int pages = 0; !client.isCancelled(); pages++) {
+        if (cancellation != null) {
+          open.discard();
+          throw cancellation;
+        }
         // First of all: a client that takes nothing more may not keep the view either.
         open.checkLive();
         if (!client.isReady()) {
@@ -122,6 +144,7 @@ final class ListStream {
           return true;
         }
         client.onNext(open.nextPage());
+        sent = open.sent();
         if (open.isComplete()) {
           end(open);
           client.onCompleted();
@@ -154,6 +177,7 @@ final class ListStream {
   }
 
   private void audit(String result) {
+    running.end();
     audit.write(caller, "list", request.getPath(), result, System.nanoTime() - startNanos);
   }
 }

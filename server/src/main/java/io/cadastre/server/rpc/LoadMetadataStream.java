@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.LoadMetadataRequest;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.activity.RunningCalls;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.SyncCommands;
 import io.cadastre.server.sync.Loads;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * leaves, the load goes on, but a dry run ends; so does one whose caller takes nothing for as long
  * as a reader is waited for, or whose term is over. Called by the run's threads and the network's.
  */
-final class LoadMetadataStream {
+final class LoadMetadataStream implements RunningCalls.Cancellable {
   private static final long PERIOD_MILLIS = 250;
 
   private final ServerCallStreamObserver<LoadMetadataProgress> client;
@@ -33,12 +34,14 @@ final class LoadMetadataStream {
   private final AuditLog audit;
   private final long patienceNanos;
   private final long startNanos = System.nanoTime();
+  private final RunningCalls.Registration running;
   // Guarded by this.
   private ScheduledFuture<?> ticks;
   private SyncProgress run;
   private long takenNanos;
   private boolean over;
   private String givenUp = "";
+  private MetadataException cancellation;
 
   /**
    * @param patience how long a reader that takes nothing holds a dry run up
@@ -55,6 +58,7 @@ final class LoadMetadataStream {
     this.caller = caller;
     this.node = node;
     this.audit = audit;
+    this.running = audit.activity().running().register(caller, "load", request.getPath(), this);
     this.patienceNanos = patience.toNanos();
     client.setOnCancelHandler(this::left);
   }
@@ -67,7 +71,28 @@ final class LoadMetadataStream {
     ticks =
         timer.scheduleWithFixedDelay(
             () -> tick(followed), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    running.begin();
     load.done().whenComplete((progress, failure) -> finish(load.progress(), failure));
+  }
+
+  @Override
+  public synchronized long entries() {
+    return run.entries();
+  }
+
+  @Override
+  public synchronized boolean isTask() {
+    return run.taskId() != 0;
+  }
+
+  @Override
+  public synchronized void cancel(MetadataException reason) {
+    cancellation =
+        request.getDryRun()
+            ? reason
+            : new MetadataException(
+                ErrorCode.PARTIAL, reason.getMessage() + "; the load's changes so far are kept");
+    run.cancel();
   }
 
   private synchronized void tick(SyncCommands.FollowedLoad followed) {
@@ -107,7 +132,8 @@ final class LoadMetadataStream {
 
   private synchronized void finish(SyncProgress progress, Throwable thrown) {
     ticks.cancel(false);
-    Throwable failure = thrown;
+    running.end();
+    Throwable failure = cancellation == null ? thrown : cancellation;
     if (failure == null && progress.taskId() != 0 && progress.isCancelled()) {
       failure =
           new MetadataException(

@@ -180,7 +180,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     @Override
     public void refused(MetadataException busy) {
       leaveQueue();
-      refuse(calls, busy);
+      refuse(calls, this, busy);
     }
   }
 
@@ -204,11 +204,11 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
 
   private void reject(List<CallRequest> calls, Frame frame, RejectedExecutionException cause) {
     frame.permit.release(calls.size());
-    refuse(calls, MetadataExceptions.unwrap(cause));
+    refuse(calls, frame, MetadataExceptions.unwrap(cause));
   }
 
-  private void refuse(List<CallRequest> calls, MetadataException reason) {
-    CallAdmission.refusals(calls, reason).forEach(this::answer);
+  private void refuse(List<CallRequest> calls, Frame frame, MetadataException reason) {
+    admission.refuse(calls, frame.caller, principal, reason).forEach(this::answer);
   }
 
   /**

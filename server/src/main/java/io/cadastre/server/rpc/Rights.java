@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.DiagnosticsServiceGrpc;
 import io.cadastre.core.api.proto.EpochServiceGrpc;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
+import io.cadastre.core.api.proto.TopServiceGrpc;
 import io.cadastre.server.call.Right;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -53,6 +54,8 @@ final class Rights {
         DiagnosticsServiceGrpc.getGetLogLevelsMethod(),
         DiagnosticsServiceGrpc.getChangeLogLevelMethod(),
         DiagnosticsServiceGrpc.getReadBundleFileMethod());
+    put(Right.OPERATOR, TopServiceGrpc.getGetTopMethod());
+    put(Right.CALLER, TopServiceGrpc.getCancelCallMethod());
     put(Right.SUPERUSER, AdminServiceGrpc.getChangeMembersMethod());
     // The leader has another master make a backup; wherever it says.
     put(Right.MASTER, AdminServiceGrpc.getStartBackupMethod());

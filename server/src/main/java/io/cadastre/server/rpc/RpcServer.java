@@ -157,11 +157,12 @@ public final class RpcServer implements AutoCloseable {
 
   /**
    * Ends the calls whose token is no longer valid, and those that have been queued for too long.
-   * Must be called periodically.
+   * Moves the window of recent calls. Must be called periodically.
    */
   public void sweep() {
     calls.admission().sweep();
     interceptor.checkTokens();
+    audit.activity().sweep();
   }
 
   /** Breaks all connections; does not wait for calls. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.DirectoryOptions;
+import io.cadastre.core.api.proto.TopRequest;
 import io.cadastre.server.http.transport.RawClient;
 import io.cadastre.server.testing.TestMaster;
 import java.io.ByteArrayInputStream;
@@ -228,6 +229,25 @@ class ListingsAndLoadTest {
     close(stalled);
 
     awaitMetric("cadastre_views_open 0");
+  }
+
+  @Test
+  void aCancelledListingFreesItsViewBeforeItsClientReadsTheError() throws Exception {
+    try (RawClient stalled = connect()) {
+      RawClient.Head head = stalled.get(LARGE + "&allowNewerView").head();
+      TopRequest top = TopRequest.getDefaultInstance();
+      String id =
+          master.client().admin().top(top).getRunningList().stream()
+              .filter(work -> work.getPath().startsWith("/ddd"))
+              .findAny()
+              .orElseThrow()
+              .getId();
+
+      master.client().admin().cancelCall(id);
+
+      awaitMetric("cadastre_views_open 0");
+      assertThat(last(stalled.body(head).lines().toList())).contains("CANCELLED");
+    }
   }
 
   @Test

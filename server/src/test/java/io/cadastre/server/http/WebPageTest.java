@@ -1,15 +1,22 @@
 package io.cadastre.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
+import io.cadastre.client.ListOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.testing.MasterCluster;
+import io.cadastre.ufs.testing.Gate;
+import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +24,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +98,45 @@ class WebPageTest {
         .isEqualTo(0L);
   }
 
+  /** The browser is signed in as ann, who is not a superuser. */
+  private static void checkTopAndCancelling(Chromium browser, MasterCluster cluster) {
+    String name = "page-" + UUID.randomUUID();
+    MemoryStore store = MemoryStore.named(name);
+    ScheduledExecutorService callers = Executors.newScheduledThreadPool(2);
+    try (MetadataClient client = cluster.client()) {
+      store.write("file", 1);
+      client.mount("/slow", store.uri(), MountOptions.DEFAULT);
+      Gate gate = store.faults().on(StoreOperation.LIST).pause();
+      MetadataClient hostile = client.withCaller(new CallerIdentity(MARKUP, List.of()));
+      callers.scheduleWithFixedDelay(
+          () -> hostile.exists("/data/in/" + MARKUP), 0, 20, TimeUnit.MILLISECONDS);
+      Future<?> listing =
+          callers.submit(() -> hostile.list("/slow", ListOptions.DEFAULT).hasNext());
+
+      browser.click("header a", "Top");
+      browser.waitFor("document.querySelector('#users td')?.textContent.startsWith('<img')");
+      browser.waitFor("document.querySelector('#paths td')?.textContent.includes('/in/<img')");
+      browser.click("#paths a", "1");
+      browser.waitFor("document.querySelector('#paths td')?.textContent === '/data'");
+      browser.click("#running button", "Cancel");
+      browser.click("#cancel-work button", "Cancel it");
+      browser.waitFor("document.querySelector('#cancel-work').textContent.includes('denied')");
+      assertThat(browser.value("document.querySelectorAll('img').length + (window.ran ?? 0)"))
+          .as("only the logo")
+          .isEqualTo(1L);
+
+      browser.value("sessionStorage.setItem('cadastre.identity', 'admin')");
+      browser.click("#cancel-work button", "Cancel it");
+      assertThatThrownBy(listing::get).hasMessageContaining("cancelled by the user 'admin'");
+      browser.waitFor("!document.querySelector('#cancel-work').open");
+      browser.waitFor("document.querySelector('#running button') === null");
+      gate.release();
+    } finally {
+      callers.shutdownNow();
+      MemoryStore.forget(name);
+    }
+  }
+
   @Test
   void thePageNamesOnlyWarningCodesThatExist() throws IOException {
     String script = Files.readString(Path.of("src/main/resources/web/cares.js"));
@@ -103,7 +154,8 @@ class WebPageTest {
     Optional<Path> program = Chromium.program();
     assumeTrue(
         program.isPresent(), "chromium is not installed; on Debian: apt-get install chromium");
-    Map<String, String> http = Map.of("cadastre.master.http.enabled", "true");
+    Map<String, String> http =
+        Map.of("cadastre.master.http.enabled", "true", "cadastre.master.ufs.deadline", "10m");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, http)) {
       try (MetadataClient client = cluster.client()) {
         client.createDirectory("/data/in", DirectoryOptions.DEFAULT.withParents(true));
@@ -149,6 +201,7 @@ class WebPageTest {
             .isEqualTo("Signed in as ann");
 
         checkTheChartOfSizes(browser);
+        checkTopAndCancelling(browser, cluster);
 
         browser.click("header a", "Overview");
         browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");

@@ -3,6 +3,7 @@ package io.cadastre.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.core.api.CancelTarget;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
@@ -127,7 +128,8 @@ class ListStreamTest {
     assertFree(views);
   }
 
-  private static void assertFree(ListViews views) {
+  private void assertFree(ListViews views) {
+    assertThat(audit.activity().report(0).getRunningList()).isEmpty();
     views.sweep();
     assertThat(views.size()).isZero();
   }
@@ -189,6 +191,35 @@ class ListStreamTest {
     open(views);
 
     assertListed(views);
+  }
+
+  private void cancel() {
+    String id = audit.activity().report(0).getRunning(0).getId();
+    audit
+        .activity()
+        .running()
+        .cancel((CancelTarget.Call) CancelTarget.parse(id, "id"), ADMIN, true);
+  }
+
+  @Test
+  void aStalledListingThatAnOperatorCancelsGivesItsViewBack() {
+    reader.room = 1;
+    ListViews views = views(LONG);
+    open(views);
+    assertThat(audit.activity().report(0).getRunning(0).getEntries()).isEqualTo(2);
+
+    cancel();
+
+    assertThat(error()).isEqualTo("CANCELLED");
+    assertThat(views.size()).as("the view is not kept for resuming").isZero();
+  }
+
+  @Test
+  void aListingIsCancelledBeforeItIsOpen() {
+    cancel();
+
+    assertThat(error()).isEqualTo("CANCELLED");
+    assertThat(reader.completed).isTrue();
   }
 
   @Test

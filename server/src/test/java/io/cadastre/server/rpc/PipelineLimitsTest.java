@@ -13,6 +13,7 @@ import io.cadastre.core.config.Authentication;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
 import io.cadastre.server.admission.Permit;
@@ -32,6 +33,7 @@ class PipelineLimitsTest {
 
   private final ManualTimeSource time = new ManualTimeSource();
   private final List<Runnable> planned = new ArrayList<>();
+  private final CallActivity activity = new CallActivity("m1", CallActivity.Settings.DEFAULT);
   private Admission admission;
   private CallAdmission calls;
 
@@ -46,7 +48,7 @@ class PipelineLimitsTest {
         new CallerResolver(
             new CallerResolver.Names("admin", "admins", "operators", Set.of("gateway")),
             Set.of(authentication));
-    calls = new CallAdmission(admission, callers, 30_000);
+    calls = new CallAdmission(admission, callers, activity, 30_000);
   }
 
   /** No admitted call is answered: the planner keeps what it is given. */
@@ -102,6 +104,9 @@ class PipelineLimitsTest {
         .hasSize(FRAME)
         .allMatch(answer -> answer.getError().getCode().equals("BUSY"));
     assertThat(held("alice")).isEqualTo(FRAME);
+    assertThat(activity.report(0).getUsersList())
+        .singleElement()
+        .matches(row -> row.getUser().equals("alice") && row.getRefusedPerSecond() > 0);
   }
 
   @Test

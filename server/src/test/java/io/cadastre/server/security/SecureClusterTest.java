@@ -11,6 +11,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MetadataClientBuilder;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.ReadLevel;
+import io.cadastre.core.api.proto.TopRequest;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.config.ReadFrom;
@@ -152,6 +153,27 @@ class SecureClusterTest {
           "'alice' is not authorized for this operation",
           () -> alice.admin().report(cluster.address(0)));
       assertThat(admin.admin().report(cluster.address(0))).isNotNull();
+    }
+  }
+
+  @Test
+  void onlyOperatorsSeeTopAndTheMastersAuthenticateToEachOther() throws Exception {
+    TopRequest top = TopRequest.getDefaultInstance();
+    try (MetadataClient operator = user("olga", "operators").build();
+        MetadataClient alice = user("alice", "staff").build()) {
+      refused(ErrorCode.PERMISSION_DENIED, "requires an operator", () -> alice.admin().top(top));
+      await()
+          .atMost(MasterCluster.PATIENCE)
+          .untilAsserted(
+              () -> {
+                assertThat(operator.admin().top(top).getMastersList())
+                    .hasSize(MasterCluster.SIZE)
+                    .allMatch(master -> master.getWindowMillis() > 0);
+                refused(
+                    ErrorCode.NOT_FOUND,
+                    "is not running",
+                    () -> alice.pinnedTo(cluster.address(0)).admin().cancelCall("1@m2"));
+              });
     }
   }
 

@@ -11,6 +11,7 @@ import io.cadastre.core.api.proto.CheckpointServiceGrpc;
 import io.cadastre.core.api.proto.ClusterServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
+import io.cadastre.core.api.proto.TopServiceGrpc;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Said;
@@ -120,6 +121,7 @@ class UnauthenticatedCallerTest {
               Stream.of(
                       AdminServiceGrpc.getServiceDescriptor(),
                       ClusterServiceGrpc.getServiceDescriptor(),
+                      TopServiceGrpc.getServiceDescriptor(),
                       ReplicaServiceGrpc.getServiceDescriptor(),
                       CheckpointServiceGrpc.getServiceDescriptor())
                   .flatMap(service -> service.getMethods().stream())
@@ -152,6 +154,7 @@ class UnauthenticatedCallerTest {
         "quorum",
         "recent",
         "report",
+        "top",
         "mounts",
         "loads",
         "policies",

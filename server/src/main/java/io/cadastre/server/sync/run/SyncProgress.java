@@ -174,6 +174,12 @@ public final class SyncProgress {
     queued.add(waiting - lastQueued.getAndSet(waiting));
   }
 
+  /** The directories and files that it has compared so far. */
+  public long entries() {
+    LoadMetadataProgress.Builder sums = toProto();
+    return sums.getDirectories() + sums.getFiles();
+  }
+
   public boolean isCancelled() {
     return cancelled || (whole != null && whole.isCancelled());
   }

@@ -1,0 +1,85 @@
+package io.cadastre.server.rpc;
+
+import io.cadastre.core.api.StatusMapper;
+import io.cadastre.core.api.proto.CancelCallRequest;
+import io.cadastre.core.api.proto.CancelCallResult;
+import io.cadastre.core.api.proto.TopReport;
+import io.cadastre.core.api.proto.TopRequest;
+import io.cadastre.core.api.proto.TopServiceGrpc;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.raft.Membership;
+import io.cadastre.server.quorum.Dialer;
+import io.cadastre.server.quorum.OneAnswer;
+import io.cadastre.server.top.TopPeers;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Calls the top service of the cluster's members, readers included. Thread-safe. */
+public final class TopLinks implements TopPeers {
+  /** A frozen member delays a report by this long. */
+  private static final long TIMEOUT_MILLIS = 3_000;
+
+  private final String groupId;
+  private final Supplier<Membership> membership;
+  private final Dialer dialer;
+
+  public TopLinks(String groupId, Supplier<Membership> membership, Dialer dialer) {
+    this.groupId = groupId;
+    this.membership = membership;
+    this.dialer = dialer;
+  }
+
+  @Override
+  public String groupId() {
+    return groupId;
+  }
+
+  @Override
+  public List<String> names() {
+    return membership.get().all().stream().map(Membership.Member::name).distinct().toList();
+  }
+
+  @Override
+  public CompletableFuture<TopReport> top(String name, TopRequest request) {
+    return call(name, (stub, answer) -> stub.getTop(request, answer));
+  }
+
+  @Override
+  public CompletableFuture<CancelCallResult> cancel(String name, CancelCallRequest request) {
+    return call(name, (stub, answer) -> stub.cancelCall(request, answer));
+  }
+
+  /** Makes one call, on a connection of its own. */
+  private <T> CompletableFuture<T> call(
+      String name, BiConsumer<TopServiceGrpc.TopServiceStub, StreamObserver<T>> method) {
+    ManagedChannel channel =
+        membership.get().all().stream()
+            .filter(member -> member.name().equals(name))
+            .flatMap(member -> member.clientAddress().stream())
+            .findFirst()
+            .map(address -> dialer.dial(address).build())
+            .orElse(null);
+    if (channel == null) {
+      return CompletableFuture.failedFuture(
+          new MetadataException(ErrorCode.UNAVAILABLE, "its client address is unknown"));
+    }
+    OneAnswer<T> answer = new OneAnswer<>();
+    method.accept(
+        TopServiceGrpc.newStub(channel).withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS),
+        answer);
+    return answer.handle(
+        (response, failure) -> {
+          channel.shutdownNow();
+          if (failure != null) {
+            throw StatusMapper.fromStatus(failure);
+          }
+          return response;
+        });
+  }
+}

@@ -140,6 +140,16 @@ class LauncherTest {
         .doesNotContain("io.cadastre.cli.Main");
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', 2", "8, 8"})
+  void aMasterGetsTwoMallocArenasUnlessTheEnvironmentSetsTheNumber(String given, String used)
+      throws IOException, InterruptedException {
+    List<String> command =
+        List.of(
+            "env", "MALLOC_ARENA_MAX=" + given, "/bin/sh", SCRIPT.toString(), "master", "start");
+    assertThat(run(0, "#!/bin/sh\necho \"$MALLOC_ARENA_MAX\"\n", command)).isEqualTo(used + "\n");
+  }
+
   /** With a java that makes the archive it is asked for, unless it fails. */
   @Test
   void theFirstCommandThatWorksLeavesAnArchiveOfClassesForTheNext() throws Exception {

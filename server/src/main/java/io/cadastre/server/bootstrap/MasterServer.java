@@ -1,11 +1,9 @@
 package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.api.proto.NodeInfo;
-import io.cadastre.core.config.Authentication;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.config.ConfigKeys;
-import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
@@ -27,19 +25,12 @@ import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.call.IssuedTokens;
 import io.cadastre.server.http.ApiSources;
 import io.cadastre.server.http.Health;
-import io.cadastre.server.http.HttpEndpoint;
 import io.cadastre.server.mount.MountWatcher;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.namespace.NamespaceReads;
-import io.cadastre.server.namespace.NamespaceService;
-import io.cadastre.server.namespace.SyncCommands;
-import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.ListViews;
-import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.quorum.Dialer;
 import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.FollowerLag;
-import io.cadastre.server.quorum.HealthWarning;
 import io.cadastre.server.quorum.MasterHosts;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.quorum.MemberChanges;
@@ -47,7 +38,6 @@ import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.MemberMetrics;
 import io.cadastre.server.quorum.RaftQuorum;
 import io.cadastre.server.quorum.StateCheckService;
-import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.rpc.AdminGrpcService;
 import io.cadastre.server.rpc.EpochGrpcService;
@@ -56,24 +46,19 @@ import io.cadastre.server.rpc.MetadataGrpcService;
 import io.cadastre.server.rpc.RpcServer;
 import io.cadastre.server.rpc.TopGrpcService;
 import io.cadastre.server.rpc.TopLinks;
-import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.top.ClusterTop;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.plugin.StorePlugins;
 import io.cadastre.ufs.spi.UnderFileSystems;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,16 +72,12 @@ public final class MasterServer implements AutoCloseable {
   private final ListViews views;
   private final MountedFileSystems mounted;
   private final RpcServer rpc;
+  private final HostPort rpcAddress;
+  private final HttpParts http;
   private final MemberInfos others;
   private final MasterStatus status;
   private final Metrics metrics = new Metrics();
   private final BackPressure backPressure = new BackPressure(TimeSource.system(), metrics);
-  private final HostPort rpcAddress;
-  private final InetSocketAddress httpAddress;
-  private final boolean httpEnabled;
-  private final int httpThreads;
-  private final int httpConnections;
-  private final List<String> httpHosts;
   private final Optional<ReloadingTls> tls;
   private final Optional<IssuedTokens> issued;
   private final Dialer dialer;
@@ -114,7 +95,6 @@ public final class MasterServer implements AutoCloseable {
   private final AtomicBoolean ends = new AtomicBoolean();
   private volatile Consumer<String> again = this::haltToOpenAgain;
   private ClusterTop top;
-  private HttpEndpoint http;
 
   /**
    * Opens the storage and wires everything; {@link #start()} starts it.
@@ -200,7 +180,6 @@ public final class MasterServer implements AutoCloseable {
     SyncParts syncs =
         SyncParts.of(configuration, spill, ufs, changes, executors, metrics, disk::checkWrite);
     syncs.follow(journal);
-    views = listViews(configuration);
     checkpoints =
         CheckpointParts.of(configuration, storage, journal, disk, dialer, metrics, this::fetched);
     checks = stateChecks(name);
@@ -233,19 +212,19 @@ public final class MasterServer implements AutoCloseable {
     clusters =
         ClusterParts.of(
             configuration, storage, following, syncs, replica, executors, dialer, metrics);
-    rpc = rpc(configuration, self, ufs, changes, syncs);
+    NamespaceParts namespace =
+        NamespaceParts.of(
+            configuration, role, replica.reads(), ufs, changes, syncs, executors, metrics);
+    views = namespace.views();
+    rpc = rpc(configuration, self, namespace);
     quorum = new RaftQuorum(journal, role, name);
     wire(
         configuration,
         parts,
         LeaderWork.of(
             configuration, ufs, changes, syncs, others, quorum, backups, clusters, metrics, parts));
-    httpEnabled = configuration.get(ConfigKeys.HTTP_ENABLED);
-    httpHosts = configuration.get(ConfigKeys.HTTP_HOSTS);
-    httpThreads = configuration.get(ConfigKeys.HTTP_THREADS);
-    httpConnections = configuration.get(ConfigKeys.HTTP_CONNECTIONS_MAX);
     rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
-    httpAddress = new InetSocketAddress(rpcAddress.host(), self.httpPort());
+    http = new HttpParts(configuration, self, tls);
     memberMetrics =
         MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
   }
@@ -305,7 +284,7 @@ public final class MasterServer implements AutoCloseable {
         others,
         disk,
         checkpoints.fetch(),
-        warnings(configuration),
+        SettingWarnings.of(configuration),
         new CredentialExpiryMonitor(tls, issued, metrics),
         backups,
         epochs);
@@ -335,15 +314,6 @@ public final class MasterServer implements AutoCloseable {
                     "'" + name + "' is not in cadastre.cluster.members " + members.names()));
   }
 
-  private ListViews listViews(Configuration configuration) {
-    return new ListViews(
-        Admission.Settings.of(Limit.VIEWS, configuration),
-        configuration.get(ConfigKeys.LIST_VIEW_IDLE),
-        configuration.get(ConfigKeys.LIST_VIEW_LIFE),
-        TimeSource.system(),
-        metrics);
-  }
-
   private void haltIfDifferent(String name, FatalHandler fatal) {
     journal
         .engine()
@@ -361,42 +331,13 @@ public final class MasterServer implements AutoCloseable {
             });
   }
 
-  private NamespaceReads reads(Configuration configuration, ChangeParts changes, SyncParts syncs) {
-    return new NamespaceReads(
-        role,
-        replica.reads(),
-        changes.resolver(),
-        syncs.sync(),
-        new ListService(
-            status.node(),
-            changes.resolver(),
-            views,
-            configuration.get(ConfigKeys.LIST_PAGE_ENTRIES)),
-        configuration,
-        executors.scans);
-  }
-
-  private RpcServer rpc(
-      Configuration configuration,
-      ClusterMember self,
-      UfsParts ufs,
-      ChangeParts changes,
-      SyncParts syncs) {
+  private RpcServer rpc(Configuration configuration, ClusterMember self, NamespaceParts namespace) {
     String name = self.name();
-    SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());
-    NamespaceService namespace =
-        new NamespaceService(
-            role,
-            replica.reads(),
-            reads(configuration, changes, syncs),
-            changes.transactions(),
-            new OperationFactory(changes.resolver(), ufs.access(), mounted),
-            syncs.sync(),
-            overview);
+    CallerResolver callers = CallerResolver.of(configuration);
     AuditLog audit =
         new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
     TopLinks peers = new TopLinks(storage.groupId(), journal::membership, dialer);
-    top = new ClusterTop(name, audit, namespace, callers(configuration), peers, executors.scans);
+    top = new ClusterTop(name, audit, namespace.service(), callers, peers, executors.scans);
     MasterHosts hosts = new MasterHosts(journal::memberHosts);
     return new RpcServer(
         new RpcServer.Settings(
@@ -408,8 +349,8 @@ public final class MasterServer implements AutoCloseable {
             configuration.get(ConfigKeys.CALL_TIMEOUT).toMillis(),
             tls),
         new RpcServer.Services(
-            namespace,
-            new SyncCommands(role, changes.resolver(), syncs.sync(), overview),
+            namespace.service(),
+            namespace.commands(),
             new AdminGrpcService(
                 status,
                 journal,
@@ -417,7 +358,7 @@ public final class MasterServer implements AutoCloseable {
                 new MemberChanges(role, journal, others, hosts, storage.groupId(), dialer),
                 backups.backup(),
                 executors.admin,
-                callers(configuration),
+                callers,
                 audit,
                 name),
             replica.service(),
@@ -426,13 +367,7 @@ public final class MasterServer implements AutoCloseable {
                 new TopGrpcService(top),
                 clusters.service(audit),
                 DiagnosticsParts.service(
-                    configuration,
-                    storage,
-                    journal,
-                    status,
-                    metrics,
-                    callers(configuration),
-                    audit),
+                    configuration, storage, journal, status, metrics, callers, audit),
                 new EpochGrpcService(epochs.watch())),
             List.of(new EpochGuard(epochs::epoch))),
         new Authenticator(
@@ -440,42 +375,11 @@ public final class MasterServer implements AutoCloseable {
             issued,
             hosts::all,
             journal.engine()::tokens),
-        callers(configuration),
+        callers,
         new MetadataGrpcService.Executors(
             executors.planner, executors.responders, executors.scans, executors.timer),
         audit,
         metrics);
-  }
-
-  private static CallerResolver callers(Configuration configuration) {
-    return new CallerResolver(
-        new CallerResolver.Names(
-            configuration.get(ConfigKeys.SECURITY_SUPERUSER),
-            configuration.get(ConfigKeys.SECURITY_SUPERGROUP),
-            configuration.get(ConfigKeys.SECURITY_OPERATORS),
-            Set.copyOf(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS))),
-        configuration.get(ConfigKeys.SECURITY_AUTHENTICATION));
-  }
-
-  private static List<HealthWarning> warnings(Configuration configuration) {
-    List<String> unsafe = new ArrayList<>();
-    if (configuration.get(ConfigKeys.SECURITY_INSECURE_NETWORK)
-        && configuration.get(ConfigKeys.SECURITY_AUTHENTICATION).contains(Authentication.SIMPLE)) {
-      unsafe.add(
-          "cadastre.security.insecure.network is true: anyone who reaches the ports can read and"
-              + " change everything");
-    }
-    if (configuration.get(ConfigKeys.RAFT_UNSAFE_NO_FSYNC)) {
-      unsafe.add("cadastre.master.raft.unsafe.no.fsync is true: acknowledged changes can be lost");
-    }
-    if (!configuration.get(ConfigKeys.RAFT_LEASE)) {
-      unsafe.add("cadastre.master.raft.lease is false: reads may be stale");
-    }
-    List<HealthWarning> warnings =
-        new ArrayList<>(
-            WarningCode.DOUBTFUL_SETTING.warnings(configuration.warnings(ConfigScope.MASTER)));
-    warnings.addAll(WarningCode.UNSAFE_SETTING.warnings(unsafe));
-    return warnings;
   }
 
   /**
@@ -498,15 +402,7 @@ public final class MasterServer implements AutoCloseable {
     status.warnings().forEach(warning -> LOG.warn("{}", warning.text()));
     epochs.start(executors.timer);
     rpc.start();
-    if (httpEnabled) {
-      http =
-          HttpEndpoint.start(
-              httpAddress,
-              tls,
-              httpThreads,
-              httpConnections,
-              new HttpEndpoint.Sources(metrics, status, Optional.of(apiSources())));
-    }
+    http.start(metrics, status, this::apiSources);
     journal.start();
     if (joins) {
       // Nobody sends it the log before it is a member, and that it becomes with a checkpoint.
@@ -528,7 +424,7 @@ public final class MasterServer implements AutoCloseable {
         top,
         journal::leader,
         new HttpPorts(journal::membership),
-        () -> Stream.concat(journal.memberHosts().stream(), httpHosts.stream()).toList(),
+        () -> http.hostNames(journal.memberHosts()),
         () -> replica.reads().catchUp());
   }
 
@@ -552,10 +448,7 @@ public final class MasterServer implements AutoCloseable {
 
   /** Where it listens, in words. */
   String places() {
-    String clients = "clients on " + rpcAddress;
-    return httpEnabled
-        ? clients + ", HTTP on " + new HostPort(rpcAddress.host(), httpAddress.getPort())
-        : clients;
+    return "clients on " + rpcAddress + http.address().map(at -> ", HTTP on " + at).orElse("");
   }
 
   /** What it is now. */
@@ -608,9 +501,7 @@ public final class MasterServer implements AutoCloseable {
   }
 
   private void release() {
-    if (http != null) {
-      http.close();
-    }
+    http.close();
     epochs.watch().close();
     disk.close();
     issued.ifPresent(IssuedTokens::close);

@@ -1,6 +1,8 @@
 package io.cadastre.server.call;
 
 import io.cadastre.core.config.Authentication;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.transaction.Caller;
@@ -31,6 +33,17 @@ public final class CallerResolver {
   public CallerResolver(Names names, Set<Authentication> authentication) {
     this.names = names;
     this.authentication = authentication;
+  }
+
+  /** With the privileged names and the authentication methods of a master. */
+  public static CallerResolver of(Configuration configuration) {
+    return new CallerResolver(
+        new Names(
+            configuration.get(ConfigKeys.SECURITY_SUPERUSER),
+            configuration.get(ConfigKeys.SECURITY_SUPERGROUP),
+            configuration.get(ConfigKeys.SECURITY_OPERATORS),
+            Set.copyOf(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS))),
+        configuration.get(ConfigKeys.SECURITY_AUTHENTICATION));
   }
 
   /**

@@ -1,0 +1,65 @@
+package io.cadastre.server.bootstrap;
+
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
+import io.cadastre.server.namespace.NamespaceReads;
+import io.cadastre.server.namespace.NamespaceService;
+import io.cadastre.server.namespace.SyncCommands;
+import io.cadastre.server.namespace.listing.ListService;
+import io.cadastre.server.namespace.listing.ListViews;
+import io.cadastre.server.namespace.operation.OperationFactory;
+import io.cadastre.server.quorum.MasterRole;
+import io.cadastre.server.replica.ReplicaReads;
+import io.cadastre.server.sync.task.SyncOverview;
+
+/** The entry points for reads, mutations and sync commands, which all protocols share. */
+record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews views) {
+  static NamespaceParts of(
+      Configuration configuration,
+      MasterRole role,
+      ReplicaReads replica,
+      UfsParts ufs,
+      ChangeParts changes,
+      SyncParts syncs,
+      MasterExecutors executors,
+      Metrics metrics) {
+    ListViews views =
+        new ListViews(
+            Admission.Settings.of(Limit.VIEWS, configuration),
+            configuration.get(ConfigKeys.LIST_VIEW_IDLE),
+            configuration.get(ConfigKeys.LIST_VIEW_LIFE),
+            TimeSource.system(),
+            metrics);
+    ListService listings =
+        new ListService(
+            configuration.get(ConfigKeys.MASTER_NAME),
+            changes.resolver(),
+            views,
+            configuration.get(ConfigKeys.LIST_PAGE_ENTRIES));
+    NamespaceReads reads =
+        new NamespaceReads(
+            role,
+            replica,
+            changes.resolver(),
+            syncs.sync(),
+            listings,
+            configuration,
+            executors.scans);
+    SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());
+    return new NamespaceParts(
+        new NamespaceService(
+            role,
+            replica,
+            reads,
+            changes.transactions(),
+            new OperationFactory(changes.resolver(), ufs.access(), ufs.mounted()),
+            syncs.sync(),
+            overview),
+        new SyncCommands(role, changes.resolver(), syncs.sync(), overview),
+        views);
+  }
+}

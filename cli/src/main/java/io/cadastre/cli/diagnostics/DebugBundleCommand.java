@@ -158,11 +158,12 @@ public final class DebugBundleCommand extends EachMasterCommand {
     } else {
       output()
           .line(
-              "Wrote %s (%s bytes%s)"
-                  .formatted(
-                      output().name(target.toString()),
-                      SizeText.count(bytes),
-                      missing.isEmpty() ? "" : ", incomplete"));
+              String.format(
+                  Locale.ROOT,
+                  "Wrote %s (%s bytes%s)",
+                  output().name(target.toString()),
+                  SizeText.count(bytes),
+                  missing.isEmpty() ? "" : ", incomplete"));
     }
   }
 }

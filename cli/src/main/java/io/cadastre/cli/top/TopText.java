@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 record TopText(TopReport report) {
   private static final String FIGURES = "%8s %8s %8s %8s %8s %8s";
   private static final String HEAD =
-      FIGURES.formatted("CALLS/S", "ERRORS/S", "BUSY/S", "MEAN", "MAX", "TIME/S");
+      String.format(Locale.ROOT, FIGURES, "CALLS/S", "ERRORS/S", "BUSY/S", "MEAN", "MAX", "TIME/S");
 
   /** With as many rows as fit into this many lines, but at least one in each table. */
   List<String> fitting(int height) {
@@ -58,14 +58,15 @@ record TopText(TopReport report) {
     TopRow total = report.getTotal();
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s calls/s, %s errors/s, %s busy/s in the last %d s%s; %d running"
-            .formatted(
-                rate(total.getCallsPerSecond()),
-                rate(total.getErrorsPerSecond()),
-                rate(total.getRefusedPerSecond()),
-                masters.stream().mapToLong(TopMaster::getWindowMillis).max().orElse(0) / 1_000,
-                masters.stream().anyMatch(TopMaster::getSampled) ? " (sampled)" : "",
-                report.getRunningTotal()));
+        String.format(
+            Locale.ROOT,
+            "%s calls/s, %s errors/s, %s busy/s in the last %d s%s; %d running",
+            rate(total.getCallsPerSecond()),
+            rate(total.getErrorsPerSecond()),
+            rate(total.getRefusedPerSecond()),
+            masters.stream().mapToLong(TopMaster::getWindowMillis).max().orElse(0) / 1_000,
+            masters.stream().anyMatch(TopMaster::getSampled) ? " (sampled)" : "",
+            report.getRunningTotal()));
     lines.add(
         masters.stream().map(TopText::share).collect(Collectors.joining(", ", "Masters: ", "")));
     masters.stream()
@@ -98,11 +99,13 @@ record TopText(TopReport report) {
   }
 
   private static String figures(TopRow row) {
-    return FIGURES.formatted(
+    return String.format(
+        Locale.ROOT,
+        FIGURES,
         rate(row.getCallsPerSecond()),
         rate(row.getErrorsPerSecond()),
         rate(row.getRefusedPerSecond()),
-        duration(TopQuery.meanMicros(row)),
+        duration(row.getMeanMicros()),
         duration(row.getMaxMicros()),
         duration(Math.round(1e6 * row.getSecondsPerSecond())));
   }

@@ -62,7 +62,11 @@ class TopCommandTest {
             .addMasters(TopMaster.newBuilder().setNode("m1").setProblem(HOSTILE))
             .addRunning(RunningWork.newBuilder().setId("a1@m1").setPath("/" + HOSTILE));
     for (int i = 0; i < 10; i++) {
-      TopRow.Builder row = TopRow.newBuilder().setCallsPerSecond(100 - i).setSecondsPerSecond(0.15);
+      TopRow.Builder row =
+          TopRow.newBuilder()
+              .setCallsPerSecond(100 - i)
+              .setSecondsPerSecond(0.15)
+              .setMeanMicros(1_500);
       report.addUsers(row.clone().setUser("user" + i + HOSTILE).setLastPath(HOSTILE));
       report.addPaths(row.setPath("/" + HOSTILE));
     }

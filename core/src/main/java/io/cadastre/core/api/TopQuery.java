@@ -1,7 +1,6 @@
 package io.cadastre.core.api;
 
 import io.cadastre.core.api.proto.TopRequest;
-import io.cadastre.core.api.proto.TopRow;
 import io.cadastre.core.error.MetadataException;
 import java.util.Locale;
 
@@ -51,11 +50,5 @@ public final class TopQuery {
           throw MetadataException.invalid(
               field, "expected rate, time or latency, got '" + name + "'");
     };
-  }
-
-  /** The mean duration of the calls that were not refused; 0 if there are none. */
-  public static long meanMicros(TopRow row) {
-    double served = row.getCallsPerSecond() - row.getRefusedPerSecond();
-    return served > 0 ? Math.round(1e6 * row.getSecondsPerSecond() / served) : 0;
   }
 }

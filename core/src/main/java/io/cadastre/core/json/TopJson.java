@@ -1,6 +1,5 @@
 package io.cadastre.core.json;
 
-import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.RunningWork;
 import io.cadastre.core.api.proto.TopMaster;
 import io.cadastre.core.api.proto.TopReport;
@@ -41,7 +40,7 @@ public final class TopJson {
         .put("errorsPerSecond", rounded(row.getErrorsPerSecond()))
         .put("refusedPerSecond", rounded(row.getRefusedPerSecond()))
         .put("secondsPerSecond", Math.round(row.getSecondsPerSecond() * 1e6) / 1e6)
-        .put("meanMicros", TopQuery.meanMicros(row))
+        .put("meanMicros", row.getMeanMicros())
         .put("maxMicros", row.getMaxMicros())
         .putIfPresent("lastOperation", row.getLastOperation())
         .putIfPresent("lastPath", row.getLastPath())

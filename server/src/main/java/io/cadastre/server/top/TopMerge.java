@@ -1,6 +1,5 @@
 package io.cadastre.server.top;
 
-import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.RunningWork;
 import io.cadastre.core.api.proto.TopMaster;
 import io.cadastre.core.api.proto.TopReport;
@@ -24,7 +23,7 @@ final class TopMerge {
     Comparator<TopRow> ascending =
         switch (order) {
           case TIME -> Comparator.comparingDouble(TopRow::getSecondsPerSecond);
-          case LATENCY -> Comparator.comparingLong(TopQuery::meanMicros);
+          case LATENCY -> Comparator.comparingLong(TopRow::getMeanMicros);
           case RATE, UNRECOGNIZED -> Comparator.comparingDouble(TopRow::getCallsPerSecond);
         };
     this.order = ascending.reversed().thenComparing(row -> key(row).toString());
@@ -38,9 +37,10 @@ final class TopMerge {
     TopReport.Builder merged =
         TopReport.newBuilder()
             .setTotal(
-                parts.stream()
-                    .map(TopReport::getTotal)
-                    .reduce(TopRow.getDefaultInstance(), TopMerge::sum))
+                withMean(
+                    parts.stream()
+                        .map(TopReport::getTotal)
+                        .reduce(TopRow.getDefaultInstance(), TopMerge::sum)))
             .addAllUsers(table(TopReport::getUsersList))
             .addAllClients(table(TopReport::getClientsList))
             .addAllOperations(table(TopReport::getOperationsList))
@@ -62,7 +62,13 @@ final class TopMerge {
     Map<List<String>, TopRow> byKey = new LinkedHashMap<>();
     parts.forEach(
         part -> rows.apply(part).forEach(row -> byKey.merge(key(row), row, TopMerge::sum)));
-    return byKey.values().stream().sorted(order).limit(limit).toList();
+    return byKey.values().stream().map(TopMerge::withMean).sorted(order).limit(limit).toList();
+  }
+
+  private static TopRow withMean(TopRow row) {
+    double served = row.getCallsPerSecond() - row.getRefusedPerSecond();
+    long mean = served > 0 ? Math.round(1e6 * row.getSecondsPerSecond() / served) : 0;
+    return row.toBuilder().setMeanMicros(mean).build();
   }
 
   private static List<String> key(TopRow row) {

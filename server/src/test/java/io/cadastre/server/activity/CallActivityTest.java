@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.api.proto.TopRow;
 import io.cadastre.core.time.ManualTimeSource;
@@ -59,7 +58,7 @@ class CallActivityTest {
     assertThat(ann.getCallsPerSecond()).isEqualTo(0.4);
     assertThat(ann.getErrorsPerSecond()).isEqualTo(0.1);
     assertThat(ann.getRefusedPerSecond()).isEqualTo(0.1);
-    assertThat(TopQuery.meanMicros(ann)).isEqualTo(2_000);
+    assertThat(ann.getSecondsPerSecond()).isCloseTo(0.0006, withinPercentage(0.1));
     assertThat(ann.getMaxMicros()).isEqualTo(4_000);
     assertThat(report.getClientsList())
         .extracting(TopRow::getHost, TopRow::getCallsPerSecond)

@@ -2,7 +2,6 @@ package io.cadastre.server.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.api.proto.TopRequest.Order;
 import io.cadastre.core.api.proto.TopRow;
@@ -17,7 +16,9 @@ class TopMergeTest {
               .addUsers(row("spread", 30, 0.03))
               .addUsers(row("slow", 1, 1))
               .build(),
-          TopReport.newBuilder().addUsers(row("spread", 30, 0.09)).build());
+          TopReport.newBuilder()
+              .addUsers(row("spread", 40, 0.09).toBuilder().setRefusedPerSecond(10))
+              .build());
 
   private static TopRow row(String user, double calls, double seconds) {
     return TopRow.newBuilder()
@@ -36,7 +37,7 @@ class TopMergeTest {
   @Test
   void aUserWhoIsFirstOnNoMasterCanBeFirstInTheCluster() {
     assertThat(first(Order.RATE).getUser()).isEqualTo("spread");
-    assertThat(TopQuery.meanMicros(first(Order.RATE))).isEqualTo(2_000);
+    assertThat(first(Order.RATE).getMeanMicros()).isEqualTo(2_000);
   }
 
   @Test

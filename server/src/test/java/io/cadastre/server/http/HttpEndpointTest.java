@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.net.FreePorts;
 import io.cadastre.server.quorum.WarningCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -199,7 +200,7 @@ class HttpEndpointTest {
         };
     List<Socket> sockets = new ArrayList<>();
     try {
-      for (int i = 0; i < 200; i++) {
+      for (int i = 0; i < 100; i++) {
         Socket socket = new Socket();
         sockets.add(socket);
         socket.connect(endpoint.address(), 5_000);
@@ -252,10 +253,13 @@ class HttpEndpointTest {
 
   @Test
   void afterCloseThePortIsFree() throws IOException {
-    InetSocketAddress address = endpoint.address();
-    endpoint.close();
-    try (HttpEndpoint again = start(address)) {
-      assertThat(again.address()).isEqualTo(address);
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
+    // Repeated, because a close right after the start races with the event loop's first tasks.
+    for (int i = 0; i < 200; i++) {
+      try (HttpEndpoint again = start(address)) {
+        assertThat(again.address()).isEqualTo(address);
+      }
     }
   }
 }

@@ -9,12 +9,15 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
@@ -67,6 +70,13 @@ public final class HttpListener implements AutoCloseable {
   private final EventLoopGroup acceptor = eventLoops("http-accept", 1);
 
   private final EventLoopGroup loops;
+
+  /**
+   * The port and the connections. An event loop that is shut down while it runs tasks can exit
+   * without closing its channels, so they are closed first.
+   */
+  private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+
   private InetSocketAddress address;
 
   private HttpListener(SSLContext tls, Capacity capacity, Function<Peer, Handler> handlers) {
@@ -112,6 +122,7 @@ public final class HttpListener implements AutoCloseable {
       listener.close();
       throw bound.cause() instanceof IOException known ? known : new IOException(bound.cause());
     }
+    listener.channels.add(bound.channel());
     listener.address = (InetSocketAddress) bound.channel().localAddress();
     return listener;
   }
@@ -154,6 +165,7 @@ public final class HttpListener implements AutoCloseable {
       channel.close();
       return;
     }
+    channels.add(channel);
     channel.closeFuture().addListener(unused -> capacity.disconnected());
     SslHandler encryption = null;
     if (tls != null) {
@@ -176,6 +188,7 @@ public final class HttpListener implements AutoCloseable {
   /** Closes the port and all connections, including those with a request in progress. */
   @Override
   public void close() {
+    channels.close().awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
     stop(acceptor);
     stop(loops);
     handshakes.shutdownNow();

@@ -200,7 +200,7 @@ class HttpEndpointTest {
         };
     List<Socket> sockets = new ArrayList<>();
     try {
-      for (int i = 0; i < 100; i++) {
+      for (int i = 0; i < 200; i++) {
         Socket socket = new Socket();
         sockets.add(socket);
         socket.connect(endpoint.address(), 5_000);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.testing.Checkout;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ class DocLinksTest {
   private static final Pattern IGNORED =
       Pattern.compile(
           "(?:.*/)?(?:\\.(?!ci/)[^/]+|__pycache__)/.*|(?:data|logs)/.*|.*/DocLinksTest.java");
+
+  private static final Pattern CONFLICT_MARKER = Pattern.compile("(?m)^(?:<{7}|>{7}) ");
 
   private static List<Path> files;
   private static List<Path> pages;
@@ -74,6 +77,18 @@ class DocLinksTest {
       }
     }
     assertThat(tooLong).as("pages of more than %d lines; split them", MAX_PAGE_LINES).isEmpty();
+  }
+
+  @Test
+  void noFileHasAnUnresolvedMergeConflict() throws IOException {
+    List<String> conflicted = new ArrayList<>();
+    for (Path file : files) {
+      // This charset decodes any file, binary ones too.
+      if (CONFLICT_MARKER.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find()) {
+        conflicted.add(name(file));
+      }
+    }
+    assertThat(conflicted).isEmpty();
   }
 
   @Test

@@ -1,12 +1,19 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.UpdateInode;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * Attributes: done once the entry has them all. Otherwise they are set again, also if it looks as
@@ -33,9 +40,23 @@ final class AttributesLook {
     }
     UfsAttributes wanted = StoreState.attributes(look.intent().getAfter(0));
     if (StoreState.has(status, wanted)) {
-      return look.done(Map.of(record(look).getId(), status));
+      return look.done(Map.of(record(look).getId(), status), changesEach(look, wanted));
     }
     return new Finding.Half(() -> setAll(look, wanted, status));
+  }
+
+  /** Whether all attributes differ from the inode's. A store may set each in its own request. */
+  private static boolean changesEach(IntentResolver.Look look, UfsAttributes wanted) {
+    UpdateInode update = record(look);
+    byte[] key = KeyLayout.child(update.getParentId(), update.getName().toByteArray());
+    try (AppliedView view = look.store().call().view()) {
+      byte[] row = view.get(Family.CHILDREN, key);
+      InodeBody body = InodeRow.body(row);
+      return !wanted.owner().equals(Optional.of(body.getOwner()))
+          && !wanted.group().equals(Optional.of(body.getGroup()))
+          && !wanted.mode().equals(OptionalInt.of(body.getMode()))
+          && !wanted.mtimeMillis().equals(OptionalLong.of(InodeRow.mtimeMillis(row)));
+    }
   }
 
   private static Finding setAll(IntentResolver.Look look, UfsAttributes wanted, UfsStatus status) {

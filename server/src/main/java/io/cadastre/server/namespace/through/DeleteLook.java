@@ -5,6 +5,7 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,7 +24,8 @@ final class DeleteLook {
       return new Finding.Unknown(unknown.reason());
     }
     if (!(there instanceof StoreLookup.Present present)) {
-      return look.done();
+      // A file without a fingerprint may never have been written.
+      return look.done(Map.of(), !look.intent().getBefore(0).equals(StoreState.FILE));
     }
     if (!look.intent().getKind().equals(IntentKind.DELETE_RECURSIVE.name())) {
       return new Finding.NotDone();

@@ -17,7 +17,7 @@ public sealed interface Finding {
   record NotDone() implements Finding {}
 
   /**
-   * The store has made a part.
+   * The store has made a part, or it is not proven that all requests have arrived.
    *
    * @param forward makes the rest, on a store thread
    */

@@ -162,6 +162,15 @@ public final class IntentResolver {
     }
 
     /**
+     * The store looks as the change leaves it. If it may have looked like that before, this does
+     * not prove that the requests have arrived. The change then counts as done only once none can
+     * arrive any more, because a late one could undo the next change of the path.
+     */
+    Finding done(Map<Long, UfsStatus> statuses, boolean proven) {
+      return proven ? done(statuses) : new Finding.Half(() -> done(statuses));
+    }
+
+    /**
      * What a refused request to complete the change comes to.
      *
      * @throws UfsException the same, if the store may take it the next time

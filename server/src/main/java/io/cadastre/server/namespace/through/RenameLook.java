@@ -17,7 +17,7 @@ import java.util.Map;
  * source   destination         finding
  * absent   what was replaced   not done, of an incomplete file whose bytes never came; of any other
  *                              given up: the source was removed by somebody else
- * absent   anything else       done
+ * absent   anything else       done; not proven if an incomplete file was to replace an entry
  * present  absent              not done; half if the destination was to be replaced
  * present  what was replaced   not done
  * present  the same file       half: the old name is removed
@@ -83,7 +83,7 @@ final class RenameLook {
     }
     boolean directory = look.intent().getBefore(0).startsWith(StoreState.DIRECTORY);
     return to.isDirectory() == directory
-        ? look.done(Map.of(id(look.intent()), to))
+        ? look.done(Map.of(id(look.intent()), to), !isIncomplete(look) || !replaces(look))
         : look.givenUp("another entry is at the destination");
   }
 

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.through;
 
 import static io.cadastre.server.namespace.through.WritableMount.code;
+import static io.cadastre.server.testing.MasterCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -116,26 +117,78 @@ class UnknownOutcomeTest {
 
   @Test
   void aRequestThatIsStuckIsNotBelievedToHaveDoneNothing() throws Exception {
-    Gate gate = mount.store.faults().on(StoreOperation.CREATE_DIRECTORY).at("stuck").pause();
-    CompletableFuture<Answer<Done>> answer =
-        mount.client.submit(Operation.createDirectory("/data/stuck", DirectoryOptions.DEFAULT));
-    gate.awaitArrival();
-    // Past the store's deadline, with the store saying twice that nothing is there.
-    long late = System.nanoTime() + Duration.ofMillis(1_000).toNanos();
-    AtomicInteger lateLookups = new AtomicInteger();
-    mount
-        .store
-        .faults()
-        .on(StoreOperation.STATUS)
-        .at("stuck")
-        .run(() -> lateLookups.addAndGet(System.nanoTime() - late > 0 ? 1 : 0));
-    await().until(() -> answer.isDone() || lateLookups.get() >= 2);
-    assertThat(answer).isNotDone();
-    mount.status("/data");
-    gate.release();
-    assertThat(answer.get(10, TimeUnit.SECONDS).value().getInodeId())
-        .isEqualTo(mount.status("/data/stuck").getId());
+    Operation mkdir = Operation.createDirectory("/data/stuck", DirectoryOptions.DEFAULT);
+    Done done = endsOnlyAfterItsRequest(mkdir, StoreOperation.CREATE_DIRECTORY, "stuck");
+    assertThat(done.getInodeId()).isEqualTo(mount.status("/data/stuck").getId());
+  }
+
+  /** The request could otherwise undo the next chmod. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void attributesThatAnEntryAlreadyHadDoNotProveThatTheRequestArrived(boolean directory)
+      throws Exception {
+    String name = "same-mode-" + directory;
+    String path = "/data/" + name;
+    int mode = (directory ? mount.directory(path) : mount.file(path, 1)).getMode();
+    Operation chmod = Operation.setAttributes(path, AttributeChanges.NONE.mode(mode));
+    endsOnlyAfterItsRequest(chmod, StoreOperation.SET_ATTRIBUTES, name);
+  }
+
+  /** The request could otherwise delete the next file at this path. */
+  @Test
+  void aFileThatWasNeverWrittenDoesNotProveThatItsDeleteArrived() throws Exception {
+    mount.client.createFile("/data/unwritten", FileOptions.DEFAULT);
+    Operation delete = Operation.delete("/data/unwritten", DeleteOptions.DEFAULT);
+    endsOnlyAfterItsRequest(delete, StoreOperation.DELETE, "unwritten");
+  }
+
+  /** The request could otherwise delete the destination after the rename was acknowledged. */
+  @Test
+  void aFileThatWasNeverWrittenDoesNotProveThatItsRenameArrived() throws Exception {
+    mount.client.createFile("/data/unwritten-from", FileOptions.DEFAULT);
+    mount.client.createFile("/data/unwritten-to", FileOptions.DEFAULT);
+    mount.store.write("unwritten-to", 1);
+    Operation rename = Operation.rename("/data/unwritten-from", "/data/unwritten-to", true);
+    endsOnlyAfterItsRequest(rename, StoreOperation.DELETE, "unwritten-to");
+    assertThat(mount.store.exists("unwritten-to")).isFalse();
+  }
+
+  @Test
+  void aChangedAttributeProvesThatTheRequestArrived() throws Exception {
+    mount.file("/data/new-mode", 1);
+    Gate gate = mount.store.faults().on(StoreOperation.SET_ATTRIBUTES).pauseAfter();
+    try {
+      mount.client.setAttributes("/data/new-mode", AttributeChanges.NONE.mode(0400));
+    } finally {
+      gate.release();
+    }
     mount.assertAgree();
+  }
+
+  /** Holds the request past its deadline, until the leader has inspected the store twice more. */
+  private static Done endsOnlyAfterItsRequest(Operation change, StoreOperation request, String path)
+      throws Exception {
+    Gate gate = mount.store.faults().on(request).at(path).pause();
+    CompletableFuture<Answer<Done>> answer = mount.client.submit(change);
+    try {
+      gate.awaitArrival();
+      long late = System.nanoTime() + Duration.ofMillis(500).toNanos();
+      AtomicInteger lateLookups = new AtomicInteger();
+      mount
+          .store
+          .faults()
+          .on(StoreOperation.STATUS)
+          .at(path)
+          .run(() -> lateLookups.addAndGet(System.nanoTime() - late > 0 ? 1 : 0));
+      await().atMost(PATIENCE).until(() -> answer.isDone() || lateLookups.get() >= 2);
+      assertThat(answer).isNotDone();
+      mount.status("/data");
+    } finally {
+      gate.release();
+    }
+    Done done = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).value();
+    mount.assertAgree();
+    return done;
   }
 
   @Test

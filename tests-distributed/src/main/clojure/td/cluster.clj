@@ -8,6 +8,7 @@
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [td.disk :as disk]
+            [td.installation :as installation]
             [td.log :as log]
             [td.namespace-client :as nc]
             [td.net :as net])
@@ -98,7 +99,7 @@
      :nodes nodes
      :beginners (mapv :name first-ones)
      :masters (mapv :rpc (vals nodes))
-     :class-path (or class-path (System/getProperty "java.class.path"))
+     :class-path (or class-path installation/class-path)
      :first-class-path first-class-path
      :java-options (or java-options default-java-options)
      :environment environment
@@ -114,12 +115,13 @@
   (concat (net/entering n)
           [(str (System/getProperty "java.home") "/bin/java")]
           java-options
+          (when (= class-path installation/class-path) @installation/archive-options)
           ["-Dfile.encoding=UTF-8"
            "-Dsun.jnu.encoding=UTF-8"
            (str "-Djava.io.tmpdir=" (io/file dir "tmp"))
            (str "-Dcadastre.logs.dir=" (io/file dir "logs"))
            (str "-Dcadastre.node=" name)
-           (str "-Dlog4j2.configurationFile=" (System/getProperty "td.log4j2" "conf/log4j2.xml"))
+           (installation/log-option)
            "-cp" class-path
            "io.cadastre.server.bootstrap.ServerMain" "--conf" (str conf)]))
 

@@ -88,7 +88,7 @@
     ;; This one first: it says at once which master has ended.
     (cluster/await-all admin (cluster/started cluster) cluster/hang-s)
     (cluster/await-leader admin cluster/hang-s)
-    (let [test (assoc test :cluster cluster :masters (:masters cluster) :admin admin :pin (atom nil))
+    (let [test (assoc test :cluster cluster :masters (:masters cluster) :admin admin :pin (atom nil) :throttled (atom false))
           _ (when-let [before (:before test)] (before test))
           test (assoc test :initial (initial admin))
           stalls (stalls/watch!)

@@ -13,6 +13,9 @@
 ;; How long the scheduler sleeps at most before it asks the generator again.
 (def ^:private longest-wait-ns 5000000)
 
+;; The time between operations while the atom :throttled of the test is true.
+(def ^:private throttled-interval-ms 40)
+
 (defn- attempt
   "The completion of an operation; whatever a client throws is :info."
   [f operation]
@@ -120,7 +123,9 @@
           (let [[o gen' at] (gen/op (:gen state) test (:ctx state))]
             (cond
               (and o (not= :pending o))
-              (recur (dispatched state test gen' o workers origin))
+              (let [state (dispatched state test gen' o workers origin)]
+                (when (some-> (:throttled test) deref) (Thread/sleep (long throttled-interval-ms)))
+                (recur state))
 
               (and (nil? o) (zero? (:running state)))
               (do (stop!) (history (:history state)))

@@ -4,7 +4,7 @@
 
     :kill-leader    kill -9 of whoever leads; waits until another one serves
     :kill-at        has whoever leads kill itself at the failpoint in :value; waits until another one serves
-    :restart        starts what is dead; waits until everybody has caught up
+    :restart        starts what is dead; waits until everybody has caught up. The load is throttled until the ports are open
     :kill-all       kill -9 of all, as close together as it gets
     :power-cut      freezes all, cuts their file systems off, kills them, mounts what is left
     :pause-leader   SIGSTOP of the leader, for the seconds in :value, then SIGCONT; remembers it under :pin
@@ -78,8 +78,12 @@
 
 (defn- restart [test]
   (let [dead (doall (remove cluster/alive? (nodes test)))]
-    (run! #(cluster/start! (:cluster test) %) dead)
-    (cluster/await-all (:admin test) (cluster/started (:cluster test)) cluster/hang-s)
+    ;; A JVM starts on one thread, which gets little CPU time beside the threads of the load.
+    (reset! (:throttled test) true)
+    (try
+      (run! #(cluster/start! (:cluster test) %) dead)
+      (cluster/await-all (:admin test) (cluster/started (:cluster test)) cluster/hang-s)
+      (finally (reset! (:throttled test) false)))
     (cluster/await-leader (:admin test) cluster/hang-s)
     ;; Under load nobody stands still: caught up means past where the foremost was.
     (let [target (newest-index test)]

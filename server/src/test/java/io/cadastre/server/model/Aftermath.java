@@ -16,11 +16,14 @@ import java.util.TreeSet;
  * listed afterwards. Used by the run's thread.
  */
 final class Aftermath {
+  /** A little less than the time after which a change is lengthy, because clocks drift. */
+  private static final long LENGTHY_NANOS = 1_900_000_000;
+
   /** What happened to one change. */
   private enum Outcome {
     /** It was done or refused by whoever was asked. */
     DECIDED,
-    /** A later leader took it for done. */
+    /** The leader that inspected the store took it for done. */
     TAKEN_FOR_DONE,
     /** It was sent again when its directory was due, so its paths were compared first. */
     COMPARED_FIRST,
@@ -34,6 +37,8 @@ final class Aftermath {
   private final World world;
   private final Reads reads;
   private final long termBefore;
+  private final long storeFaultsBefore;
+  private final long startNanos = System.nanoTime();
   private final Set<String> mayBeGivenUp = new TreeSet<>();
 
   /** Begins before the changes are sent. */
@@ -41,6 +46,20 @@ final class Aftermath {
     this.world = world;
     this.reads = reads;
     this.termBefore = world.cluster.term();
+    this.storeFaultsBefore = world.storeFaults.injected();
+  }
+
+  /** Whether a leader may have had to find the outcome by inspecting the store. */
+  private boolean wasInterrupted() {
+    return world.cluster.term() != termBefore || world.storeFaults.injected() != storeFaultsBefore;
+  }
+
+  /** A recursive delete that was interrupted or lengthy invalidates its path when it ends. */
+  private boolean mayInvalidateAfterSteps(Change change) {
+    return change instanceof Change.Remove remove
+        && remove.recursive()
+        && world.namespace.storeOf(remove.path()) != null
+        && (wasInterrupted() || System.nanoTime() - startNanos > LENGTHY_NANOS);
   }
 
   /** Does to the plain namespace what was done; the verdicts are in the order of the changes. */
@@ -48,7 +67,7 @@ final class Aftermath {
     List<Outcome> outcomes = Collections.nCopies(sent.size(), Outcome.DECIDED);
     boolean disagreed = false;
     for (Sent one : sent) {
-      if (one.expected().storeDisagrees()) {
+      if (one.expected().storeDisagrees() || mayInvalidateAfterSteps(one.change())) {
         disagreed = true;
         mayBeGivenUp.addAll(LaterLeader.invalidated(world.namespace, one.change()));
       }
@@ -60,7 +79,7 @@ final class Aftermath {
           Invariant.INVALIDATIONS,
           invalidated.stream().allMatch(this::isAtGivenUp),
           sent + ": may invalidate " + mayBeGivenUp + ", invalidated " + invalidated);
-      if (!invalidated.isEmpty() || world.cluster.term() != termBefore) {
+      if (!invalidated.isEmpty() || wasInterrupted()) {
         outcomes = explain(sent, outcomes);
       }
       if (!invalidated.isEmpty()) {

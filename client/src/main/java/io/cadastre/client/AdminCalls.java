@@ -45,6 +45,7 @@ final class AdminCalls {
       return answer;
     }
     long end = System.nanoTime() + settings.timeout().toNanos();
+    int storeErrors = 0;
     for (int attempt = 1; ; attempt++) {
       try (LeaderStream<Q, T> stream = new LeaderStream<>(engine, settings, method)) {
         boolean answered = false;
@@ -55,10 +56,11 @@ final class AdminCalls {
           check.accept(answer);
           return answer;
         } catch (MetadataException e) {
+          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
           long pause = backoff.backoff(attempt, 1);
           // A leader that was asked, and could not, has tried for as long as it was given.
           boolean told = answered && e.code() != ErrorCode.NOT_LEADER;
-          if (told || !stream.failed(e, attempt) || System.nanoTime() + pause - end >= 0) {
+          if (told || !stream.failed(e, storeErrors) || System.nanoTime() + pause - end >= 0) {
             throw e;
           }
           LeaderStream.pause(pause);

@@ -297,6 +297,7 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
               : ErrorInfos.toException(response.getError());
       RetryAdvice advice = error.advice();
       call.lastError = error;
+      call.storeErrors = RetryPolicy.countStoreError(call.storeErrors, error);
       call.maybeExecuted |=
           call.operation.mutation()
               && (superseded || advice.outcome() == RetryAdvice.Outcome.UNKNOWN);

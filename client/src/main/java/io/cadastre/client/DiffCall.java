@@ -43,6 +43,7 @@ final class DiffCall {
 
   LoadMetadataProgress run(Consumer<Difference> differences) {
     long end = System.nanoTime() + call.timeout().toNanos();
+    int storeErrors = 0;
     for (int attempt = 1; ; attempt++) {
       try (LeaderStream<DiffRequest, DiffPage> stream =
           new LeaderStream<>(engine, call, MetadataServiceGrpc.getDiffMethod())) {
@@ -51,8 +52,9 @@ final class DiffCall {
           stream.open(request, PREFETCH, remaining);
           return follow(stream, differences);
         } catch (MetadataException e) {
+          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
           // What was told already would be told again.
-          boolean again = stream.failed(e, attempt) && !begun;
+          boolean again = stream.failed(e, storeErrors) && !begun;
           long pause = backoff.backoff(attempt, 1);
           if (!again || System.nanoTime() + pause - end >= 0) {
             throw begun ? brokeOff(e) : e;

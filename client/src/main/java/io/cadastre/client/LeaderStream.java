@@ -77,10 +77,10 @@ class LeaderStream<Q, T> implements AutoCloseable {
   /**
    * Gives the broken stream up.
    *
-   * @param attempts so far, the failed one included
+   * @param storeErrors so far, this error included; see {@link RetryPolicy#countStoreError}
    * @return whether the request may be sent again
    */
-  final boolean failed(MetadataException error, int attempts) {
+  final boolean failed(MetadataException error, int storeErrors) {
     close();
     boolean ofReplica = source != null && source.term() == 0;
     RetryAdvice.Retry retry = (ofReplica ? CallErrors.ofReplica(error) : error).advice().retry();
@@ -93,7 +93,8 @@ class LeaderStream<Q, T> implements AutoCloseable {
             && error.advice().outcome() != RetryAdvice.Outcome.UNKNOWN;
     return settings.retries()
         && repeatable
-        && RetryPolicy.allows(engine.settings().retry(), retry, attempts, settings.pin() != null);
+        && RetryPolicy.allows(
+            engine.settings().retry(), retry, storeErrors, settings.pin() != null);
   }
 
   @Override

@@ -85,6 +85,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
 
   private Page fetch() {
     long end = System.nanoTime() + call.timeout().toNanos();
+    int storeErrors = 0;
     for (int attempt = 1; ; attempt++) {
       Duration remaining = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
       try {
@@ -93,7 +94,8 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
         }
         return page(stream.take(remaining));
       } catch (MetadataException e) {
-        boolean again = stream.failed(e, attempt) || continuesOnNewerView(e);
+        storeErrors = RetryPolicy.countStoreError(storeErrors, e);
+        boolean again = stream.failed(e, storeErrors) || continuesOnNewerView(e);
         long pause = backoff.backoff(attempt, 1);
         if (!again || System.nanoTime() + pause - end >= 0) {
           throw e;

@@ -79,6 +79,7 @@ final class LoadMetadataCall {
 
   private LoadMetadataProgress send(Consumer<LoadMetadataProgress> progress) {
     long end = System.nanoTime() + call.timeout().toNanos();
+    int storeErrors = 0;
     for (int attempt = 1; ; attempt++) {
       try (LeaderStream<LoadMetadataRequest, LoadMetadataProgress> stream =
           new LeaderStream<>(engine, call, MetadataServiceGrpc.getLoadMetadataMethod())) {
@@ -87,7 +88,8 @@ final class LoadMetadataCall {
           stream.open(request, PREFETCH, remaining);
           return follow(stream, progress);
         } catch (MetadataException e) {
-          boolean again = stream.failed(e, attempt) && !begun;
+          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
+          boolean again = stream.failed(e, storeErrors) && !begun;
           long pause = backoff.backoff(attempt, 1);
           if (!again || System.nanoTime() + pause - end >= 0) {
             throw e;

@@ -63,6 +63,7 @@ final class PendingCall<T> {
   int waits;
 
   int attempts;
+  int storeErrors;
   MetadataException lastError;
   boolean done;
 
@@ -75,7 +76,7 @@ final class PendingCall<T> {
 
   RetryPolicy.State state() {
     return new RetryPolicy.State(
-        attempts, settings.retries(), settings.pin() != null, maybeExecuted);
+        attempts, storeErrors, settings.retries(), settings.pin() != null, maybeExecuted);
   }
 
   /** The attempt ended without an answer. */
@@ -94,6 +95,7 @@ final class PendingCall<T> {
   /** A master has reported that the change is running. If it has advanced, the timeout restarts. */
   void running(String id, long nowNanos) {
     attempts = 0;
+    storeErrors = 0;
     if (!id.equals(progressId)) {
       progressId = id;
       deadlineNanos = nowNanos + settings.timeout().toNanos();

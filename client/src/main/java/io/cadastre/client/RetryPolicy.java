@@ -36,11 +36,13 @@ final class RetryPolicy {
    * A call as this policy sees it.
    *
    * @param attempts how often it was sent, the failed attempt included
+   * @param storeErrors see {@link #countStoreError}
    * @param retries whether it may be repeated
    * @param pinned whether it may go to one master only
    * @param maybeExecuted whether it is a mutation that an earlier attempt may have carried out
    */
-  record State(int attempts, boolean retries, boolean pinned, boolean maybeExecuted) {}
+  record State(
+      int attempts, int storeErrors, boolean retries, boolean pinned, boolean maybeExecuted) {}
 
   private final RetrySettings settings;
   private final DoubleSupplier dice;
@@ -56,7 +58,7 @@ final class RetryPolicy {
   /** After an error that a master answered. */
   Decision afterError(State call, MetadataException error) {
     RetryAdvice.Retry retry = error.advice().retry();
-    if (!call.retries() || !allows(settings, retry, call.attempts(), call.pinned())) {
+    if (!call.retries() || !allows(settings, retry, call.storeErrors(), call.pinned())) {
       return new Decision.Fail(verdict(call, error));
     }
     return retry == RetryAdvice.Retry.ELSEWHERE
@@ -65,18 +67,26 @@ final class RetryPolicy {
   }
 
   /**
+   * Adds this error to the count if it is a store's. Other errors do not count, so that a failover
+   * does not use up the attempts for the store.
+   */
+  static int countStoreError(int storeErrors, MetadataException error) {
+    return error.advice().retry() == RetryAdvice.Retry.LIMITED ? storeErrors + 1 : storeErrors;
+  }
+
+  /**
    * Whether this advice allows another attempt.
    *
-   * @param attempts so far, the failed one included
+   * @param storeErrors so far, the last error included
    * @param pinned whether the request may go to one master only
    */
   static boolean allows(
-      RetrySettings settings, RetryAdvice.Retry retry, int attempts, boolean pinned) {
+      RetrySettings settings, RetryAdvice.Retry retry, int storeErrors, boolean pinned) {
     return switch (retry) {
       case NEVER -> false;
       case ELSEWHERE -> !pinned;
       case LATER -> true;
-      case LIMITED -> attempts < settings.storeAttempts();
+      case LIMITED -> storeErrors < settings.storeAttempts();
     };
   }
 

@@ -6,7 +6,7 @@ package io.cadastre.client;
  * @param enabled false: one attempt is one call (for test harnesses)
  * @param initialBackoffMillis the pause after the first BUSY and the like; doubles each time
  * @param maxBackoffMillis the longest pause
- * @param storeAttempts attempts after which an error of the under storage is given to the caller
+ * @param storeAttempts a call fails once this many of its attempts have ended with a store error
  * @param waiting what happens while no master leads
  */
 public record RetrySettings(

@@ -308,6 +308,23 @@ final class FailoverTest {
   }
 
   @Test
+  void aFailoverDoesNotUseUpTheAttemptsForTheStore() {
+    FakeMaster one = leader("m1", 1);
+    AtomicInteger attempts = new AtomicInteger();
+    one.handler =
+        call ->
+            switch (attempts.incrementAndGet()) {
+              case 1, 2 -> one.error(call, ErrorCode.OUTCOME_UNKNOWN);
+              case 3, 4 -> one.error(call, ErrorCode.STORE_UNAVAILABLE);
+              default -> one.ok(call);
+            };
+
+    client(Clients.of(one)).createFile("/a");
+
+    assertThat(attempts).hasValue(5);
+  }
+
+  @Test
   void theIdOfACallThatWasNotCarriedOutDoesNotAge() {
     FakeMaster one = leader("m1", 1);
     one.handler = call -> one.received.size() < 3 ? one.error(call, ErrorCode.BUSY) : one.ok(call);

@@ -275,8 +275,9 @@ final class ListStreamTest {
     AtomicInteger requests = new AtomicInteger();
     one.lister =
         (request, out) -> {
-          requests.incrementAndGet();
-          MetadataException error = new MetadataException(ErrorCode.STORE_UNAVAILABLE, "down");
+          ErrorCode code =
+              requests.incrementAndGet() <= 2 ? ErrorCode.BUSY : ErrorCode.STORE_UNAVAILABLE;
+          MetadataException error = new MetadataException(code, "down");
           out.onNext(ListPage.newBuilder().setError(ErrorInfos.toProto(error)).build());
           out.onCompleted();
         };
@@ -284,7 +285,7 @@ final class ListStreamTest {
         ListStream pages = client.list("/d", ListOptions.DEFAULT)) {
       assertThat(Clients.failureOf(pages::next).code()).isEqualTo(ErrorCode.STORE_UNAVAILABLE);
     }
-    assertThat(requests).hasValue(RetrySettings.DEFAULT.storeAttempts());
+    assertThat(requests).hasValue(2 + RetrySettings.DEFAULT.storeAttempts());
   }
 
   @Test

@@ -10,7 +10,7 @@ final class RetryPolicyTest {
   private final RetryPolicy policy = new RetryPolicy(RetrySettings.DEFAULT, () -> 1.0);
 
   private static RetryPolicy.State attempt(int attempts) {
-    return new RetryPolicy.State(attempts, true, false, false);
+    return new RetryPolicy.State(attempts, attempts, true, false, false);
   }
 
   private RetryPolicy.Decision after(RetryPolicy.State state, ErrorCode code) {
@@ -57,8 +57,8 @@ final class RetryPolicyTest {
 
   @Test
   void withoutRetriesOrPinnedTheErrorIsGivenAsItIs() {
-    RetryPolicy.State once = new RetryPolicy.State(1, false, false, false);
-    RetryPolicy.State pinned = new RetryPolicy.State(1, true, true, false);
+    RetryPolicy.State once = new RetryPolicy.State(1, 0, false, false, false);
+    RetryPolicy.State pinned = new RetryPolicy.State(1, 0, true, true, false);
 
     assertThat(failed(after(once, ErrorCode.BUSY))).isEqualTo(ErrorCode.BUSY);
     assertThat(failed(after(pinned, ErrorCode.NOT_LEADER))).isEqualTo(ErrorCode.NOT_LEADER);
@@ -67,8 +67,8 @@ final class RetryPolicyTest {
 
   @Test
   void anErrorThatSaysNothingOfAnEarlierAttemptLeavesItUnknown() {
-    RetryPolicy.State maybe = new RetryPolicy.State(2, true, false, true);
-    RetryPolicy.State maybeOnce = new RetryPolicy.State(2, false, false, true);
+    RetryPolicy.State maybe = new RetryPolicy.State(2, 0, true, false, true);
+    RetryPolicy.State maybeOnce = new RetryPolicy.State(2, 0, false, false, true);
 
     assertThat(failed(after(maybe, ErrorCode.OPERATION_ID_EXPIRED)))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
@@ -84,7 +84,7 @@ final class RetryPolicyTest {
   void aBrokenStreamEndsACallOnlyWithoutRetriesOrAtAClosedDoor() {
     MetadataException broken = new MetadataException(ErrorCode.UNAVAILABLE, "x");
     MetadataException stranger = new MetadataException(ErrorCode.UNSUPPORTED, "no such service");
-    RetryPolicy.State sentOnce = new RetryPolicy.State(1, false, false, true);
+    RetryPolicy.State sentOnce = new RetryPolicy.State(1, 0, false, false, true);
 
     assertThat(policy.afterBreak(attempt(1), broken))
         .isEqualTo(new RetryPolicy.Decision.Elsewhere(0));

@@ -378,14 +378,14 @@ public final class SyncService {
     boolean invalidOnly = need.scope() == StoreNeed.Scope.INVALID;
     SyncContext context = runs.context(leadership, progress, How.accessing(refresh, deadlineNanos));
     boolean eachListed =
-        depth == SyncDepth.ALL ? isEachListed(leadership, path, refresh, options) : !invalidOnly;
+        depth == SyncDepth.ALL ? isEachListed(leadership, path, options) : !invalidOnly;
     FreshDirectories fresh =
         eachListed
             ? FreshDirectories.NONE
             : new FreshDirectories(
                 need.scope() == StoreNeed.Scope.ALL,
                 invalidOnly,
-                directory -> fresh(leadership, mount, directory, refresh, options),
+                directory -> fresh(leadership, mount, directory, options),
                 directory ->
                     invalidOnly && depth == SyncDepth.ALL
                         ? freshBelow(leadership, mount, directory, options)
@@ -394,9 +394,8 @@ public final class SyncService {
   }
 
   /** Whether a recursive run lists every directory, however recently it was compared. */
-  private boolean isEachListed(
-      Leadership leadership, NamespacePath path, boolean refresh, SyncOptions options) {
-    if (!refresh && options.getLoadType() == LoadType.ALWAYS) {
+  private boolean isEachListed(Leadership leadership, NamespacePath path, SyncOptions options) {
+    if (options.getLoadType() == LoadType.ALWAYS) {
       return true;
     }
     try (AppliedView view = leadership.view()) {
@@ -408,11 +407,7 @@ public final class SyncService {
    * When a directory inside a recursive run was compared, if recently enough by its own interval.
    */
   private Freshness.Covering fresh(
-      Leadership leadership,
-      MountResolution mount,
-      NamespacePath directory,
-      boolean refresh,
-      SyncOptions options) {
+      Leadership leadership, MountResolution mount, NamespacePath directory, SyncOptions options) {
     try (AppliedView view = leadership.view()) {
       long interval = rules.interval(view, directory, options);
       // It may have become a file while it waited for its turn.
@@ -420,7 +415,7 @@ public final class SyncService {
       if (target.isEmpty() || interval == 0) {
         return Freshness.NEVER;
       }
-      if (!refresh && rules.loadType(view, directory, options) == LoadType.ALWAYS) {
+      if (rules.loadType(view, directory, options) == LoadType.ALWAYS) {
         return Freshness.NEVER;
       }
       long now = leadership.clock().millis();

@@ -29,9 +29,12 @@ final class Effects {
     // A known file has no entries, so a mark of the file itself covers every read of it.
     Inode known = namespace.find(read.path());
     SyncModel.Depth covered = known != null && !known.directory ? SyncModel.Depth.SELF : depth;
-    if (read.freshness() == Freshness.NOW) {
+    boolean due = marks.isDue(namespace, read.path(), covered);
+    boolean listsAll =
+        read.freshness() == Freshness.LOAD_MISSING && covered != SyncModel.Depth.SELF;
+    if (read.freshness() == Freshness.NOW || (due && listsAll)) {
       SyncModel.compare(namespace, read.path(), depth, SyncModel.Scope.ALL);
-    } else if (marks.isDue(namespace, read.path(), covered)) {
+    } else if (due) {
       compare(namespace, read.path(), depth, marks);
     } else if (loads(read.freshness(), believed)
         && !(self && namespace.find(read.path()) != null)) {

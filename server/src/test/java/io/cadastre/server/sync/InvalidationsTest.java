@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Where the store may differ from what is known, just that is asked for, whatever the interval, and
@@ -160,6 +164,51 @@ class InvalidationsTest {
   private void invalidSubtree(String directory) {
     long id = sync.stat(directory).getId();
     journal(index -> Records.mark(PutSyncMark.Depth.SUBTREE, id, 0, index));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/", "/m", "/m/z", "/m/z/new"})
+  void anInvalidEntryStandsForAllBelowItAfterItWasListed(String top) {
+    sync.store.write("z/new/deep/file", 1);
+    invalidEntry("/m/z", "new");
+    assertThat(sync.names("/m/z/new")).containsExactly("deep");
+
+    assertThat(listAll(top)).contains("/m/z/new/deep/file");
+    assertThat(asked(() -> listAll(top))).isEmpty();
+  }
+
+  @Test
+  void soDoesOneAtWhichADirectoryHasReplacedAFile() {
+    sync.store.remove("z/file");
+    sync.store.write("z/file/deep/file", 1);
+    invalidEntry("/m/z", "file");
+    assertThat(sync.names("/m/z/file")).containsExactly("deep");
+
+    assertThat(listAll("/m")).contains("/m/z/file/deep/file");
+  }
+
+  @Test
+  void aRecursiveReadThatIsRetriedAfterAStoreErrorFindsAllBelowAnInvalidEntry() {
+    sync.store.write("z/new/deep/file", 1);
+    invalidEntry("/m/z", "new");
+    sync.store.faults().on(StoreOperation.LIST).at("z/new/deep").times(1).fail(Kind.UNAVAILABLE);
+
+    assertThat(listAll("/m")).contains("/m/z/new/deep/file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anInvalidEntryDoesNotKeepLoadTypeAlwaysFromLoadingOthers(boolean recursive) {
+    sync.store.write("z/unannounced", 1);
+    invalidEntry("/m/z", "file");
+    ListOptions always =
+        ListOptions.DEFAULT
+            .withRecursive(recursive)
+            .withRead(ReadOptions.DEFAULT.withLoadType(LoadType.ALWAYS));
+
+    try (ListStream pages = sync.client.list("/m/z", always)) {
+      assertThat(pages.next().entries()).hasSize(2);
+    }
   }
 
   @Test

@@ -83,6 +83,12 @@ public record StaleEntries(
     return since == null || isCompared(name, KeyLayout.idOf(since)) ? 0 : KeyLayout.idOf(since);
   }
 
+  /** As {@link #since}, but also if the entry may be one of very many that were merged. */
+  public long sinceOrMerged(String name) {
+    long merged = state.entriesIndex();
+    return Math.max(since(name), isCompared(name, merged) ? 0 : merged);
+  }
+
   /** Since when the last of them may differ; 0 if there are none. */
   long newest() {
     long[] newest = new long[1];

@@ -97,13 +97,16 @@ public final class StoreNeeds {
       String condition = InactiveMounts.condition(mount.mount());
       return new StoreNeed(false, false, StoreNeed.Scope.INVALID, true, condition, state);
     }
+    // ALWAYS lists every directory anyway, so it cannot leave out what is not invalid.
+    boolean listsAll = type == LoadType.ALWAYS && depth != SyncDepth.SELF;
     return needed.isEmpty() || asked
         ? new StoreNeed(false, false, StoreNeed.Scope.INVALID, loaded, stale(mount), state)
         : new StoreNeed(
             true,
             needed.get(),
             StoreNeed.Scope.of(
-                SyncRules.isOld(read.interval(), covering, nowMillis), covering.invalid()),
+                listsAll || SyncRules.isOld(read.interval(), covering, nowMillis),
+                covering.invalid()),
             loaded,
             "",
             state);

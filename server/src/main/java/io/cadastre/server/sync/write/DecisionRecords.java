@@ -7,9 +7,12 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -18,6 +21,7 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Makes the journal's records of decisions, and counts them once they are applied. Used by one
@@ -86,7 +90,7 @@ final class DecisionRecords {
     long directoryId = pending.directoryId();
     made.count(decision);
     if (decision instanceof SyncDecision.Create create) {
-      return List.of(create(pending, create.status()));
+      return create(pending, create.status());
     }
     if (decision instanceof SyncDecision.Update update) {
       InodeBody body =
@@ -103,7 +107,7 @@ final class DecisionRecords {
             ? Records.detach(directoryId, decision.name(), InodeRow.id(row), 0)
             : Records.delete(directoryId, decision.name(), InodeRow.id(row), 0);
     if (decision instanceof SyncDecision.Replace replace) {
-      return List.of(removal, create(pending, replace.status()));
+      return Stream.concat(Stream.of(removal), create(pending, replace.status()).stream()).toList();
     }
     return List.of(removal);
   }
@@ -117,31 +121,59 @@ final class DecisionRecords {
     if (creates.isEmpty()) {
       return List.of();
     }
-    List<JournalRecord> single = new ArrayList<>();
+    List<JournalRecord> records = new ArrayList<>();
     List<byte[]> names = new ArrayList<>(creates.size());
     List<byte[]> rows = new ArrayList<>(creates.size());
     for (SyncWriter.Pending pending : creates) {
       UfsStatus status = ((SyncDecision.Create) pending.decision()).status();
       made.count(pending.decision());
       if (formatLevel < FormatVersion.CREATE_INODES) {
-        single.add(create(pending, status));
+        records.addAll(create(pending, status));
       } else {
+        byte[] row = row(pending, status);
         names.add(status.name().getBytes(StandardCharsets.UTF_8));
-        rows.add(row(pending, status));
+        rows.add(row);
+        records.addAll(inheritedInvalidation(pending, row));
       }
     }
-    return mended(
-        names.isEmpty()
-            ? single
-            : List.of(Records.create(creates.get(0).directoryId(), names, rows, 0)));
+    if (!names.isEmpty()) {
+      records.add(0, Records.create(creates.get(0).directoryId(), names, rows, 0));
+    }
+    return mended(records);
   }
 
   static Decider.Holds holds(SyncWriter.Pending pending) {
     return Decider.Holds.of(pending.directory().store());
   }
 
-  private JournalRecord create(SyncWriter.Pending pending, UfsStatus status) {
-    return Records.create(pending.directoryId(), status.name(), row(pending, status), 0);
+  private List<JournalRecord> create(SyncWriter.Pending pending, UfsStatus status) {
+    byte[] row = row(pending, status);
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(Records.create(pending.directoryId(), status.name(), row, 0));
+    records.addAll(inheritedInvalidation(pending, row));
+    return records;
+  }
+
+  /**
+   * The invalidation of an unknown name stands for everything below it, so a directory that is
+   * created there inherits it. Otherwise an ancestor's older ALL mark would cover the directory as
+   * soon as it is listed, and recursive reads would skip its subdirectories. The index stays the
+   * same, so a recursive run that is under way clears the invalidation.
+   */
+  private List<JournalRecord> inheritedInvalidation(SyncWriter.Pending pending, byte[] row) {
+    if (!InodeRow.isDirectory(row)) {
+      return List.of();
+    }
+    try (AppliedView view = context.leadership().view()) {
+      long parentId = pending.directoryId();
+      DirectoryState parent = context.resolver().facts().state(view, parentId);
+      long since =
+          new StaleEntries(view, context.marks(), parentId, parent)
+              .sinceOrMerged(pending.decision().name());
+      return since == 0
+          ? List.of()
+          : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
+    }
   }
 
   private byte[] row(SyncWriter.Pending pending, UfsStatus status) {

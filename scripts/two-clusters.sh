@@ -14,10 +14,11 @@ stop_neighbours() {
 }
 trap 'stop_neighbours; clean' EXIT
 
+A_OPTIONS=() # of the first cluster
 # shellcheck disable=SC2120
 start_both() { # options of the second cluster...
   say "Starting two clusters"
-  cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/a" --base-port "$PORT" >/dev/null
+  cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/a" --base-port "$PORT" "${A_OPTIONS[@]}" >/dev/null
   cadastre local start --masters "${MASTERS:-1}" --dir "$WORK/b" --base-port $((PORT + 20)) "$@" >/dev/null
 }
 # Once both have mounted what they share.

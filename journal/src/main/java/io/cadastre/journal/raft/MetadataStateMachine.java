@@ -291,11 +291,6 @@ final class MetadataStateMachine extends BaseStateMachine {
   }
 
   @Override
-  public void notifyServerShutdown(RaftProtos.RoleInfoProto role, boolean allServers) {
-    shutDown("Raft shut itself down after a pause of more than a minute");
-  }
-
-  @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RaftProtos.RoleInfoProto role, TermIndex firstInLog) {
     // Never by Raft: it would close the store under its readers. Told that there is no snapshot,
@@ -321,14 +316,11 @@ final class MetadataStateMachine extends BaseStateMachine {
   public void close() {
     getLifeCycle().checkStateAndClose(() -> LOG.debug("The state machine is closed"));
     // The others told it when it stood for election. It may never have seen the list without it.
-    shutDown(
-        "Raft has shut down on this master, most likely because the master was removed from the"
-            + " cluster");
-  }
-
-  private void shutDown(String text) {
     if (!closing) {
-      fatal.halt(text, null);
+      fatal.halt(
+          "Raft has shut down on this master, most likely because the master was removed from the"
+              + " cluster",
+          null);
     }
   }
 }

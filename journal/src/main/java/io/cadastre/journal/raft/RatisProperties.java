@@ -39,6 +39,8 @@ final class RatisProperties {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         p, millis(3 * settings.electionTimeoutMax().toMillis()));
     RaftServerConfigKeys.Rpc.setSlownessTimeout(p, TimeDuration.valueOf(60, TimeUnit.SECONDS));
+    // By default Ratis shuts down after a pause of one minute. The lease makes any pause safe.
+    RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
 
     // How long a new voter may be silent before the change that takes it in fails. The default, a
     // few election timeouts, is over before a busy machine has made its first connection.

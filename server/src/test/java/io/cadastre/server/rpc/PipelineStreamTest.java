@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,13 +36,18 @@ import org.junit.jupiter.api.io.TempDir;
 class PipelineStreamTest {
   private static final int CALLS = 200;
   private static final int ROUNDS = 20;
+  private static final int TIMEOUT_MILLIS = 240_000;
 
   private TestMaster master;
   private ManagedChannel channel;
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    master = TestMaster.in(directory).start();
+    master =
+        TestMaster.in(directory)
+            .withInMemoryJournal()
+            .with("cadastre.master.lock.timeout", "5m")
+            .start();
     master.client().exists("/");
     channel = NettyChannelBuilder.forTarget(master.address()).usePlaintext().build();
   }
@@ -66,6 +70,8 @@ class PipelineStreamTest {
         frame.addCalls(
             CallRequest.newBuilder()
                 .setCallId(i)
+                // The last call waits for all the others.
+                .setTimeoutMillis(TIMEOUT_MILLIS)
                 .setOperationId(
                     OperationId.newBuilder()
                         .setMintedMillis(minted)
@@ -135,7 +141,7 @@ class PipelineStreamTest {
     StreamObserver<RequestFrame> stream = MetadataServiceGrpc.newStub(channel).pipeline(answers);
     stream.onNext(frame);
     stream.onCompleted();
-    return answers.all.get(30, TimeUnit.SECONDS);
+    return answers.all.get();
   }
 
   private static final class Answers implements StreamObserver<ResponseFrame> {

@@ -33,7 +33,14 @@ class SimulationTest {
    */
   private static final Map<PlantedBug, Integer> FIRST_SEEDS =
       Map.of(
-          PlantedBug.STALE_CACHE_ENTRY, 33, PlantedBug.NO_LEASE, 8, PlantedBug.NO_COMMIT_CAP, 60);
+          PlantedBug.STALE_CACHE_ENTRY,
+          33,
+          PlantedBug.NO_LEASE,
+          8,
+          PlantedBug.STALE_FRESHNESS,
+          3,
+          PlantedBug.NO_COMMIT_CAP,
+          82);
 
   private static final Path HISTORIES = Path.of("target", "simulation");
 

@@ -8,6 +8,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.SyncRow;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -39,9 +40,7 @@ final class SyncMarks {
   }
 
   void apply(PutSyncMark mark) {
-    boolean fine =
-        mark.getDepth() == PutSyncMark.Depth.ENTRY || mark.getDepth() == PutSyncMark.Depth.SUBTREE;
-    if (fine && state.formatLevel < FormatVersion.ENTRY_INVALIDATIONS) {
+    if (state.formatLevel < requiredLevel(mark.getDepth())) {
       throw new ApplyException(
           "An invalidation requires a later format level than the cluster has");
     }
@@ -54,13 +53,23 @@ final class SyncMarks {
         }
       }
       case ENTRY -> invalidEntry(mark);
+      case PATH -> invalidPath(mark);
+      case INHERIT -> inherit(mark);
       case CHILDREN, ALL, INVALIDATED, SUBTREE -> directory(mark);
       default -> throw new ApplyException("A sync mark has an unknown depth");
     }
   }
 
+  private static int requiredLevel(PutSyncMark.Depth depth) {
+    return switch (depth) {
+      case ENTRY, SUBTREE -> FormatVersion.ENTRY_INVALIDATIONS;
+      case PATH, INHERIT -> FormatVersion.NAME_INVALIDATIONS;
+      default -> 0;
+    };
+  }
+
   private void self(PutSyncMark mark) {
-    byte[] key = KeyLayout.child(mark.getParentId(), mark.getName().toByteArray());
+    byte[] key = entryKey(mark);
     byte[] row = batch.get(Family.CHILDREN, key);
     if (row != null && InodeRow.id(row) == mark.getId()) {
       byte[] marked = row.clone();
@@ -87,11 +96,39 @@ final class SyncMarks {
         state.invalidatedIndex = Math.max(state.invalidatedIndex, index);
         put(id, row.withInvalidation(index));
       }
-      default -> {
-        put(id, row.withInvalidation(index));
-        noteAbove(id, index);
-      }
+      default -> invalidSubtree(id, index);
     }
+  }
+
+  private void invalidSubtree(long id, long index) {
+    put(id, row(id).withInvalidation(index));
+    noteAbove(id, index);
+  }
+
+  private void invalidPath(PutSyncMark mark) {
+    directoryAt(mark)
+        .ifPresentOrElse(id -> invalidSubtree(id, mark.getStateIndex()), () -> invalidEntry(mark));
+  }
+
+  private void inherit(PutSyncMark mark) {
+    SyncRow parent = row(mark.getParentId());
+    byte[] stale = parent.names() == 0 ? null : batch.get(Family.STALE, entryKey(mark));
+    long since = Math.max(parent.entriesIndex(), stale == null ? 0 : KeyLayout.idOf(stale));
+    long compared = parent.childrenMillis() > SyncRow.LOADED_MILLIS ? parent.childrenIndex() : 0;
+    if (since > compared) {
+      directoryAt(mark).ifPresent(id -> invalidSubtree(id, since));
+    }
+  }
+
+  private OptionalLong directoryAt(PutSyncMark mark) {
+    byte[] row = batch.get(Family.CHILDREN, entryKey(mark));
+    return row != null && InodeRow.isDirectory(row) && isThere(InodeRow.id(row))
+        ? OptionalLong.of(InodeRow.id(row))
+        : OptionalLong.empty();
+  }
+
+  private static byte[] entryKey(PutSyncMark mark) {
+    return KeyLayout.child(mark.getParentId(), mark.getName().toByteArray());
   }
 
   /** Who has compared all entries of a directory has compared those that might differ. */
@@ -114,7 +151,7 @@ final class SyncMarks {
     }
     long index = mark.getStateIndex();
     SyncRow row = row(parent);
-    byte[] key = KeyLayout.child(parent, mark.getName().toByteArray());
+    byte[] key = entryKey(mark);
     byte[] known = batch.get(Family.STALE, key);
     if (known == null && row.names() == MAX_NAMES) {
       put(parent, withoutNames(parent, row.withAllNames(index)));
@@ -132,7 +169,7 @@ final class SyncMarks {
 
   private void comparedName(PutSyncMark mark) {
     long parent = mark.getParentId();
-    byte[] key = KeyLayout.child(parent, mark.getName().toByteArray());
+    byte[] key = entryKey(mark);
     byte[] since = batch.get(Family.STALE, key);
     if (since != null && KeyLayout.idOf(since) <= mark.getStateIndex()) {
       SyncRow row = row(parent);

@@ -13,7 +13,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 5;
+  public static final int LEVEL = 6;
 
   /** The level from which on many inodes of a directory are created by one record. */
   public static final int CREATE_INODES = 2;
@@ -65,6 +65,9 @@ public final class FormatVersion {
 
   /** From this level on, a task may be the restore of a subtree. */
   public static final int RESTORE_TASKS = 5;
+
+  /** From this level on, apply decides whether an invalidation of a name extends to a subtree. */
+  public static final int NAME_INVALIDATIONS = 6;
 
   private FormatVersion() {}
 }

@@ -259,6 +259,16 @@ public final class Records {
     return name(PutSyncMark.Depth.ENTRY, parentId, name, stateIndex);
   }
 
+  /** Invalidates the subtree if the name is a directory at apply time, and otherwise the entry. */
+  public static JournalRecord invalidPath(long parentId, byte[] name, long stateIndex) {
+    return name(PutSyncMark.Depth.PATH, parentId, name, stateIndex);
+  }
+
+  /** Extends the invalidation of an entry, if it has one at apply time, to its new directory. */
+  public static JournalRecord inheritInvalidation(long parentId, byte[] name) {
+    return name(PutSyncMark.Depth.INHERIT, parentId, name, 0);
+  }
+
   /** That a name was compared with the store, which was asked after this index. */
   public static JournalRecord comparedEntry(long parentId, byte[] name, long stateIndex) {
     return name(PutSyncMark.Depth.SELF, parentId, name, stateIndex);

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +145,40 @@ class SyncMarksTest {
     assertThat(stale(LOW)).isEmpty();
     assertThat(row(LOW).names()).isZero();
     assertThat(row(LOW).entriesIndex()).isEqualTo(12);
+  }
+
+  @Test
+  void aNewDirectoryInheritsTheInvalidationOfItsEntryUnlessThatWasCompared() throws Exception {
+    apply(Records.invalidEntry(LOW, name("6"), 10), Records.invalidEntry(LOW, name("7"), 20));
+    apply(Records.mark(Depth.CHILDREN, LOW, 99, 15));
+
+    for (long id : List.of(6L, 7L, 8L)) {
+      apply(create(LOW, id), Records.inheritInvalidation(LOW, name(Long.toString(id))));
+    }
+
+    assertThat(row(6)).isEqualTo(SyncRow.NONE);
+    assertThat(row(7)).isEqualTo(SyncRow.NONE.withInvalidation(20).withBelow(20));
+    assertThat(row(8)).isEqualTo(SyncRow.NONE);
+  }
+
+  @Test
+  void aNewDirectoryInheritsMergedInvalidations() throws Exception {
+    apply(
+        IntStream.rangeClosed(0, SyncMarks.MAX_NAMES)
+            .mapToObj(i -> Records.invalidEntry(LOW, name("n" + i), 10))
+            .toArray(JournalRecord[]::new));
+
+    apply(create(LOW, 6), Records.inheritInvalidation(LOW, name("6")));
+
+    assertThat(row(6).invalidatedIndex()).isEqualTo(10);
+  }
+
+  @Test
+  void aPathIsInvalidatedAsASubtreeIfItIsADirectoryAndOtherwiseAsAnEntry() throws Exception {
+    apply(Records.invalidPath(MIDDLE, name("4"), 10), Records.invalidPath(MIDDLE, name("x"), 11));
+
+    assertThat(row(LOW).invalidatedIndex()).isEqualTo(10);
+    assertThat(stale(MIDDLE)).containsExactly("x@11");
   }
 
   @Test

@@ -74,7 +74,7 @@ class GoldenFormatTest {
   /** All that were landed: each level, and what came to it later. */
   static Stream<String> formats() {
     return Stream.of(
-        "1", "2", "3", "4", "4-entries", "4-changes", "4-peers", "4-events", "4-tokens", "5");
+        "1", "2", "3", "4", "4-entries", "4-changes", "4-peers", "4-events", "4-tokens", "5", "6");
   }
 
   private static int level(String format) {
@@ -300,7 +300,24 @@ class GoldenFormatTest {
             // Of an intent that is not open: without effect.
             .addRecords(Records.of(update.setSequence(2).build()))
             .build());
+    history.add(nameInvalidations());
     return history;
+  }
+
+  private static PlannedOperation nameInvalidations() {
+    long root = InodeRow.ROOT_ID;
+    byte[] early = "invalid-before".getBytes(StandardCharsets.UTF_8);
+    byte[] late = "invalid-after".getBytes(StandardCharsets.UTF_8);
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.invalidPath(root, early, 200))
+        .addRecords(
+            Records.create(root, "invalid-before", RandomJournal.row(90_000, true, 1, "o"), 0))
+        .addRecords(Records.inheritInvalidation(root, early))
+        .addRecords(
+            Records.create(root, "invalid-after", RandomJournal.row(90_001, true, 1, "o"), 0))
+        .addRecords(Records.inheritInvalidation(root, late))
+        .addRecords(Records.invalidPath(root, late, 201))
+        .build();
   }
 
   @ParameterizedTest

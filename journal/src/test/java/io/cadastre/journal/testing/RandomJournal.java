@@ -502,6 +502,11 @@ public final class RandomJournal {
                   ? any(List.of(NAMES))
                   : any(List.copyOf(parent.children.keySet())))
               .getBytes(StandardCharsets.UTF_8);
+      if (formatLevel >= FormatVersion.NAME_INVALIDATIONS && at % 3 == 0) {
+        return dice == 5
+            ? Records.invalidPath(parent.id, name, at)
+            : Records.inheritInvalidation(parent.id, name);
+      }
       return dice == 5
           ? Records.invalidEntry(parent.id, name, at)
           : Records.comparedEntry(parent.id, name, at);

@@ -181,6 +181,10 @@ public final class Invalidations {
       byte[] name = path.component(i).getBytes(StandardCharsets.UTF_8);
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
       if (row == null || !InodeRow.isDirectory(row)) {
+        if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
+          // The caller holds no lock, so a sync may create a directory there first.
+          return Records.invalidPath(directoryId, name, next(view));
+        }
         return isFine(view)
             ? Records.invalidEntry(directoryId, name, next(view))
             : subtree(view, directoryId);

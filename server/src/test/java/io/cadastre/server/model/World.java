@@ -34,8 +34,10 @@ import java.util.function.Function;
  * of a run share. Used by the run's thread.
  */
 final class World implements AutoCloseable {
-  /** These runs begin at the previous format level, and each restart upgrades a master. */
+  /** These runs begin at the last release's format level, and each restart upgrades a master. */
   static final int UPGRADE_EVERY_SEEDS = 4;
+
+  private static final int RELEASED_LEVEL = 4;
 
   /** Longer than any call waits. */
   static final long PATIENCE_NANOS = SimulatedCluster.TIMEOUT.toNanos() + SECONDS.toNanos(30);
@@ -93,7 +95,12 @@ final class World implements AutoCloseable {
     this.upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
     this.cluster =
         new SimulatedCluster(
-            scheduler, network, directory, bug, settings, FormatVersion.LEVEL - (upgrades ? 1 : 0));
+            scheduler,
+            network,
+            directory,
+            bug,
+            settings,
+            upgrades ? RELEASED_LEVEL : FormatVersion.LEVEL);
     this.client =
         cluster.client(ReadFrom.values()[scheduler.random().nextInt(ReadFrom.values().length)]);
     Machine elsewhere = scheduler.addMachine("observers", 1, 0);

@@ -166,10 +166,14 @@ final class DecisionRecords {
     }
     try (AppliedView view = context.leadership().view()) {
       long parentId = pending.directoryId();
+      String name = pending.decision().name();
+      if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
+        return List.of(
+            Records.inheritInvalidation(parentId, name.getBytes(StandardCharsets.UTF_8)));
+      }
+      // Below that level, an event that is applied between this view and the create is missed.
       DirectoryState parent = context.resolver().facts().state(view, parentId);
-      long since =
-          new StaleEntries(view, context.marks(), parentId, parent)
-              .sinceOrMerged(pending.decision().name());
+      long since = new StaleEntries(view, context.marks(), parentId, parent).sinceOrMerged(name);
       return since == 0
           ? List.of()
           : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));

@@ -36,11 +36,11 @@ class SimulationTest {
           PlantedBug.STALE_CACHE_ENTRY,
           33,
           PlantedBug.NO_LEASE,
-          8,
+          16,
           PlantedBug.STALE_FRESHNESS,
           3,
           PlantedBug.NO_COMMIT_CAP,
-          82);
+          114);
 
   private static final Path HISTORIES = Path.of("target", "simulation");
 

@@ -10,8 +10,8 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -19,13 +19,10 @@ import java.util.stream.IntStream;
 final class AdminCalls {
   private final CallEngine engine;
   private final CallSettings settings;
-  private final RetryPolicy backoff;
 
   AdminCalls(CallEngine engine, CallSettings settings) {
     this.engine = engine;
     this.settings = settings;
-    this.backoff =
-        new RetryPolicy(engine.settings().retry(), () -> ThreadLocalRandom.current().nextDouble());
   }
 
   <Q, T> T at(MasterChannel master, MethodDescriptor<Q, T> method, Q request) {
@@ -45,27 +42,19 @@ final class AdminCalls {
       return answer;
     }
     long end = System.nanoTime() + settings.timeout().toNanos();
-    int storeErrors = 0;
-    for (int attempt = 1; ; attempt++) {
-      try (LeaderStream<Q, T> stream = new LeaderStream<>(engine, settings, method)) {
-        boolean answered = false;
-        try {
-          stream.open(request, 1, remaining(end));
-          T answer = stream.take(remaining(end)).orElseThrow(AdminCalls::noAnswer);
-          answered = true;
-          check.accept(answer);
-          return answer;
-        } catch (MetadataException e) {
-          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
-          long pause = backoff.backoff(attempt, 1);
-          // A leader that was asked, and could not, has tried for as long as it was given.
-          boolean told = answered && e.code() != ErrorCode.NOT_LEADER;
-          if (told || !stream.failed(e, storeErrors) || System.nanoTime() + pause - end >= 0) {
-            throw e;
-          }
-          LeaderStream.pause(pause);
-        }
-      }
+    AtomicBoolean answered = new AtomicBoolean();
+    try (LeaderStream<Q, T> stream = new LeaderStream<>(engine, settings, method)) {
+      return stream.withRetries(
+          remaining -> {
+            answered.set(false);
+            stream.open(request, 1, remaining);
+            T answer = stream.take(remaining(end)).orElseThrow(AdminCalls::noAnswer);
+            answered.set(true);
+            check.accept(answer);
+            return answer;
+          },
+          // A leader that answered with an error has already used the time that it was given.
+          (error, allowed) -> allowed && (!answered.get() || error.code() == ErrorCode.NOT_LEADER));
     }
   }
 

@@ -11,7 +11,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** One run of {@link MetadataClient#diff}. For one thread, which blocks. */
@@ -24,14 +23,11 @@ final class DiffCall {
   private final CallEngine engine;
   private final CallSettings call;
   private final DiffRequest request;
-  private final RetryPolicy backoff;
   private boolean begun;
 
   DiffCall(CallEngine engine, CallSettings call, String path, boolean recursive) {
     this.engine = engine;
     this.call = call;
-    this.backoff =
-        new RetryPolicy(engine.settings().retry(), () -> ThreadLocalRandom.current().nextDouble());
     this.request =
         DiffRequest.newBuilder()
             .setPath(path)
@@ -42,26 +38,17 @@ final class DiffCall {
   }
 
   LoadMetadataProgress run(Consumer<Difference> differences) {
-    long end = System.nanoTime() + call.timeout().toNanos();
-    int storeErrors = 0;
-    for (int attempt = 1; ; attempt++) {
-      try (LeaderStream<DiffRequest, DiffPage> stream =
-          new LeaderStream<>(engine, call, MetadataServiceGrpc.getDiffMethod())) {
-        try {
-          Duration remaining = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-          stream.open(request, PREFETCH, remaining);
-          return follow(stream, differences);
-        } catch (MetadataException e) {
-          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
-          // What was told already would be told again.
-          boolean again = stream.failed(e, storeErrors) && !begun;
-          long pause = backoff.backoff(attempt, 1);
-          if (!again || System.nanoTime() + pause - end >= 0) {
-            throw begun ? brokeOff(e) : e;
-          }
-          LeaderStream.pause(pause);
-        }
-      }
+    try (LeaderStream<DiffRequest, DiffPage> stream =
+        new LeaderStream<>(engine, call, MetadataServiceGrpc.getDiffMethod())) {
+      return stream.withRetries(
+          remaining -> {
+            stream.open(request, PREFETCH, remaining);
+            return follow(stream, differences);
+          },
+          // A second run would report its differences again.
+          (error, allowed) -> allowed && !begun);
+    } catch (MetadataException e) {
+      throw begun ? brokeOff(e) : e;
     }
   }
 

@@ -7,7 +7,10 @@ import io.cadastre.core.error.RetryAdvice;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * A server stream from whichever master leads: opened there, watched for silence, and told apart
@@ -75,12 +78,40 @@ class LeaderStream<Q, T> implements AutoCloseable {
   }
 
   /**
+   * Repeats an attempt until it succeeds or the call's timeout is over. A failure closes the
+   * stream.
+   *
+   * @param attempt receives the remaining time
+   * @param repeats decides after each failure, given the error and what the retry policy allows
+   */
+  final <R> R withRetries(
+      Function<Duration, R> attempt, BiPredicate<MetadataException, Boolean> repeats) {
+    long end = System.nanoTime() + settings.timeout().toNanos();
+    RetryPolicy backoff =
+        new RetryPolicy(engine.settings().retry(), () -> ThreadLocalRandom.current().nextDouble());
+    int storeErrors = 0;
+    for (int attempts = 1; ; attempts++) {
+      try {
+        return attempt.apply(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
+      } catch (MetadataException e) {
+        storeErrors = RetryPolicy.countStoreError(storeErrors, e);
+        boolean again = repeats.test(e, failed(e, storeErrors));
+        long pause = backoff.backoff(attempts, 1);
+        if (!again || System.nanoTime() + pause - end >= 0) {
+          throw e;
+        }
+        pause(pause);
+      }
+    }
+  }
+
+  /**
    * Gives the broken stream up.
    *
    * @param storeErrors so far, this error included; see {@link RetryPolicy#countStoreError}
    * @return whether the request may be sent again
    */
-  final boolean failed(MetadataException error, int storeErrors) {
+  private boolean failed(MetadataException error, int storeErrors) {
     close();
     boolean ofReplica = source != null && source.term() == 0;
     RetryAdvice.Retry retry = (ofReplica ? CallErrors.ofReplica(error) : error).advice().retry();

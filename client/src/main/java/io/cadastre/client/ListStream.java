@@ -7,11 +7,9 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The pages of a listing, in key order: {@link MetadataClient#list}. For one thread at a time.
@@ -27,7 +25,6 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   private final CallSettings call;
   private final String path;
   private final ListOptions options;
-  private final RetryPolicy backoff;
   private final ListingStream stream;
   private ByteString token;
   private long delivered;
@@ -40,8 +37,6 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
     this.path = path;
     this.options = options;
     this.token = options.resumeToken();
-    this.backoff =
-        new RetryPolicy(engine.settings().retry(), () -> ThreadLocalRandom.current().nextDouble());
     this.stream = new ListingStream(engine, call, token);
   }
 
@@ -84,25 +79,14 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   }
 
   private Page fetch() {
-    long end = System.nanoTime() + call.timeout().toNanos();
-    int storeErrors = 0;
-    for (int attempt = 1; ; attempt++) {
-      Duration remaining = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-      try {
-        if (!stream.isOpen()) {
-          stream.open(request(), engine.settings().listPrefetchPages(), remaining);
-        }
-        return page(stream.take(remaining));
-      } catch (MetadataException e) {
-        storeErrors = RetryPolicy.countStoreError(storeErrors, e);
-        boolean again = stream.failed(e, storeErrors) || continuesOnNewerView(e);
-        long pause = backoff.backoff(attempt, 1);
-        if (!again || System.nanoTime() + pause - end >= 0) {
-          throw e;
-        }
-        LeaderStream.pause(pause);
-      }
-    }
+    return stream.withRetries(
+        remaining -> {
+          if (!stream.isOpen()) {
+            stream.open(request(), engine.settings().listPrefetchPages(), remaining);
+          }
+          return page(stream.take(remaining));
+        },
+        (error, allowed) -> allowed || continuesOnNewerView(error));
   }
 
   /** A master also ends a stream in mid-course with VIEW_EXPIRED; a new request gets a new view. */

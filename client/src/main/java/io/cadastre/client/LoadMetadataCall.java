@@ -10,7 +10,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** One run of {@link MetadataClient#loadMetadata}. For one thread, which blocks. */
@@ -29,7 +28,6 @@ final class LoadMetadataCall {
   private final CallEngine engine;
   private final CallSettings call;
   private final LoadMetadataRequest request;
-  private final RetryPolicy backoff;
   private boolean begun;
   private long taskId;
 
@@ -42,8 +40,6 @@ final class LoadMetadataCall {
     this.client = client;
     this.engine = engine;
     this.call = call;
-    this.backoff =
-        new RetryPolicy(engine.settings().retry(), () -> ThreadLocalRandom.current().nextDouble());
     this.request =
         LoadMetadataRequest.newBuilder()
             .setPath(path)
@@ -78,25 +74,14 @@ final class LoadMetadataCall {
   }
 
   private LoadMetadataProgress send(Consumer<LoadMetadataProgress> progress) {
-    long end = System.nanoTime() + call.timeout().toNanos();
-    int storeErrors = 0;
-    for (int attempt = 1; ; attempt++) {
-      try (LeaderStream<LoadMetadataRequest, LoadMetadataProgress> stream =
-          new LeaderStream<>(engine, call, MetadataServiceGrpc.getLoadMetadataMethod())) {
-        try {
-          Duration remaining = Duration.ofNanos(Math.max(1, end - System.nanoTime()));
-          stream.open(request, PREFETCH, remaining);
-          return follow(stream, progress);
-        } catch (MetadataException e) {
-          storeErrors = RetryPolicy.countStoreError(storeErrors, e);
-          boolean again = stream.failed(e, storeErrors) && !begun;
-          long pause = backoff.backoff(attempt, 1);
-          if (!again || System.nanoTime() + pause - end >= 0) {
-            throw e;
-          }
-          LeaderStream.pause(pause);
-        }
-      }
+    try (LeaderStream<LoadMetadataRequest, LoadMetadataProgress> stream =
+        new LeaderStream<>(engine, call, MetadataServiceGrpc.getLoadMetadataMethod())) {
+      return stream.withRetries(
+          remaining -> {
+            stream.open(request, PREFETCH, remaining);
+            return follow(stream, progress);
+          },
+          (error, allowed) -> allowed && !begun);
     }
   }
 

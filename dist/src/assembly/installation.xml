@@ -38,6 +38,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>../ARCHITECTURE.md</source>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>

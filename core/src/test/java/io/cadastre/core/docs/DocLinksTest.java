@@ -62,6 +62,24 @@ class DocLinksTest {
   }
 
   @Test
+  void theManualLinksOnlyToFilesThatAreInTheTarball(@TempDir Path installation) throws IOException {
+    List<Path> shipped = new ArrayList<>();
+    for (Path file : files) {
+      if (name(file).startsWith("docs/") || name(file).equals("ARCHITECTURE.md")) {
+        Path copy = installation.resolve(name(file));
+        Files.createDirectories(copy.getParent());
+        shipped.add(Files.copy(file, copy));
+      }
+    }
+    DocLinks links = new DocLinks(installation);
+
+    assertThat(shipped.stream().filter(file -> file.toString().endsWith(".md")))
+        .isNotEmpty()
+        .flatMap(links::brokenLinks)
+        .isEmpty();
+  }
+
+  @Test
   void everyCitationLeadsToAPageAndAHeading() {
     DocLinks links = new DocLinks(ROOT);
     assertThat(files.stream().flatMap(file -> links.brokenCitations(file).stream())).isEmpty();

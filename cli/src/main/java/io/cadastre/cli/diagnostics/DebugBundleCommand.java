@@ -60,8 +60,7 @@ public final class DebugBundleCommand extends EachMasterCommand {
 
   @Option(
       names = "--audit",
-      description =
-          "Include the audit logs, which name every accessed path. Requires a super-user.")
+      description = "Include the audit logs, which name every accessed path. Requires a superuser.")
   private boolean audit;
 
   private final Instant start = Instant.now();

@@ -8,12 +8,12 @@ public enum Right {
   AUTHENTICATED("it requires an authenticated caller"),
   /** Each call says who calls, and permissions decide. */
   CALLER("it requires a user of this cluster"),
-  OPERATOR("it requires an operator (cadastre.security.operators) or a super-user"),
-  SUPERUSER("it requires a super-user (cadastre.security.superuser, .supergroup)"),
-  /** Masters of other clusters that share stores, and super-users. */
-  CLUSTER("it requires a master of this cluster or of a peer cluster, or a super-user"),
-  /** Masters of this cluster, and super-users. */
-  MASTER("it requires a master of this cluster or a super-user");
+  OPERATOR("it requires an operator (cadastre.security.operators) or a superuser"),
+  SUPERUSER("it requires a superuser (cadastre.security.superuser, .supergroup)"),
+  /** Masters of other clusters that share stores, and superusers. */
+  CLUSTER("it requires a master of this cluster or of a peer cluster, or a superuser"),
+  /** Masters of this cluster, and superusers. */
+  MASTER("it requires a master of this cluster or a superuser");
 
   private final String who;
 

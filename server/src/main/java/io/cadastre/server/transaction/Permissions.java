@@ -49,7 +49,7 @@ public final class Permissions {
   }
 
   /**
-   * Refuses a caller who is neither the owner nor a super-user.
+   * Refuses a caller who is neither the owner nor a superuser.
    *
    * @throws MetadataException PERMISSION_DENIED
    */
@@ -64,14 +64,14 @@ public final class Permissions {
   }
 
   /**
-   * Refuses everybody but a super-user.
+   * Refuses everybody but a superuser.
    *
    * @throws MetadataException PERMISSION_DENIED
    */
   public static void checkSuperuser(Caller caller, String what) {
     if (!caller.superuser()) {
       throw new MetadataException(
-              ErrorCode.PERMISSION_DENIED, "Permission denied: only a super-user may " + what)
+              ErrorCode.PERMISSION_DENIED, "Permission denied: only a superuser may " + what)
           .with("user", caller.user());
     }
   }

@@ -76,8 +76,8 @@ class SubtreePermissionsTest {
     bob.diff("/m/open", false, found::add);
     assertThat(found).anyMatch(difference -> difference.getPath().equals("/m/open/new"));
     assertDenied(() -> bob.diff("/m/half/closed", false, found::add), "/m/half/closed");
-    assertDenied(() -> bob.diff("/m/open", true, found::add), "only a super-user");
-    assertDenied(() -> bob.diff("/m/open/new", false, found::add), "only a super-user");
+    assertDenied(() -> bob.diff("/m/open", true, found::add), "only a superuser");
+    assertDenied(() -> bob.diff("/m/open/new", false, found::add), "only a superuser");
   }
 
   @Test
@@ -87,7 +87,7 @@ class SubtreePermissionsTest {
     assertThat(found).contains("create /m/open/new");
     assertDenied(() -> bob.loadMetadata("/m/half/closed", DRY, p -> {}), "/m/half/closed");
     assertDenied(
-        () -> bob.loadMetadata("/m/open", DRY.withRecursive(true), p -> {}), "only a super-user");
+        () -> bob.loadMetadata("/m/open", DRY.withRecursive(true), p -> {}), "only a superuser");
     // What it would change is not told by a load that does it.
     bob.loadMetadata("/m/open", LoadOptions.DEFAULT.withRecursive(true), p -> {});
   }

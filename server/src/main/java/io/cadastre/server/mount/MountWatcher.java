@@ -1,5 +1,7 @@
 package io.cadastre.server.mount;
 
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.journal.apply.AppliedChanges;
 import io.cadastre.journal.apply.AppliedListener;
@@ -61,7 +63,16 @@ public final class MountWatcher implements AppliedListener {
         closer.execute(() -> mounted.retain(mounts));
       }
     } catch (RuntimeException e) {
-      LOG.error("Cannot close the stores of removed mounts", e);
+      if (isShutdown(e)) {
+        LOG.debug("The shutdown in progress closes the stores", e);
+      } else {
+        LOG.error("Cannot close the stores of removed mounts", e);
+      }
     }
+  }
+
+  /** The journal closes before the timer stops. */
+  private static boolean isShutdown(RuntimeException failure) {
+    return failure instanceof MetadataException error && error.code() == ErrorCode.UNAVAILABLE;
   }
 }

@@ -42,7 +42,8 @@ has_tool() {
       "${CADASTRE_TEST_PYTHON:-python3}" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' \
         fsspec.tests.abstract pip pytest s3fs setuptools 2>/dev/null
       ;;
-    python3-*) python_with "${1#python3-}" ;;
+    python3-fsspec | python3-pytest) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
+    python3-yaml) python_with yaml ;;
     systemd) command -v systemd-analyze ;;
     util-linux) [ -x /usr/bin/setpriv ] || [ -x /bin/setpriv ] ;;
     *) command -v "$1" ;;

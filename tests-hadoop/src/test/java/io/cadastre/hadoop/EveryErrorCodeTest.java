@@ -229,6 +229,6 @@ class EveryErrorCodeTest {
         // Not installed: try the next one.
       }
     }
-    return Assumptions.abort("No Python with fsspec; on Debian: python3-fsspec");
+    return Assumptions.abort("Missing tool: a Python with fsspec");
   }
 }

@@ -61,7 +61,8 @@ class PythonTest {
   @Test
   void localFilesWorkWithTheFsspecOfDebian() throws Exception {
     assumeTrue(
-        has(DEBIAN_PYTHON, "fsspec pytest"), "Needs Debian's python3-fsspec and python3-pytest");
+        has(DEBIAN_PYTHON, "fsspec pytest"),
+        "Missing tool: Debian's python3-fsspec or python3-pytest");
     pytest(
         DEBIAN_PYTHON,
         "-m",
@@ -85,7 +86,8 @@ class PythonTest {
     String python = Optional.ofNullable(System.getenv("CADASTRE_TEST_PYTHON")).orElse("python3");
     assumeTrue(
         has(python, ALL_MODULES),
-        "Set CADASTRE_TEST_PYTHON to a Python that has these modules: " + ALL_MODULES);
+        "Missing tool: set CADASTRE_TEST_PYTHON to a Python that has these modules: "
+            + ALL_MODULES);
     return python;
   }
 

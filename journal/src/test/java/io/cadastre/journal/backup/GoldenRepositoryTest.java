@@ -105,7 +105,7 @@ class GoldenRepositoryTest {
   void theToolsOfTheSystemComputeTheStateHash(int layout) throws Exception {
     assumeTrue(
         Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
-        "jq and lz4 are installed");
+        "Missing tool: jq or lz4");
     Path root = RESOURCES.resolve("repository-" + layout);
     Backup backup = new Repository(new DirectoryFiles(root)).find("");
     String manual = Files.readString(Path.of("../docs/operating/backup.md"));

@@ -66,7 +66,7 @@ class JournalBackupTest {
   void theToolsOfTheSystemComputeTheStateHash() throws Exception {
     assumeTrue(
         Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
-        "jq and lz4 are installed");
+        "Missing tool: jq or lz4");
     JournalBackup.Made made = backup();
     Process shell =
         new ProcessBuilder(

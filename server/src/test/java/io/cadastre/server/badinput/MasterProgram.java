@@ -51,7 +51,7 @@ public final class MasterProgram {
     }
     assumeTrue(
         Stream.of("/usr/bin/setpriv", "/bin/setpriv").anyMatch(path -> Files.exists(Path.of(path))),
-        "tests run as root, and there is no setpriv to become somebody else");
+        "Missing tool: setpriv, to run as a user other than root");
     Trees.mode(work, "rwxrwxrwx");
     Path logs = Files.copy(Path.of("../conf/log4j2.xml"), work.resolve("log4j2.xml"));
     Trees.mode(logs, "rw-r--r--");

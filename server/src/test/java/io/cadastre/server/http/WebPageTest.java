@@ -152,8 +152,7 @@ class WebPageTest {
   @Test
   void showsWhoLeadsAndNamesAsTextAndSignsInOnEnter(@TempDir Path directory) throws Exception {
     Optional<Path> program = Chromium.program();
-    assumeTrue(
-        program.isPresent(), "chromium is not installed; on Debian: apt-get install chromium");
+    assumeTrue(program.isPresent(), "Missing tool: chromium");
     Map<String, String> http =
         Map.of("cadastre.master.http.enabled", "true", "cadastre.master.ufs.deadline", "10m");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, http)) {

@@ -59,7 +59,7 @@ class ChildProcessTest {
       assumeTrue(
           Stream.of("/usr/bin/setpriv", "/bin/setpriv")
               .anyMatch(path -> Files.exists(Path.of(path))),
-          "tests run as root, and there is no setpriv to become somebody else");
+          "Missing tool: setpriv, to run as a user other than root");
       command.addAll(
           List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
       Files.createDirectory(root.resolve("mine"));

@@ -28,7 +28,7 @@ class FileTimesTest {
     assertThat(new ProcessBuilder("touch", "-d", time, file.toString()).start().waitFor()).isZero();
     assumeTrue(
         Files.getLastModifiedTime(file).toInstant().equals(Instant.parse(time)),
-        "this file system can store the time");
+        "this file system cannot store the time");
     return FileAttributes.of(file).toStatus("f", "", "", "");
   }
 

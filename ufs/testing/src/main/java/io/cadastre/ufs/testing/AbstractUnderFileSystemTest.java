@@ -354,7 +354,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void aFlatListingIsTheTreeInTheOrderOfKeys() throws Exception {
-    assumeTrue(store.supportsFlatListing(), "the store lists flat");
+    assumeTrue(store.supportsFlatListing(), "the store has no flat listings");
     plant();
     assertSameAsTree("");
     assertSameAsTree("t");
@@ -364,7 +364,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void aFlatListingKeepsToItsRange() throws Exception {
-    assumeTrue(store.supportsFlatListing(), "the store lists flat");
+    assumeTrue(store.supportsFlatListing(), "the store has no flat listings");
     plant();
     List<String> all = keys("t", null, null);
     for (String from : List.of("", "a", "a-", "a-b", "a/", "a/c", "b", "zz", "\ud83d\ude00")) {
@@ -382,7 +382,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void rangesBetweenSplitPointsMakeTheWhole() throws Exception {
-    assumeTrue(store.supportsFlatListing(), "the store lists flat");
+    assumeTrue(store.supportsFlatListing(), "the store has no flat listings");
     directory("s");
     for (int i = 0; i < 2_500; i++) {
       writeOutside("s/part-" + String.format("%05d", i * 7), 0);
@@ -536,7 +536,7 @@ public abstract class AbstractUnderFileSystemTest {
   void deletingMayBeConditional() throws Exception {
     writeOutside("f", 1);
     String seen = present("f").fingerprint();
-    assumeFalse(seen.isEmpty(), "the store has fingerprints");
+    assumeFalse(seen.isEmpty(), "the store has no fingerprints");
     writeOutside("f", 2);
     assertFails(Kind.PRECONDITION, () -> store.delete("f", seen, soon()));
     store.delete("f", present("f").fingerprint(), soon());
@@ -661,7 +661,7 @@ public abstract class AbstractUnderFileSystemTest {
   void renamingMayBeConditional() throws Exception {
     writeOutside("f", 1);
     String seen = present("f").fingerprint();
-    assumeFalse(seen.isEmpty(), "the store has fingerprints");
+    assumeFalse(seen.isEmpty(), "the store has no fingerprints");
     writeOutside("f", 2);
     assertFails(Kind.PRECONDITION, () -> store.rename("f", "g", seen, soon()));
     assertThat(names("")).containsExactly("f");
@@ -727,7 +727,7 @@ public abstract class AbstractUnderFileSystemTest {
   void aFilesFingerprintFollowsItsChanges() throws Exception {
     writeOutside("f", 1);
     String first = present("f").fingerprint();
-    assumeFalse(first.isEmpty(), "the store has fingerprints");
+    assumeFalse(first.isEmpty(), "the store has no fingerprints");
     assertThat(present("f").fingerprint()).isEqualTo(first);
     assertThat(first).hasSizeLessThanOrEqualTo(256);
     writeOutside("f", 2);
@@ -767,7 +767,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void linksAreShownAndNotFollowed() throws Exception {
-    assumeTrue(store.supportsSymbolicLinks(), "the store has links");
+    assumeTrue(store.supportsSymbolicLinks(), "the store has no symbolic links");
     directory("d");
     file("d/f");
     linkOutside("to-d", "d");

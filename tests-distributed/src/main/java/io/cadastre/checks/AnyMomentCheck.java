@@ -6,6 +6,7 @@ import io.cadastre.bench.load.AsyncLoad;
 import io.cadastre.bench.load.LoadResult;
 import io.cadastre.bench.load.OperationSource;
 import io.cadastre.bench.load.Workspace;
+import io.cadastre.bench.proof.MemberBackups;
 import io.cadastre.bench.proof.Proof;
 import io.cadastre.bench.proof.Verdict;
 import io.cadastre.client.MetadataClient;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -45,6 +47,7 @@ import picocli.CommandLine.Command;
 @Command(name = "any-moment")
 public final class AnyMomentCheck extends Proof {
   private static final long TARGET_LOSS_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration HANG = Duration.ofMinutes(10);
   private static final int RENAMED_BEHIND = 4_000;
 
   private final Path place;
@@ -87,7 +90,16 @@ public final class AnyMomentCheck extends Proof {
   }
 
   private void awaitBackup(String clusterId) throws InterruptedException {
-    while (repository(clusterId).backups().stream().noneMatch(Backup::isWhole)) {
+    await("a backup", () -> repository(clusterId).backups().stream().anyMatch(Backup::isWhole));
+  }
+
+  private static void await(String what, BooleanSupplier isThere) throws InterruptedException {
+    long begin = System.nanoTime();
+    while (!isThere.getAsBoolean()) {
+      if (System.nanoTime() - begin > HANG.toNanos()) {
+        throw new IllegalStateException(
+            "Waited " + HANG.toMinutes() + " minutes for " + what + " in the repository");
+      }
       TimeUnit.MILLISECONDS.sleep(200);
     }
   }
@@ -182,9 +194,7 @@ public final class AnyMomentCheck extends Proof {
   }
 
   private void awaitArchived(String clusterId, long index) throws InterruptedException {
-    while (archivedIndex(clusterId) < index) {
-      TimeUnit.MILLISECONDS.sleep(200);
-    }
+    await("index " + index, () -> archivedIndex(clusterId) >= index);
   }
 
   private long archivedIndex(String clusterId) {
@@ -201,7 +211,6 @@ public final class AnyMomentCheck extends Proof {
       throws IOException, InterruptedException {
     for (int round = 0; round < (small() ? 1 : 10); round++) {
       deleteAndRestore(session.cluster(), "/round-" + round, verdict);
-      awaitBackup(clusterId(session.cluster()));
     }
   }
 
@@ -248,7 +257,10 @@ public final class AnyMomentCheck extends Proof {
           there,
           kept,
           acknowledged.size());
+      // A clone writes to its original's repository only after a manual backup.
+      MemberBackups.make(client.admin(), cluster.address("m1"), place);
     }
+    awaitBackup(clusterId(cluster));
   }
 
   /** Creates at least one directory. */

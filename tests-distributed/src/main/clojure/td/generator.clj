@@ -204,20 +204,24 @@
 
 (defn any "Operations of whichever of these generators has one." [& gens] (->Any (vec gens)))
 
-(defrecord Until [stop? gen]
+(defrecord Until [ends? ended? gen]
   Generator
   (op [_ test ctx]
-    (when-not stop?
+    (when-not ended?
       (when-let [[o gen' at] (op gen test ctx)]
-        [o (Until. stop? gen') at])))
+        [o (Until. ends? ended? gen') at])))
   (update [_ test ctx event]
-    (Until. (or stop? (and (= :nemesis (:thread event)) (= :info (:type event)) (= :stop-load (:f event))))
-            (update gen test ctx event))))
+    (Until. ends? (or ended? (ends? event)) (update gen test ctx event))))
 
 (defn until-stopped
   "Operations until the nemesis has done :stop-load, so that a load lasts as long as its faults."
   [gen]
-  (->Until false gen))
+  (->Until #(and (= :nemesis (:thread %)) (= :info (:type %)) (= :stop-load (:f %))) false gen))
+
+(defn until-unanswered
+  "Operations until one of them gets no answer. If the cluster is down, each further one would also wait for its whole timeout."
+  [gen]
+  (->Until #(#{:DEADLINE_EXCEEDED :UNAVAILABLE} (first (:error %))) false gen))
 
 (defrecord Synchronize [gen]
   Generator
@@ -225,7 +229,8 @@
     (if (= (:free ctx) (:threads ctx))
       (op gen test ctx)
       [:pending (Synchronize. gen)]))
-  (update [_ test ctx event] (Synchronize. (update gen test ctx event))))
+  ;; These events belong to the previous phase.
+  (update [this _ _ _] this))
 
 (defn synchronize "Waits until every thread is idle, once." [gen] (->Synchronize gen))
 

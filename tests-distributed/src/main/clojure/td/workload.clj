@@ -303,4 +303,4 @@
    (gen/on-threads #{0} setup)
    (gen/any (gen/nemesis faults)
             (gen/until-stopped (gen/clients (if (and rate (not paced?)) (gen/stagger (/ 1.0 rate) load) load))))
-   (gen/on-threads #{0} final)))
+   (gen/on-threads #{0} (gen/until-unanswered final))))

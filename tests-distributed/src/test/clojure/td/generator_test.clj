@@ -58,6 +58,20 @@
     (is (< 500 (count history) 2000))
     (is (every? #(<= (:time %) (+ stop 1000000)) history))))
 
+(deftest final-reads-end-when-the-cluster-is-down
+  (let [ctx (gen/context 1 1)
+        after (fn [error]
+                (let [[o remaining] (gen/op (gen/until-unanswered [{:f :list} {:f :stat}]) {} ctx)]
+                  (:f (first (gen/op (gen/update remaining {} ctx (assoc o :type :fail :error error)) {} ctx)))))]
+    (is (= :stat (after [:NOT_FOUND "no such path"])))
+    (is (nil? (after [:UNAVAILABLE "no leader"])))
+    (is (nil? (after [:DEADLINE_EXCEEDED "no answer"])))))
+
+(deftest an-unanswered-call-of-the-load-does-not-skip-the-final-reads
+  (let [ctx (gen/context 1 1)
+        waiting (gen/synchronize (gen/until-unanswered [{:f :list}]))]
+    (is (= :list (:f (first (gen/op (gen/update waiting {} ctx {:thread 0 :type :fail :error [:UNAVAILABLE]}) {} ctx)))))))
+
 (deftest each-thread-has-its-own
   (let [history (simulate (gen/clients (gen/each-thread [{:f :a} {:f :b}])) :threads 3)]
     (is (= {0 [:a :b] 1 [:a :b] 2 [:a :b]}

@@ -20,6 +20,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,6 +114,9 @@ public abstract class AbstractSyncTriggersTest {
   private static final DeleteOptions RECURSIVE = DeleteOptions.DEFAULT.withRecursive(true);
 
   private StoreFixture store;
+  // Stands still, because a change that takes two seconds invalidates its paths.
+  private final ManualTimeSource time = new ManualTimeSource(System.currentTimeMillis());
+
   private TestMaster master;
   private MetadataClient client;
   private String top;
@@ -137,7 +141,7 @@ public abstract class AbstractSyncTriggersTest {
   @BeforeAll
   void start(@TempDir Path directory) {
     store = open(directory.resolve("store"));
-    master = TestMaster.in(directory.resolve("master")).start();
+    master = TestMaster.in(directory.resolve("master")).withClusterTime(time).start();
     client = master.client();
     client.mount(
         "/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(store.options()));
@@ -356,17 +360,14 @@ public abstract class AbstractSyncTriggersTest {
   }
 
   /** An interval that is over by now. */
-  private static ReadOptions expired() {
+  private ReadOptions expired() {
     letPass();
     return ReadOptions.DEFAULT.withSyncIntervalMillis(2);
   }
 
   /** More than 2 ms. */
-  private static void letPass() {
-    long begin = System.nanoTime();
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(1))
-        .until(() -> System.nanoTime() - begin > 5_000_000);
+  private void letPass() {
+    time.advance(Duration.ofMillis(5));
   }
 
   @Test
@@ -470,7 +471,12 @@ public abstract class AbstractSyncTriggersTest {
   @Test
   void aScheduleSeesAllThoughNobodyReads() {
     client.setPolicy(path, Map.of(SCHEDULE, "1s"));
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> known().equals(expected(NOW)));
+    Awaitility.await()
+        .until(
+            () -> {
+              time.advance(Duration.ofSeconds(1));
+              return known().equals(expected(NOW));
+            });
     client.unsetPolicy(path, List.of(SCHEDULE));
     isKnown(NOW);
   }

@@ -4,6 +4,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.ClientId;
@@ -23,6 +24,8 @@ final class Handover {
 
   /** Longer than Ratis' own request timeout between servers (3 s). */
   private static final long GRACE_MILLIS = 4_000;
+
+  private static final String TIMED_OUT = "TIMED_OUT";
 
   private final RaftServer server;
   private final RaftGroupId groupId;
@@ -94,15 +97,7 @@ final class Handover {
     lease.suspend(timeoutMillis + GRACE_MILLIS);
     boolean done = false;
     try {
-      RaftClientReply reply =
-          server.transferLeadership(
-              new TransferLeadershipRequest(
-                  clientId,
-                  selfId,
-                  groupId,
-                  callIds.incrementAndGet(),
-                  RaftPeerId.valueOf(target.raftId()),
-                  timeoutMillis));
+      RaftClientReply reply = requestTransfer(RaftPeerId.valueOf(target.raftId()), timeoutMillis);
       if (reply.getNotLeaderException() != null) {
         throw new MetadataException(ErrorCode.NOT_LEADER, "This master is not the leader");
       }
@@ -128,6 +123,24 @@ final class Handover {
     }
   }
 
+  /** Ratis never cancels a transfer's timer, which then fails whichever transfer is pending. */
+  private RaftClientReply requestTransfer(RaftPeerId target, long timeoutMillis)
+      throws IOException {
+    long begin = System.nanoTime();
+    long remaining = timeoutMillis;
+    RaftClientReply reply;
+    do {
+      reply =
+          server.transferLeadership(
+              new TransferLeadershipRequest(
+                  clientId, selfId, groupId, callIds.incrementAndGet(), target, remaining));
+      remaining = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+    } while (remaining > 0
+        && !reply.isSuccess()
+        && reply.getException().getMessage().contains(TIMED_OUT));
+    return reply;
+  }
+
   private static MetadataException failed(String reason, Throwable cause) {
     return new MetadataException(
         ErrorCode.UNAVAILABLE, "The leadership transfer failed: " + reason, cause);
@@ -135,7 +148,7 @@ final class Handover {
 
   /** Ratis reports why a transfer failed only in the text of its exception. */
   private static String explain(String ratisMessage, String node, long timeoutMillis) {
-    if (ratisMessage.contains("TIMED_OUT")) {
+    if (ratisMessage.contains(TIMED_OUT)) {
       return node
           + " did not become the leader within "
           + timeoutMillis

@@ -7,6 +7,7 @@ import io.cadastre.journal.raft.Journal.SubmitException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -19,6 +20,7 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -93,18 +95,29 @@ final class RaftRequests {
    * @throws MetadataException UNAVAILABLE if no snapshot was taken
    */
   void takeSnapshot() {
-    try {
-      RaftClientReply reply =
-          server.snapshotManagement(
-              SnapshotManagementRequest.newCreate(
-                  clientId, selfId, groupId, callIds.incrementAndGet(), ADMIN_TIMEOUT_MILLIS, 1));
-      if (!reply.isSuccess()) {
-        throw new MetadataException(
-            ErrorCode.UNAVAILABLE, "No snapshot was taken: " + reply.getException().getMessage());
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ADMIN_TIMEOUT_MILLIS);
+    while (true) {
+      try {
+        requestSnapshot();
+        return;
+      } catch (IOException e) {
+        // Ratis never cancels a request's timer, which then fails whichever request is pending.
+        boolean earlierTimer = e instanceof TimeoutIOException && System.nanoTime() - end < 0;
+        if (!earlierTimer) {
+          throw new MetadataException(
+              ErrorCode.UNAVAILABLE, "No snapshot was taken: " + e.getMessage(), e);
+        }
       }
-    } catch (IOException e) {
-      throw new MetadataException(
-          ErrorCode.UNAVAILABLE, "No snapshot was taken: " + e.getMessage(), e);
+    }
+  }
+
+  private void requestSnapshot() throws IOException {
+    RaftClientReply reply =
+        server.snapshotManagement(
+            SnapshotManagementRequest.newCreate(
+                clientId, selfId, groupId, callIds.incrementAndGet(), ADMIN_TIMEOUT_MILLIS, 1));
+    if (!reply.isSuccess()) {
+      throw reply.getException();
     }
   }
 }

@@ -9,7 +9,6 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
@@ -99,24 +98,6 @@ class MemberBehindTheLogTest {
     return away;
   }
 
-  private static void assertEqualStates(MasterCluster cluster) {
-    await()
-        .atMost(MasterCluster.PATIENCE)
-        .until(
-            () ->
-                applied(cluster.master(0)) > 0
-                    && applied(cluster.master(0)) == applied(cluster.master(1))
-                    && applied(cluster.master(1)) == applied(cluster.master(2)));
-    StateHash hash = hash(cluster, 0);
-    assertThat(hash(cluster, 1)).isEqualTo(hash);
-    assertThat(hash(cluster, 2)).isEqualTo(hash);
-    assertThat(cluster.halted()).isEmpty();
-  }
-
-  private static StateHash hash(MasterCluster cluster, int member) {
-    return cluster.master(member).look(StateHash::of).orElseThrow();
-  }
-
   @Test
   void itFetchesACheckpointOpensAgainAndCatchesUp() throws Exception {
     try (MasterCluster cluster = cluster();
@@ -132,7 +113,7 @@ class MemberBehindTheLogTest {
       write(client, 20);
       await().atMost(MasterCluster.PATIENCE).until(() -> state(back).equals("serving"));
       write(client, 5);
-      assertEqualStates(cluster);
+      cluster.assertEqualStates();
       await().atMost(MasterCluster.PATIENCE).until(() -> back.health().ready());
     }
   }
@@ -164,7 +145,7 @@ class MemberBehindTheLogTest {
       write(client, 5);
       cluster.startAll();
       write(client, 5);
-      assertEqualStates(cluster);
+      cluster.assertEqualStates();
     }
   }
 }

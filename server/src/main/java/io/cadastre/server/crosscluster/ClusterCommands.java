@@ -2,6 +2,7 @@ package io.cadastre.server.crosscluster;
 
 import io.cadastre.core.api.proto.AwaitCluster;
 import io.cadastre.core.api.proto.AwaitResult;
+import io.cadastre.core.api.proto.ClusterEntry;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.ClusterStanding;
 import io.cadastre.core.api.proto.ExchangeRequest;
@@ -69,10 +70,7 @@ public final class ClusterCommands {
     Leadership leadership = null;
     try {
       leadership = leaderships.get();
-      ClusterRegistry registry = ClusterRegistryUpdater.registry(leadership);
-      if (registry.own().isPresent()) {
-        ClusterRegistryUpdater.append(leadership, registry.merge(request.getClustersList()));
-      }
+      registryUpdater.merge(leadership, request.getClustersList());
     } catch (MetadataException e) {
       if (leadership != null) {
         throw e;
@@ -168,28 +166,33 @@ public final class ClusterCommands {
     }
     ClusterRegistry registry = ClusterRegistryUpdater.registry(leadership);
     requireFree(registry, name);
-    List<JournalRecord> records = new ArrayList<>();
-    if (join.getAddressesCount() > 0) {
-      ExchangeResult heard = firstAnswer(registry.ownId(), join.getAddressesList());
-      List<Peer> theirs =
-          heard.getClustersList().stream()
-              .map(entry -> Peer.newBuilder().setEntry(ClusterRegistry.toRow(entry)).build())
-              .toList();
-      requireFree(new ClusterRegistry(registry.ownId(), theirs), name);
-      records.addAll(registry.merge(heard.getClustersList()));
-    }
+    List<ClusterEntry> received =
+        join.getAddressesCount() > 0
+            ? firstAnswer(registry.ownId(), join.getAddressesList()).getClustersList()
+            : List.of();
+    List<Peer> theirs =
+        received.stream()
+            .map(entry -> Peer.newBuilder().setEntry(ClusterRegistry.toRow(entry)).build())
+            .toList();
+    requireFree(new ClusterRegistry(registry.ownId(), theirs), name);
+    registryUpdater.update(leadership, current -> joined(leadership, current, name, received));
+    return toldNow(leadership);
+  }
+
+  private List<JournalRecord> joined(
+      Leadership leadership, ClusterRegistry registry, String name, List<ClusterEntry> received) {
+    List<JournalRecord> records = new ArrayList<>(registry.merge(received));
+    records.removeIf(record -> record.getPutPeer().getClusterId().equals(registry.ownId()));
     PutPeer known =
         registry
             .entry(registry.ownId())
             .orElse(PutPeer.newBuilder().setClusterId(registry.ownId()).build());
     PutPeer entry = registryUpdater.ownEntry(leadership, known);
-    records.removeIf(record -> record.getPutPeer().getClusterId().equals(registry.ownId()));
-    // Newer than whatever the others may have kept of an earlier time.
-    long version = Math.max(entry.getVersion(), leadership.clock().millis());
+    // The time makes it newer than an entry that the peers may have kept from an earlier join.
+    long version = Math.max(entry.getVersion() + 1, leadership.clock().millis());
     records.add(
         Records.of(entry.toBuilder().setName(name).setLeft(false).setVersion(version).build()));
-    ClusterRegistryUpdater.append(leadership, records);
-    return toldNow(leadership);
+    return records;
   }
 
   private static void requireFree(ClusterRegistry registry, String name) {
@@ -257,25 +260,21 @@ public final class ClusterCommands {
   }
 
   private String leave(Leadership leadership) throws InterruptedException {
-    PutPeer own =
-        ClusterRegistryUpdater.registry(leadership)
-            .own()
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid(
-                        "cluster", "has not joined cross-cluster sync, so it cannot leave"));
-    PutPeer left =
-        own.toBuilder()
-            .setLeft(true)
-            .clearPlaces()
-            .clearAddresses()
-            .setVersion(own.getVersion() + 1)
-            .build();
-    ClusterRegistryUpdater.append(leadership, List.of(Records.of(left)));
+    String name = requireJoined(ClusterRegistryUpdater.registry(leadership)).getName();
+    registryUpdater.update(leadership, current -> left(requireJoined(current)));
     String missed = toldNow(leadership);
     return missed.isEmpty()
         ? ""
-        : missed + "; run `cadastre cross-cluster forget " + own.getName() + "` there";
+        : missed + "; run `cadastre cross-cluster forget " + name + "` there";
+  }
+
+  private static PutPeer requireJoined(ClusterRegistry registry) {
+    return registry
+        .own()
+        .orElseThrow(
+            () ->
+                MetadataException.invalid(
+                    "cluster", "has not joined cross-cluster sync, so it cannot leave"));
   }
 
   private String forget(Leadership leadership, String name) throws InterruptedException {
@@ -288,15 +287,19 @@ public final class ClusterCommands {
           "cluster",
           peer.getName() + " is connected; run `cadastre cross-cluster leave` there instead");
     }
-    PutPeer left =
-        peer.toBuilder()
-            .setLeft(true)
-            .clearPlaces()
-            .clearAddresses()
-            .setVersion(peer.getVersion() + 1)
-            .build();
-    ClusterRegistryUpdater.append(leadership, List.of(Records.of(left)));
+    registryUpdater.update(leadership, current -> left(current.named(name)));
     return toldNow(leadership);
+  }
+
+  private static List<JournalRecord> left(PutPeer entry) {
+    return List.of(
+        Records.of(
+            entry.toBuilder()
+                .setLeft(true)
+                .clearPlaces()
+                .clearAddresses()
+                .setVersion(entry.getVersion() + 1)
+                .build()));
   }
 
   private String resyncCluster(Leadership leadership, String name) throws InterruptedException {

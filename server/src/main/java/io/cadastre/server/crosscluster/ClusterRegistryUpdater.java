@@ -21,6 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ public final class ClusterRegistryUpdater implements LeaderTask {
   private final ClusterCalls calls;
   private final Supplier<Membership> members;
   private final Map<String, Told> told = new HashMap<>();
+  private final Lock updating = new ReentrantLock();
 
   /**
    * The entries last sent to a cluster (none after a failure), and when to send again even if
@@ -58,20 +62,43 @@ public final class ClusterRegistryUpdater implements LeaderTask {
 
   @Override
   public long runOnce(Leadership leadership) throws InterruptedException {
+    update(leadership, current -> refreshOwnEntry(leadership, current));
     ClusterRegistry registry = registry(leadership);
-    Optional<PutPeer> own = registry.own();
-    if (own.isEmpty()) {
+    if (registry.own().isEmpty()) {
       return PERIOD_MILLIS;
-    }
-    PutPeer now = ownEntry(leadership, own.get());
-    if (!now.equals(own.get())) {
-      append(leadership, List.of(Records.of(now)));
-      registry = registry(leadership);
     }
     for (Peer peer : registry.others()) {
       exchangeIfDue(leadership, registry, peer.getEntry());
     }
     return PERIOD_MILLIS;
+  }
+
+  private List<JournalRecord> refreshOwnEntry(Leadership leadership, ClusterRegistry registry) {
+    Optional<PutPeer> known = registry.own();
+    Optional<PutPeer> refreshed = known.map(entry -> ownEntry(leadership, entry));
+    return refreshed.equals(known) ? List.of() : List.of(Records.of(refreshed.orElseThrow()));
+  }
+
+  /**
+   * Journals the records that {@code plan} derives from the current registry. Updates run one at a
+   * time: the higher version of an entry wins, so one that was planned from an outdated registry
+   * would be ignored, or would undo a newer one.
+   *
+   * @param plan must not call another cluster, which may be calling this one
+   */
+  void update(Leadership leadership, Function<ClusterRegistry, List<JournalRecord>> plan)
+      throws InterruptedException {
+    updating.lockInterruptibly();
+    try {
+      append(leadership, plan.apply(registry(leadership)));
+    } finally {
+      updating.unlock();
+    }
+  }
+
+  /** Adopts the entries that a peer cluster has sent, unless this cluster has not joined. */
+  void merge(Leadership leadership, List<ClusterEntry> received) throws InterruptedException {
+    update(leadership, current -> current.own().isPresent() ? current.merge(received) : List.of());
   }
 
   static ClusterRegistry registry(Leadership leadership) {
@@ -119,8 +146,7 @@ public final class ClusterRegistryUpdater implements LeaderTask {
       return;
     }
     try {
-      ExchangeResult heard = tell(registry, peer);
-      append(leadership, registry.merge(heard.getClustersList()));
+      merge(leadership, tell(registry, peer).getClustersList());
       told.put(peer.getClusterId(), new Told(entries, System.nanoTime() + AGAIN_NANOS));
     } catch (MetadataException e) {
       LOG.debug(

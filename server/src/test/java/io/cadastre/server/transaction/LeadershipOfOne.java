@@ -1,6 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.journal.apply.ApplyEngine;
 import java.nio.file.Path;
 
 /** A leadership with a real log and real rows, for tests of what a leader does by itself. */
@@ -23,6 +24,10 @@ public final class LeadershipOfOne implements AutoCloseable {
 
   public Leadership leadership() {
     return leader.leadership;
+  }
+
+  public ApplyEngine engine() {
+    return leader.journal.engine();
   }
 
   @Override

@@ -53,7 +53,7 @@ final class LoneLeader implements AutoCloseable {
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final PathResolver resolver = new PathResolver(new DirectoryCache(0));
   private final RocksInodeStore store;
-  private final RaftJournal journal;
+  final RaftJournal journal;
 
   /**
    * @param stores what carries changes through to stores

@@ -17,10 +17,14 @@ import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +54,26 @@ public final class BehindTheLogCheck extends Proof {
   private static final int CALLERS = 16;
   private static final int BATCH = 100;
   private static final String DAMAGED = "is damaged; fetching it again";
+  private static final String FETCHING = "Fetching checkpoint ";
+
+  /** A fetched file in which the check has flipped a bit, and its content after that. */
+  private record Flip(Path file, byte[] content) {
+    boolean isOnDisk() throws IOException {
+      try {
+        return Arrays.equals(Files.readAllBytes(file), content);
+      } catch (NoSuchFileException e) {
+        return false;
+      }
+    }
+  }
+
+  /** What the restarted follower did with a damaged file. */
+  private enum Outcome {
+    REPORTED,
+    /** It deleted the file unread, because it now fetches a newer checkpoint. */
+    OBSOLETE,
+    MISSED
+  }
 
   @Option(names = "--seed", description = "Of the moments of the kills. Default: a new one.")
   private long seed = System.nanoTime() % 1_000_000;
@@ -228,7 +252,7 @@ public final class BehindTheLogCheck extends Proof {
    */
   private void breakTransfers(int kills, long changes) throws IOException, InterruptedException {
     Random random = new Random(seed);
-    int flipped = 0;
+    List<Outcome> flips = new ArrayList<>();
     int lenders = 0;
     // So slowly that it is seldom done before the next kill.
     cluster.configure(away, Map.of("cadastre.master.snapshot.transfer.rate", "1MB"));
@@ -247,11 +271,15 @@ public final class BehindTheLogCheck extends Proof {
         lenders++;
       } else {
         cluster.kill(away);
-        flipped += flipByte(random) ? 1 : 0;
+        Optional<Flip> flip = flipByte(random);
         if (kill == kills - 1) {
           cluster.configure(away, Map.of());
         }
-        cluster.start(away);
+        if (flip.isPresent()) {
+          flips.add(restartWith(flip.get()));
+        } else {
+          cluster.start(away);
+        }
       }
     }
     awaitServing();
@@ -259,7 +287,43 @@ public final class BehindTheLogCheck extends Proof {
         "killed the receiver %d times and the lender %d times; seed %d",
         kills - lenders, lenders, seed);
     long found = cluster.logged(away, DAMAGED);
-    verdict.claim(flipped > 0 && found == flipped, "flipped %d bytes, found %d", flipped, found);
+    int obsolete = Collections.frequency(flips, Outcome.OBSOLETE);
+    verdict.claim(
+        found > 0 && found + obsolete == flips.size() && !flips.contains(Outcome.MISSED),
+        "flipped %d bytes, found %d; %d were in files that a newer checkpoint did not need",
+        flips.size(),
+        found,
+        obsolete);
+  }
+
+  /** Starts the follower, and waits until it has examined the files that it already has. */
+  private Outcome restartWith(Flip flip) throws IOException, InterruptedException {
+    List<String> before = checkpointIds();
+    String report = flip.file().getFileName() + " " + DAMAGED;
+    long reports = cluster.logged(away, report);
+    cluster.start(away);
+    long end = System.nanoTime() + STALL.toNanos();
+    while (checkpointIds().size() == before.size()) {
+      if (System.nanoTime() - end >= 0) {
+        throw new IllegalStateException(away + " does not resume its download");
+      }
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    }
+    if (flip.isOnDisk()) {
+      return Outcome.MISSED;
+    }
+    if (cluster.logged(away, report) > reports) {
+      return Outcome.REPORTED;
+    }
+    boolean same = checkpointIds().get(before.size()).equals(before.get(before.size() - 1));
+    return same ? Outcome.MISSED : Outcome.OBSOLETE;
+  }
+
+  /** The checkpoint of each download that the follower has begun or resumed. */
+  private List<String> checkpointIds() throws IOException {
+    return cluster.logLines(away, FETCHING).stream()
+        .map(line -> line.substring(line.indexOf(FETCHING), line.indexOf(" at index ")))
+        .toList();
   }
 
   /** What the follower reports of itself, if it answers. */
@@ -302,10 +366,10 @@ public final class BehindTheLogCheck extends Proof {
   }
 
   /** In the largest file that has come whole; these are named by their hash. */
-  private boolean flipByte(Random random) throws IOException {
+  private Optional<Flip> flipByte(Random random) throws IOException {
     Path parts = cluster.storage(away).resolve("incoming").resolve("parts");
     if (!Files.isDirectory(parts)) {
-      return false;
+      return Optional.empty();
     }
     List<Path> files;
     try (Stream<Path> all = Files.list(parts)) {
@@ -322,12 +386,12 @@ public final class BehindTheLogCheck extends Proof {
       }
     }
     if (largest == null) {
-      return false;
+      return Optional.empty();
     }
     byte[] content = Files.readAllBytes(largest);
     content[random.nextInt(content.length)] ^= 1;
     Files.write(largest, content);
-    return true;
+    return Optional.of(new Flip(largest, content));
   }
 
   private static String sha256(byte[] content) {

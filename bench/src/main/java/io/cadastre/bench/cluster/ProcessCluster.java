@@ -244,8 +244,13 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** How often a master has said this in its log, in all its lives. */
   public long logged(String name, String text) throws IOException {
+    return logLines(name, text).size();
+  }
+
+  /** The lines of a master's log that contain this text, including those before its restarts. */
+  public List<String> logLines(String name, String text) throws IOException {
     try (Stream<String> lines = Files.lines(home(name).resolve("logs").resolve(name + ".log"))) {
-      return lines.filter(line -> line.contains(text)).count();
+      return lines.filter(line -> line.contains(text)).toList();
     }
   }
 

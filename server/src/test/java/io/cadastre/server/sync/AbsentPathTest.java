@@ -106,8 +106,10 @@ class AbsentPathTest {
   @Test
   void withoutTheCacheTheyAskTenThousandTimes() {
     sync.with("cadastre.master.metadata.sync.absent.cache.max.entries", "0");
+    sync.master.withHttp();
     start();
     assertThat(lookupsOfTenThousandStats()).isEqualTo(10_000);
+    assertThat(metric("evictions_total")).as("entries that it has held").isZero();
   }
 
   @Test

@@ -48,6 +48,7 @@ public final class AbsentPathCache {
   }
 
   private final Cache<Key, Check> checks;
+  private final boolean enabled;
   private final DirectoryFacts facts;
   private final Counters counters;
 
@@ -58,6 +59,8 @@ public final class AbsentPathCache {
    * @param maxEntries most entries to hold; 0 switches the cache off
    */
   public AbsentPathCache(int maxEntries, DirectoryFacts facts, Counters counters) {
+    // A Caffeine cache of size 0 returns an entry until some thread has evicted it.
+    this.enabled = maxEntries > 0;
     this.facts = facts;
     this.counters = counters;
     // Evicts on the thread that inserts, so that the bound does not depend on another pool's load.
@@ -71,7 +74,9 @@ public final class AbsentPathCache {
 
   /** Notes that the store does not have what the namespace does not have either. */
   public void put(Resolution missing, Check check) {
-    checks.asMap().merge(Key.of(missing), check, Check::newer);
+    if (enabled) {
+      checks.asMap().merge(Key.of(missing), check, Check::newer);
+    }
   }
 
   /** Whether asking the store for this path is spared; counted as a hit or a miss. */

@@ -344,7 +344,7 @@ class BadStorageTest {
     System.arraycopy(firstEntry, 0, torn, end, firstEntry.length);
     Files.write(last.file(), torn);
     try (MasterProgram.Running running = program.start("--conf", configuration.toString())) {
-      await().atMost(Duration.ofSeconds(60)).until(() -> running.ended() || answers());
+      await().until(() -> running.ended() || answers());
       if (running.ended()) {
         running.end().refuses(1, "segment of the Raft log is damaged", live.toString());
       } else {
@@ -453,7 +453,7 @@ class BadStorageTest {
       };
       List<String> acknowledged = new ArrayList<>();
       try (MasterProgram.Running running = program.start(arguments)) {
-        await().atMost(Duration.ofSeconds(60)).until(this::answers);
+        await().until(this::answers);
         disk.fill();
         MetadataClient impatient = client.withTimeout(Duration.ofSeconds(5)).withRetries(false);
         for (int i = 0; i < 1_000 && !running.ended(); i++) {
@@ -470,7 +470,7 @@ class BadStorageTest {
       assertThat(acknowledged).hasSizeLessThan(1_000);
       disk.free();
       try (MasterProgram.Running again = program.start(arguments)) {
-        await().atMost(Duration.ofSeconds(60)).until(this::answers);
+        await().until(this::answers);
         assertThat(again.ended()).isFalse();
         for (String path : acknowledged) {
           assertThat(client.exists(path).value()).as(path).isTrue();

@@ -9,7 +9,6 @@ import io.cadastre.server.testing.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,7 +47,6 @@ class BadStoreTest {
     Trees.mode(file, "rw-r--r--");
     running = nobody.start("--conf", file.toString());
     await()
-        .atMost(Duration.ofSeconds(90))
         .until(
             () -> {
               try {

@@ -9,7 +9,6 @@ import io.cadastre.server.testing.TestMaster;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -85,7 +84,7 @@ class NoClusterTest {
       master.start().stop();
       Path file = master.writeConfiguration(directory.resolve("m1.properties"));
       try (MasterProgram.Running running = program.start("--conf", file.toString())) {
-        await().atMost(Duration.ofSeconds(60)).until(() -> running.said().endsWith("\n"));
+        await().until(() -> running.said().endsWith("\n"));
         new Shell(directory, master.address()).run("fs", "ls", "/").succeeds();
         Said said = running.stop();
         assertThat(said.out())

@@ -530,9 +530,7 @@ class SecureClusterTest {
       admin.createDirectory("/after");
       assertThat(cluster.term()).isGreaterThan(term);
       cluster.startAll();
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> admin.admin().checkState().getVerdict().equals("EQUAL"));
+      await().until(() -> admin.admin().checkState().getVerdict().equals("EQUAL"));
     }
   }
 }

@@ -109,9 +109,7 @@ class UnknownOutcomeTest {
     mount.client.createDirectory("/data/deadline/b");
 
     gate.release();
-    org.awaitility.Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> mount.exists("/data/deadline/a"));
+    org.awaitility.Awaitility.await().until(() -> mount.exists("/data/deadline/a"));
     mount.assertAgree();
   }
 

@@ -30,6 +30,7 @@
           <sourceDirectories><sourceDirectory>src/main/clojure</sourceDirectory></sourceDirectories>
           <testSourceDirectories><testSourceDirectory>src/test/clojure</testSourceDirectory></testSourceDirectories>
           <temporaryOutputDirectory>true</temporaryOutputDirectory>
+          <vmargs>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</vmargs>
         </configuration>
         <executions>
           <execution><id>compile</id><phase>compile</phase><goals><goal>compile</goal></goals></execution>

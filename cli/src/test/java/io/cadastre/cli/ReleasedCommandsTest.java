@@ -7,30 +7,50 @@ import io.cadastre.cli.tools.StorageTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Scripts that were written for version 0.1.0 find every command and option of it. */
+/** Every command and option of each release still exists, under all its names. */
 class ReleasedCommandsTest {
-  private static final Path RELEASED = Path.of("src/test/resources/commands-0.1.0.txt");
+  private static final Path RESOURCES = Path.of("src/test/resources");
+  private static final Set<String> CURRENT = new TreeSet<>();
 
-  @Test
-  void everyCommandAndOptionIsStillThere() throws IOException {
-    CommandLine root = CommandLines.create(CliEnvironment.ofProcess(), new StorageTools());
-    List<String> lines = Files.readAllLines(RELEASED);
-    assertThat(lines).hasSizeGreaterThan(140);
-    assertThat(lines).allMatch(line -> isThere(root, line.split(" ")));
+  @BeforeAll
+  static void describeAndStoreNewRelease() throws IOException {
+    describe("cadastre", CommandLines.create(CliEnvironment.ofProcess(), new StorageTools()));
+    String release = System.getProperty("cadastre.api.release");
+    if (release != null) {
+      Path file = RESOURCES.resolve("commands-" + release + ".txt");
+      Files.write(file, CURRENT, StandardOpenOption.CREATE_NEW);
+    }
   }
 
-  private static boolean isThere(CommandLine root, String[] words) {
-    CommandLine command = root;
-    for (int i = 1; i < words.length && command != null; i++) {
-      if (words[i].startsWith("-")) {
-        return command.getCommandSpec().findOption(words[i]) != null;
-      }
-      command = command.getSubcommands().get(words[i]);
+  private static void describe(String words, CommandLine command) {
+    CURRENT.add(words);
+    command.getCommandSpec().optionsMap().keySet().forEach(name -> CURRENT.add(words + " " + name));
+    command.getSubcommands().forEach((name, child) -> describe(words + " " + name, child));
+  }
+
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> files = Files.list(RESOURCES)) {
+      return files.filter(file -> file.getFileName().toString().startsWith("commands-")).toList();
     }
-    return command != null;
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void everyCommandAndOptionIsStillThere(Path release) throws IOException {
+    assertThat(Files.readAllLines(release))
+        .hasSizeGreaterThan(140)
+        .filteredOn(line -> !CURRENT.contains(line))
+        .as("commands and options of %s that no longer exist", release)
+        .isEmpty();
   }
 }

@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Configuration files of earlier releases still work. */
 class FormerNamesTest {
+  private static final Path FIRST_RELEASE = Path.of("src/test/resources/keys-0.1.0.txt");
   private static final String FORMER = "cadastre.master.store.threads";
   private static final String NAME = "cadastre.master.ufs.threads";
 
@@ -34,14 +42,42 @@ class FormerNamesTest {
 
   @Test
   void everyKeyOfTheFirstReleaseIsRead() throws IOException {
-    List<String> keys = Files.readAllLines(Path.of("src/test/resources/keys-0.1.0.txt"));
+    List<String> keys = Files.readAllLines(FIRST_RELEASE);
     assertThat(keys).hasSize(73).allMatch(key -> ConfigKeys.byName(key).isPresent());
   }
 
+  @BeforeAll
+  static void storeNewRelease() throws Exception {
+    String release = System.getProperty("cadastre.api.release");
+    if (release == null) {
+      return;
+    }
+    Set<String> lines = new TreeSet<>();
+    for (Field constant : ConfigKeys.class.getFields()) {
+      if (constant.get(null) instanceof ConfigKey<?> key) {
+        lines.add(constant.getName() + " " + key.name());
+      }
+    }
+    Files.write(
+        FIRST_RELEASE.resolveSibling("keys-" + release + ".txt"),
+        lines,
+        StandardOpenOption.CREATE_NEW);
+  }
+
+  static List<Path> laterReleases() throws IOException {
+    try (Stream<Path> files = Files.list(FIRST_RELEASE.getParent())) {
+      return files
+          .filter(file -> file.getFileName().toString().startsWith("keys-"))
+          .filter(file -> !file.equals(FIRST_RELEASE))
+          .toList();
+    }
+  }
+
   /** The JVM resolves a field of a compiled program as {@link Class#getField} does. */
-  @Test
-  void everyConstantOfTheSecondReleaseIsTheKeyOfItsReleasedName() throws Exception {
-    List<String> lines = Files.readAllLines(Path.of("src/test/resources/keys-a53c36bb.txt"));
+  @ParameterizedTest
+  @MethodSource("laterReleases")
+  void everyReleasedConstantIsTheKeyOfItsReleasedName(Path release) throws Exception {
+    List<String> lines = Files.readAllLines(release);
     assertThat(lines).hasSizeGreaterThan(100);
     for (String line : lines) {
       String[] constantAndName = line.split(" ", -1);

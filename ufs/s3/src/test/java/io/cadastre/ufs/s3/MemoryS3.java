@@ -10,38 +10,34 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
- * A {@link MemoryBucket} behind HTTP on the loopback address, and whatever stands between it and
- * its clients. Checks no signatures.
+ * Serves a {@link MemoryBucket} over HTTP on the loopback address, under any bucket name. Checks no
+ * signatures.
  */
-final class MemoryS3 implements AutoCloseable {
+public final class MemoryS3 implements AutoCloseable {
   static {
-    // Read once, when the server's classes are loaded: else each answer waits for the other side.
+    // Read when the server's classes load. Without it, each response waits for a delayed ACK.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
-  final MemoryBucket bucket;
+  public final MemoryBucket bucket;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile Between between = (request, store) -> store.get();
 
-  /** What happens to a request on its way; asks the store as often as it likes. */
+  /** Intercepts each request, and may pass it to the bucket any number of times. */
   @FunctionalInterface
-  interface Between {
-    /** Null to cut the connection without an answer. */
+  public interface Between {
+    /** Returns null to close the connection without a response. */
     Answer pass(Request request, Supplier<Answer> store);
   }
 
-  MemoryS3(MemoryBucket bucket) {
+  public MemoryS3(MemoryBucket bucket) {
     this.bucket = bucket;
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 200);
@@ -53,15 +49,30 @@ final class MemoryS3 implements AutoCloseable {
     server.start();
   }
 
-  void between(Between next) {
+  public void between(Between next) {
     between = next;
   }
 
-  URI endpoint() {
+  public URI endpoint() {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  UnderFileSystem open(String prefix, Map<String, String> more) {
+  /** The address for an {@code HttpFaultProxy} in front of this server. */
+  public InetSocketAddress address() {
+    return server.getAddress();
+  }
+
+  /** A mutable map of the mount options that this bucket needs in its current modes. */
+  public Map<String, String> options() {
+    Map<String, String> options = S3Server.options(endpoint());
+    if (bucket.faults().isEnabled(BucketMode.ENCRYPTION_REQUIRED)) {
+      options.put("s3.encryption", "aws:kms");
+    }
+    return options;
+  }
+
+  /** Opens a prefix with the endpoint, the credentials, and only these further options. */
+  public UnderFileSystem open(String prefix, Map<String, String> more) {
     Map<String, String> options = S3Server.options(endpoint());
     options.putAll(more);
     return S3Server.open(prefix, options);
@@ -69,8 +80,13 @@ final class MemoryS3 implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
-      Request request = read(exchange);
-      Answer answer = between.pass(request, () -> bucket.answer(request));
+      Request request =
+          Request.of(
+              exchange.getRequestMethod(),
+              exchange.getRequestURI(),
+              exchange.getRequestHeaders(),
+              exchange.getRequestBody().readAllBytes());
+      Answer answer = between.pass(request, () -> bucket.awaitAnswer(request));
       if (answer == null) {
         return;
       }
@@ -81,34 +97,6 @@ final class MemoryS3 implements AutoCloseable {
         exchange.getResponseBody().write(answer.body());
       }
     }
-  }
-
-  private static Request read(HttpExchange exchange) throws IOException {
-    String path = decoded(exchange.getRequestURI().getRawPath().replace("+", "%2B"));
-    int slash = path.indexOf('/', 1);
-    Map<String, String> query = new HashMap<>();
-    String raw = exchange.getRequestURI().getRawQuery();
-    for (String part : raw == null ? new String[0] : raw.split("&")) {
-      int equals = part.indexOf('=');
-      query.put(
-          equals < 0 ? part : part.substring(0, equals),
-          equals < 0 ? "" : decoded(part.substring(equals + 1)));
-    }
-    Map<String, String> headers = new HashMap<>();
-    exchange
-        .getRequestHeaders()
-        .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
-    headers.computeIfPresent("x-amz-copy-source", (name, value) -> decoded(value));
-    return new Request(
-        exchange.getRequestMethod(),
-        slash < 0 ? "" : path.substring(slash + 1),
-        query,
-        headers,
-        exchange.getRequestBody().readAllBytes());
-  }
-
-  private static String decoded(String text) {
-    return URLDecoder.decode(text, StandardCharsets.UTF_8);
   }
 
   @Override

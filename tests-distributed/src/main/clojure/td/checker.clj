@@ -185,14 +185,26 @@
   (let [{:keys [verdict] :as found} (:replicas test)]
     (assoc found :valid? (case verdict :EQUAL true :DIFFERENT false :unknown))))
 
+(defn final-reads
+  "All of this many final reads succeeded. Otherwise the run is :unknown: no other read need reveal a loss, and replicas that
+  have all lost the same files still have equal hashes."
+  [wanted]
+  (fn [_ history]
+    (let [reads (filter :final? (history/operations history))
+          answered (count (filter #(= :ok (:type %)) reads))]
+      {:valid? (if (= wanted answered) true :unknown)
+       :wanted wanted
+       :answered answered
+       :errors (vec (keep :error reads))})))
+
 (defn set-full
   "Elements are added once each (:add n) and read all at once (:read -> set; :elements in some histories on disk). An acknowledged element is in every later
-  reading; one that was refused in none; one that was seen stays."
+  reading; one that was refused in none; one that was seen stays. Without an answered final read, the run is :unknown."
   [_ history]
   (let [operations (history/operations history)
         adds (filter #(= :add (:f %)) operations)
         readings (filter #(and (#{:read :elements} (:f %)) (= :ok (:type %))) operations)
-        final (last (sort-by :from readings))
+        final (last (filter :final? readings))
         attempted (into #{} (map :value) adds)
         missing-in (fn [{:keys [from result]}]
                      (filter #(and (= :ok (:type %)) (< (:to %) from) (not (contains? result (:value %)))) adds))

@@ -109,8 +109,8 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
             (when late? [{:f :drain-requests}]))))
 
 (defn- run-one [{:keys [dir base-port seed workload concurrency rate] :as options}]
-  (let [{:keys [client checkers] :as chosen} (workload/named workload)
-        checkers (cond-> checkers (fault? options "late-delivery") (assoc :late http-checker/delivered-late))
+  (let [{:keys [client] :as chosen} (workload/named workload)
+        checkers (cond-> {:replicas checker/replicas} (fault? options "late-delivery") (assoc :late http-checker/delivered-late))
         results (core/run-test!
                  {:name workload :dir dir :seed seed :concurrency concurrency
                   :cluster {:dir (str (io/file dir "cluster")) :base-port base-port
@@ -121,7 +121,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
                   :nemesis nemesis/nemesis
                   :generator (workload/course chosen rate (faults-of options))
                   :after (fn [test] {:replicas (core/check-replicas test)})
-                  :checker (checker/compose (assoc checkers :replicas checker/replicas))})]
+                  :checker (workload/checker chosen checkers)})]
     (pprint/pprint results)
     (println "Kept in" dir)
     (case (:valid? results) true 0 1)))

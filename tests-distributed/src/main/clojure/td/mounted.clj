@@ -25,12 +25,6 @@
 (defn- in-store ^Path [test path]
   (.toPath (io/file (directory test) (subs path (inc (count mount-point))))))
 
-(defn mount!
-  "Mounts a new directory; before the first operation of a test."
-  [{:keys [^MetadataClient admin] :as test}]
-  (.mkdirs (directory test))
-  (.mount admin mount-point (str "file://" (.getAbsolutePath (directory test))) (.withWritable MountOptions/DEFAULT true)))
-
 ;; ---- the client
 
 (defn- write-bytes! [test {:keys [path bytes]}]
@@ -122,6 +116,13 @@
                                                (reify Consumer (accept [_ _])))]
     {:created (.getCreated p) :updated (.getUpdated p) :replaced (.getReplaced p) :deleted (.getDeleted p)
      :skipped (.getSkipped p) :failed (.getFailed p)}))
+
+(defn mount!
+  "Mounts a new store that has these directories, and loads it; before the first operation of a test."
+  [{:keys [^MetadataClient admin] :as test} paths]
+  (doseq [path paths] (.mkdirs (.toFile (in-store test path))))
+  (.mount admin mount-point (str "file://" (.getAbsolutePath (directory test))) (.withWritable MountOptions/DEFAULT true))
+  (forced-load admin))
 
 (defn- forced-load-updates
   "The paths that a forced load would update; it changes nothing."

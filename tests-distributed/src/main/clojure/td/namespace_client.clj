@@ -179,15 +179,19 @@
   client/Client
   (open! [_ test _]
     (NamespaceClient. options (java-client (:masters test) options) (delay (wire/open! (:masters test)))))
-  (invoke! [_ _ {:keys [value] :as operation}]
+  (invoke! [_ _ {:keys [value final?] :as operation}]
     (if-let [pause-ms (:thrice-within-ms value)]
       (twice/make! @channels pause-ms operation)
-      (invoke-with java operation)))
+      (invoke-with (if-let [timeout-ms (and final? (:final-timeout-ms options))]
+                     (-> java (.withRetries true) (.withTimeout (Duration/ofMillis timeout-ms)))
+                     java)
+                   operation)))
   (close! [_ _]
     (.close java)
     (when (realized? channels) (wire/close! @channels))))
 
 (defn namespace-client
-  "Options: :retries? (true: a call lasts until it is answered or its time is up; false: one attempt), :timeout-ms."
+  "Options: :retries? (true: a call lasts until it is answered or its time is up; false: one attempt), :timeout-ms,
+  :final-timeout-ms (if set, a final read is retried for this long, whatever the other options say)."
   [options]
   (->NamespaceClient options nil nil))

@@ -41,9 +41,10 @@
              :failpoints failpoints}
    :client client
    :proxy? (:proxy? chosen)
+   :before (:before chosen)
    :nemesis nemesis/nemesis
    :generator (workload/course chosen rate faults)
-   :checker (checker/compose (merge (:checkers chosen) checkers))})
+   :checker (workload/checker chosen checkers)})
 
 (defn replicas-too [test]
   (-> test
@@ -60,10 +61,11 @@
 (defn rows [& pairs]
   (for [[label value] (partition 2 pairs)] (format "  %-58s %s" label value)))
 
-(defn kept-rows [{:keys [replay operation-ids replicas errors]}]
+(defn kept-rows [{:keys [replay operation-ids replicas errors final-reads]}]
   (let [anomalies (:anomaly-counts replay)]
     (rows "acknowledged mutations, every one replayed" (:acknowledged-mutations replay)
           "readings and refusals, every one compared" (str (:reads replay) " and " (:refusals replay))
+          "final reads answered" (str (:answered final-reads) " of " (:wanted final-reads))
           "of unknown outcome (of these without effect)" (str (:unknown replay) " (" (:unknown-without-effect replay) ")")
           "answers that differ: lost, applied twice, or wrong" (reduce + (vals anomalies))
           "answered again under their operation id" (str (:repeated-answers replay) " by the client's own retries, "
@@ -140,8 +142,7 @@
                                                         points)
                                                 [(load-for 2) stop-load])
                                 :checkers {:faults (checker/faults-happened {:kill-at all :restart all})}})
-                     (assoc :before mounted/mount!
-                            :after (fn [test]
+                     (assoc :after (fn [test]
                                      (await-settled test)
                                      {:mounted (mounted/check test)}))
                      replicas-too))

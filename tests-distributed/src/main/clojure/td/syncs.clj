@@ -3,7 +3,12 @@
 
   A recursive delete that is interrupted by a failover, or that takes long, invalidates its path. The sync that follows gives
   directories the modification times that they have in the store, which raises their change indexes. No client has asked for
-  that, so the model does not know of it. Files, and everything before such a delete, must still match the model exactly."
+  that, so the model does not know of it.
+
+  On its way to the path, that sync also compares the subtrees that were never listed. So a delete affects its *region*: the
+  subtree that contains it, among those that were loaded before the run. A rename out of an affected region can carry the
+  invalidation or a synced directory into another region. Files, all other directories, and everything before such a delete
+  must match the model exactly."
   (:require [clojure.string :as str]
             [td.history :as history]))
 
@@ -18,26 +23,48 @@
            (> (- to from) lengthy-ns)
            (some (fn [[begun ended]] (and (< from (:time ended)) (< (:time begun) to))) kills))))
 
-(defn- last-index-without-syncs
-  "The newest state index that was acknowledged before the first delete that may invalidate a path; nil if there is no such delete."
-  [history]
-  (let [operations (history/operations history)
-        kills (filter #(= :kill-at (:f (first %))) (history/fault-spans history))]
-    (when-let [{:keys [from]} (first (filter #(invalidates? kills %) operations))]
-      (transduce (comp (filter #(and (= :ok (:type %)) (< (:to %) from))) (map :idx)) max 0 operations))))
+(defn- region-of [regions path]
+  (first (filter #(str/starts-with? (str path "/") (str % "/")) regions)))
+
+(defn- affected-regions
+  "{region, the time from which it is affected}."
+  [regions deletes renames]
+  (let [affect (fn [affected path time]
+                 (merge-with min affected (when-let [region (region-of regions path)] {region time})))
+        carry (fn [affected {:keys [value from to]}]
+                (let [since (affected (region-of regions (:from value)))]
+                  (cond-> affected
+                    (and since (or (nil? to) (< since to))) (affect (:to value) (max since from)))))]
+    ;; Concurrent renames may take effect in any order.
+    (loop [affected (reduce #(affect %1 (get-in %2 [:value :path]) (:from %2)) {} deletes)]
+      (let [wider (reduce carry affected renames)]
+        (if (= wider affected) affected (recur wider))))))
+
+(defn- newest-index-before [operations time]
+  (transduce (comp (filter #(and (= :ok (:type %)) (< (:to %) time))) (map :idx)) max 0 operations))
+
+(defn- update-inodes
+  "Replaces each inode in the answer of a read by (change event path inode)."
+  [change {:keys [type f answer] {:keys [path recursive?]} :value :as event}]
+  (case (when (= :ok type) f)
+    :stat (assoc event :answer (change event path answer))
+    :list (assoc event :answer (into {} (for [[k inode] answer] [k (change event (if recursive? k (str path "/" k)) inode)])))
+    event))
 
 (defn allow
-  "The history in which the directories that a sync may have updated are marked :maybe-synced?; see td.replay."
-  [mount-point history]
-  (if-let [since (last-index-without-syncs history)]
-    (let [mark (fn [idx path {:keys [kind change] :as inode}]
-                 (cond-> inode
-                   (and (= :dir kind) (< since change (inc idx)) (str/starts-with? (str path "/") (str mount-point "/")))
-                   (assoc :maybe-synced? true)))]
-      (mapv (fn [{:keys [type f idx answer] {:keys [path recursive?]} :value :as event}]
-              (case (when (= :ok type) f)
-                :stat (assoc event :answer (mark idx path answer))
-                :list (assoc event :answer (into {} (for [[k inode] answer] [k (mark idx (if recursive? k path) inode)])))
-                event))
-            history))
-    history))
+  "The history in which the directories that a sync may have updated are marked :maybe-synced?; see td.replay.
+  regions: the paths of disjoint subtrees that were loaded before the run."
+  [regions history]
+  (let [operations (history/operations history)
+        kills (filter #(= :kill-at (:f (first %))) (history/fault-spans history))
+        deletes (filter #(invalidates? kills %) operations)
+        renames (filter #(and (= :rename (:f %)) (not= :fail (:type %))) operations)
+        affected (affected-regions regions deletes renames)
+        unsynced-index (newest-index-before operations (:from (first deletes) Long/MAX_VALUE))
+        mark (fn [{:keys [time idx]} path {:keys [kind change] :as inode}]
+               (cond-> inode
+                 (and (= :dir kind)
+                      (< unsynced-index change (inc idx))
+                      (some-> (affected (region-of regions path)) (< time)))
+                 (assoc :maybe-synced? true)))]
+    (mapv #(update-inodes mark %) history)))

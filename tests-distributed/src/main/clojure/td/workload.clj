@@ -1,6 +1,6 @@
 (ns td.workload
-  "What clients do, and which checkers judge it. A workload is {:client :setup :load :final :checkers :paced? :proxy?}: generators for
-  before, during and after the faults; :paced? if the load has a rate of its own; :proxy? see td.core.
+  "What clients do, and which checkers judge it. A workload is {:client :setup :load :final :checkers :paced? :proxy? :before}:
+  generators for before, during and after the faults; :paced? if the load has a rate of its own; :proxy? and :before see td.core.
   The histories of `register` and `set` are for Jepsen's checkers too, which know no
   other operations than theirs: what is made before them is :unrecorded?."
   (:require [td.anywhere :as anywhere]
@@ -77,6 +77,7 @@
 (def ^:private tree (str mounted/mount-point "/t"))
 (def ^:private incoming (str mounted/mount-point "/in"))
 (def ^:private unique (str mounted/mount-point "/unique"))
+(def ^:private regions "See td.syncs." (into [incoming unique] (map #(str tree "/d" %)) (range 4)))
 
 (defn- name-on-mount
   "A path in a tree of four directories of six names, of which some are directories with four names themselves."
@@ -116,12 +117,11 @@
 
 (defn mounted []
   {:client (mounted/mounted-client {:retries? true :timeout-ms patience-ms})
-   :setup (for [path (concat [tree incoming unique] (map #(str tree "/d" %) (range 4)))]
-            {:f :mkdir :value {:path path}})
+   :before #(mounted/mount! % regions)
    :load (gen/each-thread (mapcat file-steps (range)))
    :final (cons {:f :list :value {:path "/" :recursive? true}}
                 (map (fn [path] {:f :stat :value {:path path}}) ["/" mounted/mount-point tree incoming unique]))
-   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow mounted/mount-point history)))
+   :checkers {:replay (fn [test history] (checker/replayed test (syncs/allow regions history)))
               :operation-ids checker/answered-once
               :settled checker/settled
               :store checker/store-agrees
@@ -163,7 +163,7 @@
     {:f :add :value (:n ctx)}))
 
 (defn set-workload []
-  {:client (nc/namespace-client {:retries? false :timeout-ms 5000})
+  {:client (nc/namespace-client {:retries? false :timeout-ms 5000 :final-timeout-ms patience-ms})
    :setup (unrecorded [{:f :mkdir :value {:path "/set"}}])
    :load set-load
    :final [{:f :read}]
@@ -297,10 +297,15 @@
 
 (defn course
   "Setup by one thread after the other, then load at about this rate (per second) until the faults have ended with
-  :stop-load, then the final operations."
+  :stop-load, then the final reads, which are marked :final?."
   [{:keys [setup load final paced?]} rate faults]
   (gen/phases
    (gen/on-threads #{0} setup)
    (gen/any (gen/nemesis faults)
             (gen/until-stopped (gen/clients (if (and rate (not paced?)) (gen/stagger (/ 1.0 rate) load) load))))
-   (gen/on-threads #{0} (gen/until-unanswered final))))
+   (gen/on-threads #{0} (gen/until-unanswered (map #(assoc % :final? true) final)))))
+
+(defn checker
+  "The checker for a `course` of this workload, with these further checkers by name."
+  [{:keys [checkers final]} others]
+  (checker/compose (merge checkers others {:final-reads (checker/final-reads (count final))})))

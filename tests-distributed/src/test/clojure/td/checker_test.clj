@@ -3,25 +3,59 @@
   that lie must say so."
   (:require [clojure.test :refer [deftest is testing]]
             [td.checker :as checker]
+            [td.client :as client]
             [td.fake :as fake]
             [td.generator :as gen]
             [td.interpreter :as interpreter]
             [td.workload :as workload]))
 
-(defn- results
-  "Of a workload of n operations on a fake cluster with these switches."
-  [workload n & switches]
-  (let [{:keys [setup load final checkers]} (workload/named workload)
-        test {:client (fake/->FakeClient (apply fake/cluster switches))
-              :nemesis (fn [_ operation] operation)
+(defn- results-with
+  "Of a workload of n operations by this client."
+  [client workload n]
+  (let [chosen (update (workload/named workload) :load #(gen/limit n %))
+        test {:client client
               ;; More than the writers that "anywhere" has.
               :concurrency 24
               :seed 11
               :initial (fake/initial)
-              :generator (gen/phases (gen/on-threads #{0} setup)
-                                     (gen/clients (gen/limit n load))
-                                     (gen/on-threads #{0} final))}]
-    ((checker/compose checkers) test (interpreter/run! test))))
+              :generator (workload/course chosen nil [])}]
+    ((workload/checker chosen {}) test (interpreter/run! test))))
+
+(defn- results
+  "The same on a fake cluster with these switches."
+  [workload n & switches]
+  (results-with (fake/->FakeClient (apply fake/cluster switches)) workload n))
+
+(defn- failing-at-the-end
+  "A client whose cluster loses a directory (nil: none) after the load. Its final reads fail with these codes (nil: answered)."
+  [lost codes]
+  (let [inner (fake/->FakeClient (fake/cluster))
+        final-reads (atom -1)]
+    (reify client/Client
+      (open! [this _ _] this)
+      (invoke! [_ test {:keys [final?] :as operation}]
+        (when (and final? lost)
+          (client/invoke! inner test {:f :delete :value {:path lost :recursive? true}})
+          (client/invoke! inner test {:f :mkdir :value {:path lost}}))
+        (if-let [code (and final? (get codes (swap! final-reads inc)))]
+          (assoc operation :type :fail :error [code "no answer"])
+          (client/invoke! inner test operation)))
+      (close! [_ _]))))
+
+(deftest a-run-without-all-its-final-reads-is-unknown
+  (doseq [[workload lost codes valid?] [["mixed" nil [] true]
+                                        ["mixed" "/unique" [] false]
+                                        ["mixed" "/unique" [:UNAVAILABLE] :unknown]
+                                        ["mixed" nil [nil nil :DEADLINE_EXCEEDED] :unknown]
+                                        ["mixed" nil [:BUSY] :unknown]
+                                        ["set" nil [] true]
+                                        ["set" "/set" [] false]
+                                        ["set" "/set" [:UNAVAILABLE] :unknown]]
+          :let [all (results-with (failing-at-the-end lost codes) workload 500)]]
+    (testing (pr-str workload lost codes)
+      (is (= valid? (:valid? all)))
+      (when (= "set" workload)
+        (is (= valid? (get-in all [:set :valid?])))))))
 
 (deftest a-good-cluster-is-green
   (doseq [workload ["mixed" "register" "set" "anywhere"]]
@@ -60,22 +94,32 @@
 
 (deftest only-an-interrupted-delete-lets-a-sync-update-a-directory
   (let [call (fn [f value time idx answer] [(event 0 :invoke f value time) (event 0 :ok f value (+ time 5) :idx idx :answer answer)])
-        make (fn [f path id] (call f {:path path} (* 10 id) id {:id id :changed true}))
-        setup (concat (make :mkdir "/data" 2) (make :mkdir "/data/d" 3) (make :create "/data/f" 4) (make :mkdir "/data/gone" 5)
-                      (make :mkdir "/other" 6))
+        make (fn [f path id] (call f {:path path} (* 6 id) id {:id id :changed true}))
+        setup (concat (make :mkdir "/data" 2) (make :mkdir "/data/t" 3) (make :mkdir "/data/t/d0" 4) (make :mkdir "/data/t/d1" 5)
+                      (make :mkdir "/data/t/d0/e" 6) (make :mkdir "/data/t/d0/e/x" 7) (make :create "/data/t/d0/f" 8)
+                      (make :mkdir "/data/t/d0/gone" 9) (make :mkdir "/data/unique" 10) (make :mkdir "/other" 11))
         kill [(event :nemesis :info :kill-at nil 101) (event :nemesis :info :kill-at nil 102)]
-        delete (call :delete {:path "/data/gone" :recursive? true} 100 7 {:id 5 :changed true})
-        directory (fn [id change] {:id id :kind :dir :mode 0755 :xattrs {} :children 0 :change change})
-        stat (fn [path answer] (call :stat {:path path} 200 9 answer))
+        delete (call :delete {:path "/data/t/d0/gone" :recursive? true} 100 20 {:id 9 :changed true})
+        move (fn [time idx] (call :rename {:from "/data/t/d0/e" :to "/data/t/d1/e"} time idx {:id 6 :changed true}))
+        stat (fn [path id change & {:as more}]
+               (call :stat {:path path} 200 30 (merge {:id id :kind :dir :mode 0755 :xattrs {} :children 0 :change change} more)))
+        file #(call :stat {:path "/data/t/d0/f"} 200 30 {:id 8 :kind :file :mode 0644 :xattrs {} :change %})
         valid? #(:valid? ((get-in (workload/mounted) [:checkers :replay]) {:initial (fake/initial)} (apply history setup %&)))]
-    (is (true? (valid? delete (stat "/data/d" (directory 3 3)))))
-    (is (true? (valid? kill delete (stat "/data/d" (directory 3 8)))))
-    (is (false? (valid? delete (stat "/data/d" (directory 3 8)))) "no failover")
-    (is (false? (valid? kill delete (stat "/data/d" (directory 3 5)))) "before the delete")
-    (is (false? (valid? kill delete (stat "/data/d" (directory 3 10)))) "after the read")
-    (is (false? (valid? kill delete (stat "/other" (directory 6 8)))) "outside the mount")
-    (is (false? (valid? kill delete (stat "/data/d" (assoc (directory 3 8) :mode 0700)))) "another field")
-    (is (false? (valid? kill delete (stat "/data/f" {:id 4 :kind :file :mode 0644 :xattrs {} :change 8}))) "a file")))
+    (is (true? (valid? delete (stat "/data/t/d0/e/x" 7 7) (stat "/data/t/d1" 5 5) (stat "/data/t" 3 5 :children 2)
+                       (stat "/data/unique" 10 10) (stat "/other" 11 11) (file 8))))
+    (is (true? (valid? kill delete (stat "/data/t/d0/e/x" 7 21))))
+    (is (true? (valid? kill delete (move 150 22) (stat "/data/t/d1/e/x" 7 21))) "moved after the sync")
+    (is (false? (valid? delete (stat "/data/t/d0/e/x" 7 21))) "no failover")
+    (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 9))) "before the delete")
+    (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 31))) "after the read")
+    (is (false? (valid? kill delete (stat "/other" 11 21))) "outside the mount")
+    (is (false? (valid? kill delete (stat "/data/unique" 10 21))) "elsewhere on the mount")
+    (is (false? (valid? kill delete (stat "/data/t" 3 21 :children 2))) "above the region")
+    (is (false? (valid? kill delete (stat "/data/t/d1" 5 21))) "another region")
+    (is (false? (valid? (move 80 12) kill delete (stat "/data/t/d1/e/x" 7 21))) "moved before the delete")
+    (is (false? (valid? kill delete (stat "/data/t/d1" 5 21) (move 250 31))) "moved after the read")
+    (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 21 :mode 0700))) "another field")
+    (is (false? (valid? kill delete (file 21))) "a file")))
 
 (deftest a-change-of-unknown-outcome-may-have-happened-or-not
   (let [create {:path "/a"}

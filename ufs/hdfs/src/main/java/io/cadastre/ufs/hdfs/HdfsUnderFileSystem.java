@@ -11,6 +11,8 @@ import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.Optional;
+import org.apache.hadoop.fs.Options.Rename;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /**
@@ -166,6 +168,32 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   @Override
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
+    return move(source, destination, expectedFingerprint, false, null, deadline);
+  }
+
+  @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return move(
+        source,
+        destination,
+        expectedFingerprint,
+        !source.equals(destination),
+        replacedFingerprint,
+        deadline);
+  }
+
+  private UfsStatus move(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      boolean replaces,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
     checkChange(source, "rename");
     checkChange(destination, "rename to");
     if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
@@ -173,23 +201,55 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
           Kind.REFUSED, "Cannot move " + uriOf(source) + " into itself: " + uriOf(destination));
     }
     checkExpected(source, expectedFingerprint, deadline);
+    Rename option =
+        replaces && isReplaceable(destination, replacedFingerprint, deadline)
+            ? Rename.OVERWRITE
+            : Rename.NONE;
     try {
       tree.change(
           "rename",
           source,
           deadline,
           () -> {
-            connection.nameNode().rename2(tree.absolute(source), tree.absolute(destination));
+            connection
+                .nameNode()
+                .rename2(tree.absolute(source), tree.absolute(destination), option);
             return true;
           });
     } catch (UfsException e) {
-      throw explainRename(e, source, destination, deadline);
+      throw explainRename(e, source, destination, option, deadline);
     }
     return afterChange(destination, deadline);
   }
 
+  /** Returns false if the destination is absent. */
+  private boolean isReplaceable(String destination, String fingerprint, StoreDeadline deadline) {
+    Optional<UfsStatus> old = status(destination, deadline).orThrow();
+    if (old.isPresent()
+        && fingerprint != null
+        && !isSameContent(fingerprint, old.get().fingerprint())) {
+      throw UfsException.notReplaced(uriOf(destination));
+    }
+    return old.isPresent();
+  }
+
+  private boolean isInTheWay(
+      String source, String destination, Rename option, StoreDeadline deadline) {
+    HdfsFileStatus from = tree.look(source, deadline);
+    HdfsFileStatus to = tree.look(destination, deadline);
+    return from != null
+        && to != null
+        && (option == Rename.NONE
+            || from.isDirectory() != to.isDirectory()
+            || to.getChildrenNum() > 0);
+  }
+
   private UfsException explainRename(
-      UfsException failure, String source, String destination, StoreDeadline deadline) {
+      UfsException failure,
+      String source,
+      String destination,
+      Rename option,
+      StoreDeadline deadline) {
     boolean notFound = failure.kind() == Kind.ABSENT || failure.kind() == Kind.NOT_A_DIRECTORY;
     try {
       if (notFound) {
@@ -197,10 +257,8 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
             ? tree.explainAbsent(source, deadline)
             : tree.explainAbsent(destination, deadline);
       }
-      // A file that would replace a directory, or the reverse, is refused without a name.
-      if (HdfsErrors.isUnnamed(failure)
-          && tree.look(source, deadline) != null
-          && tree.look(destination, deadline) != null) {
+      // The name node has no exception class for a destination of another type, or with entries.
+      if (HdfsErrors.isUnnamed(failure) && isInTheWay(source, destination, option, deadline)) {
         return new UfsException(
             Kind.EXISTS, uriOf(destination) + " already exists; a rename does not overwrite");
       }

@@ -10,7 +10,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Renames without replacing, with what the JDK offers, which is not the system call that does it.
+ * Renames entries. A replacing rename is one rename(2). The JDK has no call that renames without
+ * replacing, so that case works as follows.
  *
  * <p>Files and symbolic links get their new name as a hard link, which fails if the name is taken,
  * also against another master or program; then the old name is removed. A process that dies in
@@ -35,16 +36,64 @@ final class FileMover {
   }
 
   void move(String source, Path from, FileAttributes attributes, String destination, Path to) {
-    if (attributes.isSpecial()) {
-      throw new UfsException(
-          Kind.UNSUPPORTED, "Cannot rename " + tree.uriOf(source) + ": it is a special file");
-    }
     checkFree(source, destination, to);
     if (attributes.isDirectory() || !link(source, from, attributes, destination, to)) {
       rename(source, from, attributes, destination, to);
       return;
     }
     unlinkSource(source, from, attributes, destination, to);
+  }
+
+  /**
+   * @param replaced the expected fingerprint of the destination; null for any
+   */
+  void replace(
+      String source,
+      Path from,
+      FileAttributes attributes,
+      String destination,
+      Path to,
+      String replaced) {
+    ServerView.refresh(to);
+    FileAttributes old;
+    try {
+      old = FileAttributes.of(to);
+    } catch (NoSuchFileException e) {
+      move(source, from, attributes, destination, to);
+      return;
+    } catch (IOException e) {
+      throw tree.explain("rename to", destination, e).beforeChange();
+    }
+    if (old.isSpecial()
+        || old.isDirectory() != attributes.isDirectory()
+        || (replaced != null && !FileAttributes.isSameContent(replaced, old.fingerprint()))) {
+      throw UfsException.notReplaced(tree.uriOf(destination));
+    }
+    if (old.sameFile(attributes)) {
+      removeHardLink(source, from, attributes);
+    } else {
+      rename(source, from, attributes, destination, to);
+    }
+  }
+
+  /**
+   * rename(2) keeps both of two hard links. Two paths can also be one link, through a bind mount or
+   * on a case-insensitive file system; removing that link would delete the file.
+   */
+  private void removeHardLink(String source, Path from, FileAttributes attributes) {
+    try {
+      if (attributes.isDirectory()
+          || (int) Files.getAttribute(from, "unix:nlink", LinkOption.NOFOLLOW_LINKS) < 2) {
+        throw new UfsException(
+            Kind.REFUSED,
+            "Cannot rename " + tree.uriOf(source) + ": the destination is the same entry");
+      }
+      calls.delete(from);
+    } catch (NoSuchFileException e) {
+      throw StoreErrors.unknown("rename", tree.uriOf(source), e);
+    } catch (IOException e) {
+      throw StoreErrors.failed("rename", tree.uriOf(source), e);
+    }
   }
 
   private void checkFree(String source, String destination, Path to) {

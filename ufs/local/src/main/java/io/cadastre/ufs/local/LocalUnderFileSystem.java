@@ -214,7 +214,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   @Override
   public void deleteRecursive(String path, StoreDeadline deadline) {
     Path top = change(path, "delete", deadline);
-    new TreeDeleter(tree, calls, path, () -> true, deadline).delete(top);
+    new TreeDeleter(tree, calls, path, () -> true, null, deadline).delete(top);
   }
 
   @Override
@@ -223,12 +223,39 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       return UnderFileSystem.super.step(step, deadline);
     }
     Path top = change(step.path(), "delete", deadline);
-    return new TreeDeleter(tree, calls, step.path(), step.proceed(), deadline).delete(top);
+    return new TreeDeleter(tree, calls, step.path(), step.proceed(), step.deletable(), deadline)
+        .delete(top);
   }
 
   @Override
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
+    return move(source, destination, expectedFingerprint, false, null, deadline);
+  }
+
+  @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return move(
+        source,
+        destination,
+        expectedFingerprint,
+        !source.equals(destination),
+        replacedFingerprint,
+        deadline);
+  }
+
+  private UfsStatus move(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      boolean replaces,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
     Path from = change(source, "rename", deadline);
     Path to = change(destination, "rename to", deadline);
     if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
@@ -242,7 +269,15 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       throw tree.explain("rename", source, e);
     }
     checkExpected(source, attributes, expectedFingerprint);
-    mover.move(source, from, attributes, destination, to);
+    if (attributes.isSpecial()) {
+      throw new UfsException(
+          Kind.UNSUPPORTED, "Cannot rename " + uriOf(source) + ": it is a special file");
+    }
+    if (replaces) {
+      mover.replace(source, from, attributes, destination, to, replacedFingerprint);
+    } else {
+      mover.move(source, from, attributes, destination, to);
+    }
     return afterChange(destination);
   }
 

@@ -3,6 +3,8 @@ package io.cadastre.ufs.local;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsPath;
+import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -14,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,7 @@ final class TreeDeleter {
   private final StoreDeadline deadline;
   private final NameCalls calls;
   private final BooleanSupplier proceed;
+  private final BiPredicate<String, UfsStatus> deletable;
   private long deleted;
 
   /** Unwinds the walk when the step is over. */
@@ -42,13 +46,16 @@ final class TreeDeleter {
 
   /**
    * @param proceed asked before each removal; if it returns false, the rest stays for another call
+   * @param deletable see {@link UfsStep#deletable()}
    */
   TreeDeleter(
       StoreTree tree,
       NameCalls calls,
       String top,
       BooleanSupplier proceed,
+      BiPredicate<String, UfsStatus> deletable,
       StoreDeadline deadline) {
+    this.deletable = deletable;
     this.proceed = proceed;
     this.tree = tree;
     this.calls = calls;
@@ -66,7 +73,7 @@ final class TreeDeleter {
                 + tree.uriOf(top)
                 + ": this system does not support a safe recursive delete");
       }
-      deleteEntry(open, path.getFileName());
+      deleteEntry(open, path, top);
       return new UfsStep.Result(true, "", deleted, 0, 0);
     } catch (StepOver e) {
       return new UfsStep.Result(false, "", deleted, 0, 0);
@@ -74,29 +81,39 @@ final class TreeDeleter {
       if (deleted == 0) {
         throw tree.explain("delete", top, e);
       }
-      throw half(e);
+      throw failed(e);
     } catch (DirectoryIteratorException e) {
       throw failed(e.getCause());
     } catch (IOException e) {
       throw failed(e);
     } catch (UfsException e) {
-      throw deleted > 0 ? half(new IOException(e.getMessage(), e)) : e;
+      throw deleted > 0 ? partial(e) : e;
     }
   }
 
   private UfsException failed(IOException failure) {
-    return deleted > 0 ? half(failure) : StoreErrors.failed("delete", tree.uriOf(top), failure);
+    UfsException error = StoreErrors.failed("delete", tree.uriOf(top), failure);
+    if (deleted == 0) {
+      return error;
+    }
+    boolean concurrentChange = error.kind() == Kind.NOT_EMPTY || error.kind() == Kind.ABSENT;
+    return partial(
+        concurrentChange ? new UfsException(Kind.UNAVAILABLE, error.getMessage(), failure) : error);
   }
 
-  private UfsException half(IOException failure) {
-    return new UfsException(
-        Kind.UNKNOWN,
-        "Deleted only part of " + tree.uriOf(top) + ": " + StoreErrors.reasonOf(failure),
-        failure);
+  private UfsException partial(UfsException failure) {
+    return failure.afterChange(
+        "Deleted only part of " + tree.uriOf(top) + ": " + failure.getMessage());
   }
 
-  private void deleteEntry(SecureDirectoryStream<Path> parent, Path name) throws IOException {
+  private void deleteEntry(SecureDirectoryStream<Path> parent, Path entry, String path)
+      throws IOException {
     deadline.check();
+    Path name = entry.getFileName();
+    if (deletable != null
+        && !deletable.test(path, FileAttributes.of(entry).toStatus(name.toString(), "", "", ""))) {
+      throw new StepOver();
+    }
     boolean directory =
         parent
             .getFileAttributeView(name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
@@ -107,7 +124,7 @@ final class TreeDeleter {
       return;
     }
     for (int pass = 1; ; pass++) {
-      empty(parent, name);
+      empty(parent, name, path);
       try {
         remove(parent, name, true);
         return;
@@ -133,12 +150,13 @@ final class TreeDeleter {
     deleted++;
   }
 
-  private void empty(SecureDirectoryStream<Path> parent, Path name) throws IOException {
+  private void empty(SecureDirectoryStream<Path> parent, Path name, String path)
+      throws IOException {
     try (SecureDirectoryStream<Path> directory =
         parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
       for (Path entry : directory) {
         try {
-          deleteEntry(directory, entry.getFileName());
+          deleteEntry(directory, entry, UfsPath.child(path, entry.getFileName().toString()));
         } catch (NoSuchFileException e) {
           LOG.debug("{} was deleted concurrently by another program", entry, e);
         }

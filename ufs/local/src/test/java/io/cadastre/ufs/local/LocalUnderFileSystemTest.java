@@ -46,4 +46,35 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
 
     assertThat(names("t")).hasSize(1);
   }
+
+  @Test
+  void aCheckedDeleteStopsAtAnEntryThatFailsItsTest() {
+    directory("t");
+    directory("t/d");
+    file("t/d/unknown");
+    UfsStep step =
+        new UfsStep(
+            UfsStep.Action.DELETE,
+            "t",
+            "",
+            "",
+            false,
+            () -> true,
+            null,
+            (path, entry) -> !(path.equals("t/d/unknown") && entry.isFile()));
+
+    assertThat(store().step(step, soon()).finished()).isFalse();
+
+    assertThat(names("t/d")).containsExactly("unknown");
+  }
+
+  @Test
+  void replacingAHardLinkOfTheSourceRemovesTheSource() throws IOException {
+    file("a");
+    Files.createLink(root.resolve("b"), root.resolve("a"));
+
+    store().replace("a", "b", null, null, soon());
+
+    assertThat(names("")).containsExactly("b");
+  }
 }

@@ -22,22 +22,13 @@ final class DisputedChange {
   }
 
   /**
-   * Ends normally if the object that was to be made is there by this very request.
+   * Returns if this request has created the empty object, as its stamp shows.
    *
-   * @param stamp that the request has given it, if it could
-   * @param stamped whether it could: a copy may have the stamp of what was copied
-   * @param size that it was to have
    * @throws UfsException EXISTS if somebody else's is there, UNAVAILABLE if nothing is, UNKNOWN if
    *     it cannot be told
    */
   void checkMade(
-      String path,
-      String key,
-      RequestStamp stamp,
-      boolean stamped,
-      long size,
-      UfsException failure,
-      StoreDeadline deadline) {
+      String path, String key, RequestStamp stamp, UfsException failure, StoreDeadline deadline) {
     Found now;
     Optional<HeadObjectResponse> there;
     try {
@@ -56,8 +47,8 @@ final class DisputedChange {
         there
             .map(
                 made ->
-                    ObjectStatus.of(key, made).size() != size
-                        || (stamped && stamp.isReplacedOn(made)))
+                    ObjectStatus.of(key, made).size() != 0
+                        || !RequestStamp.of(made).value().isEmpty())
             .orElse(now.file() == null);
     if (!others) {
       throw unclear(failure);
@@ -96,7 +87,7 @@ final class DisputedChange {
   }
 
   private static UfsException unclear(UfsException failure) {
-    return new UfsException(Kind.UNKNOWN, failure.getMessage(), failure);
+    return S3Errors.retryableIfDisputed(failure).afterChange(failure.getMessage());
   }
 
   private static UfsException refusedForNow(UfsException failure) {

@@ -4,254 +4,210 @@ import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.MetadataDirective;
+import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
- * Copies an object within its bucket, with its metadata, by one request or in parts, some at a
- * time. Nothing is at the destination before all of it is. Thread-safe; keeps a few threads for
- * parts.
+ * Copies an object within its bucket, with all its attributes and a {@link RequestStamp}. The copy
+ * appears atomically. CopyObject is the fallback wherever a multipart copy is impossible or would
+ * lose an attribute. Thread-safe.
  */
-final class ObjectCopier implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ObjectCopier.class);
-
-  static final long PART_BYTES = 512L << 20;
-  private static final int ABORT_MILLIS = 10_000;
-
-  /** Most parts of an upload. */
-  private static final long MAX_PARTS = 10_000;
-
-  /** Parts under way at once, for all copies of the store. */
-  private static final int PART_THREADS = 16;
+final class ObjectCopier {
+  /** The limit of CopyObject on AWS. */
+  private static final long MAX_SINGLE_COPY_BYTES = 5L << 30;
 
   private final S3Bucket bucket;
-  private final RequestThreads threads;
+  private final MultipartCopier multipart;
+  private final DestinationCondition condition;
+  private final EndpointFeature partCopies = new EndpointFeature(true);
+  private final EndpointFeature tagging = new EndpointFeature(true);
 
-  ObjectCopier(S3Bucket bucket) {
+  ObjectCopier(S3Bucket bucket, MultipartCopier multipart) {
     this.bucket = bucket;
-    this.threads = new RequestThreads("s3-part " + bucket.name(), PART_THREADS);
+    this.multipart = multipart;
+    this.condition = new DestinationCondition(bucket.options());
   }
 
   /**
-   * Copies an object so that it replaces nothing, as well as the endpoint can. Few look at
-   * conditions of copies, more at those of other writes: unless copies are known to be safe, an
-   * object is put together of one part, and an empty one is written.
+   * Reads the attributes of the source.
    *
-   * @param stamp for the copy, if it is made in one of these ways
-   * @return the copy's etag
-   * @throws UfsException as {@link #copy}
+   * @throws UfsException PRECONDITION if the source has changed; REFUSED if its copy would be
+   *     unreadable
    */
-  String copyToFree(
-      ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
+  ObjectHeaders headers(Copy copy, StoreDeadline deadline) {
+    String uri = bucket.uri(copy.source().key());
+    HeadObjectResponse head =
+        StampedObject.read(bucket, copy.source().key(), deadline)
+            .filter(now -> now.status().fingerprint().equals(copy.source().fingerprint()))
+            .map(StampedObject::head)
+            .orElseThrow(
+                () -> new UfsException(Kind.PRECONDITION, uri + " has changed in the store"));
+    if (ObjectHeaders.isRestored(head)) {
+      throw new UfsException(
+          Kind.REFUSED,
+          "Cannot rename "
+              + uri
+              + ": it is restored from "
+              + head.storageClassAsString()
+              + ", and its copy would be archived again; change its storage class first");
+    }
+    return ObjectHeaders.of(head, copy.stamp());
+  }
+
+  /**
+   * Copies a file within one deadline. More endpoints enforce conditions on uploads than on
+   * CopyObject, so a copy to a free key is an upload, unless conditions are known to hold.
+   *
+   * @return the copy's ETag
+   * @throws UfsException as {@link #copyWhole}
+   */
+  String copyFile(Copy copy, StoreDeadline deadline) {
     S3Options options = bucket.options();
-    if (options.conditionsHold() || options.conditions() == S3Options.Conditions.OFF) {
-      return copy(source, destination, stamp, deadline);
+    ObjectHeaders headers = headers(copy, deadline);
+    long size = copy.source().size();
+    boolean asUpload =
+        size > options.singleCopyMaxBytes()
+            || (copy.replaced() == null
+                && !options.conditionsHold()
+                && options.conditions() != S3Options.Conditions.OFF);
+    Optional<String> uploaded = Optional.empty();
+    if (asUpload && size == 0) {
+      uploaded =
+          withTags(copy, headers, deadline)
+              .map(all -> bucket.create(copy.key(), new byte[0], all, deadline));
+    } else if (asUpload) {
+      uploaded =
+          begin(copy, headers, () -> true, deadline)
+              .map(upload -> complete(copy, upload, deadline));
     }
+    return uploaded.orElseGet(() -> copyWhole(copy, headers, deadline));
+  }
+
+  private String complete(Copy copy, Upload upload, StoreDeadline deadline) {
     try {
-      return source.size() == 0
-          ? bucket.create(destination, source(source, deadline), stamp, deadline)
-          : copyInParts(source, destination, stamp, deadline);
+      return Objects.toString(multipart.complete(copy, upload, deadline), "");
     } catch (UfsException e) {
-      if (e.kind() != Kind.UNSUPPORTED) {
-        throw e;
-      }
-      return copy(source, destination, stamp, deadline);
-    }
-  }
-
-  /**
-   * Copies an object.
-   *
-   * @param stamp for the copy, if it is made in parts
-   * @return the copy's etag
-   * @throws UfsException PRECONDITION if the source has changed, or if something is at the
-   *     destination and the store looks at that; as {@link S3Bucket#change}
-   */
-  String copy(ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
-    return source.size() <= bucket.options().singleCopyMaxBytes()
-        ? bucket.copy(
-            source.key(), source.condition(), destination, source.unusualStorageClass(), deadline)
-        : copyInParts(source, destination, stamp, deadline);
-  }
-
-  private String copyInParts(
-      ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
-    Upload upload = begin(source, destination, stamp, deadline);
-    try {
-      upload = copyParts(source, upload, () -> true, deadline);
-    } catch (UfsException e) {
-      abort(upload);
-      // Parts are nothing that anybody sees.
-      throw e.beforeChange();
-    }
-    return complete(upload, deadline);
-  }
-
-  /** Starts a multipart copy. The caller completes or aborts it. */
-  Upload begin(
-      ObjectStatus source, String destination, RequestStamp stamp, StoreDeadline deadline) {
-    String id = begin(source, source(source, deadline), destination, stamp, deadline);
-    return new Upload(destination, id, source.etag(), List.of());
-  }
-
-  /** Nobody sees an upload that was begun: if this fails, nothing has changed. */
-  private String begin(
-      ObjectStatus source,
-      HeadObjectResponse head,
-      String destination,
-      RequestStamp stamp,
-      StoreDeadline deadline) {
-    try {
-      return bucket.change(
-          "copy to",
-          destination,
-          deadline,
-          limits ->
-              bucket
-                  .client()
-                  .createMultipartUpload(
-                      request ->
-                          request
-                              .bucket(bucket.name())
-                              .key(destination)
-                              .metadata(stamp.on(head.metadata()))
-                              .contentType(head.contentType())
-                              .contentEncoding(head.contentEncoding())
-                              .contentDisposition(head.contentDisposition())
-                              .contentLanguage(head.contentLanguage())
-                              .cacheControl(head.cacheControl())
-                              .storageClass(source.unusualStorageClass())
-                              .overrideConfiguration(limits))
-                  .uploadId());
-    } catch (UfsException e) {
-      throw e.beforeChange();
-    }
-  }
-
-  /** The source with its metadata, if it is still the one. */
-  private HeadObjectResponse source(ObjectStatus source, StoreDeadline deadline) {
-    return bucket
-        .head(source.key(), deadline)
-        .filter(head -> ObjectStatus.of(source.key(), head).etag().equals(source.etag()))
-        .orElseThrow(
-            () -> new UfsException(Kind.PRECONDITION, "The object has changed: " + source.key()));
-  }
-
-  /** Copies the next parts, for as long as `proceed` allows. */
-  Upload copyParts(
-      ObjectStatus source, Upload upload, BooleanSupplier proceed, StoreDeadline deadline) {
-    long length = partBytes(source);
-    List<Callable<String>> parts = new ArrayList<>();
-    for (long from = copiedBytes(source, upload); from < source.size(); from += length) {
-      int number = upload.parts().size() + parts.size() + 1;
-      String range = "bytes=" + from + "-" + (Math.min(from + length, source.size()) - 1);
-      parts.add(() -> copyPart(source, range, upload.key(), upload.id(), number, deadline));
-    }
-    List<String> etags = new ArrayList<>(upload.parts());
-    etags.addAll(threads.first(parts, proceed));
-    return new Upload(upload.key(), upload.id(), upload.etag(), etags);
-  }
-
-  long copiedBytes(ObjectStatus source, Upload upload) {
-    return Math.min(source.size(), upload.parts().size() * partBytes(source));
-  }
-
-  private long partBytes(ObjectStatus source) {
-    return Math.max(
-        Math.min(PART_BYTES, bucket.options().singleCopyMaxBytes()),
-        (source.size() + MAX_PARTS - 1) / MAX_PARTS);
-  }
-
-  /** Returns the part's ETag. */
-  private String copyPart(
-      ObjectStatus source,
-      String range,
-      String destination,
-      String upload,
-      int number,
-      StoreDeadline deadline) {
-    return bucket.change(
-        "copy",
-        source.key(),
-        deadline,
-        limits ->
-            bucket
-                .client()
-                .uploadPartCopy(
-                    request ->
-                        request
-                            .sourceBucket(bucket.name())
-                            .sourceKey(source.key())
-                            .copySourceIfMatch(source.condition())
-                            .copySourceRange(range)
-                            .destinationBucket(bucket.name())
-                            .destinationKey(destination)
-                            .uploadId(upload)
-                            .partNumber(number)
-                            .overrideConfiguration(limits))
-                .copyPartResult()
-                .eTag());
-  }
-
-  /** Returns the copy's ETag. */
-  String complete(Upload upload, StoreDeadline deadline) {
-    List<CompletedPart> parts = new ArrayList<>();
-    for (String etag : upload.parts()) {
-      parts.add(CompletedPart.builder().partNumber(parts.size() + 1).eTag(etag).build());
-    }
-    try {
-      return bucket.complete(upload.key(), upload.id(), parts, deadline);
-    } catch (UfsException e) {
-      if (e.kind().changedNothing()) {
-        abort(upload);
-      }
+      // Also after a timeout, so that the copy does not appear after the rename has failed.
+      multipart.abort(upload);
       throw e;
     }
   }
 
-  /** With time of its own: mostly it is the deadline that has ended the copy. */
-  void abort(Upload upload) {
-    String destination = upload.key();
-    StoreDeadline deadline = StoreDeadline.afterMillis(ABORT_MILLIS);
-    boolean interrupted = Thread.interrupted();
+  /**
+   * Copies an object with one CopyObject, which keeps its tags.
+   *
+   * @return the copy's ETag
+   * @throws UfsException PRECONDITION if the source or the destination is not as expected;
+   *     otherwise as {@link S3Bucket#change}
+   */
+  String copyWhole(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
+    return condition.send(
+        copy,
+        (ifNoneMatch, ifMatch) ->
+            bucket.write(
+                "copy",
+                copy.source().key(),
+                headers.all(),
+                deadline,
+                limits ->
+                    bucket
+                        .client()
+                        .copyObject(
+                            request ->
+                                request
+                                    .sourceBucket(bucket.name())
+                                    .sourceKey(copy.source().key())
+                                    .copySourceIfMatch(copy.source().condition())
+                                    .destinationBucket(bucket.name())
+                                    .destinationKey(copy.key())
+                                    .metadataDirective(
+                                        headers.hasStamp() ? MetadataDirective.REPLACE : null)
+                                    .ifNoneMatch(ifNoneMatch)
+                                    .ifMatch(ifMatch)
+                                    .overrideConfiguration(limits))
+                        .copyObjectResult()
+                        .eTag()));
+  }
+
+  /** Starts a multipart copy. Returns empty if the caller must use {@link #copyWhole} instead. */
+  Optional<Upload> begin(
+      Copy copy, ObjectHeaders headers, BooleanSupplier proceed, StoreDeadline deadline) {
+    return partCopies.use(
+        () -> withTags(copy, headers, deadline).map(all -> begin(copy, all, proceed, deadline)),
+        Optional::empty);
+  }
+
+  private Upload begin(
+      Copy copy, Map<String, String> headers, BooleanSupplier proceed, StoreDeadline deadline) {
     try {
-      bucket.change(
-          "abort the copy to",
-          destination,
-          deadline,
-          limits ->
-              bucket
-                  .client()
-                  .abortMultipartUpload(
-                      request ->
-                          request
-                              .bucket(bucket.name())
-                              .key(destination)
-                              .uploadId(upload.id())
-                              .overrideConfiguration(limits)));
+      return multipart.begin(copy, headers, proceed, deadline);
     } catch (UfsException e) {
-      if (e.kind() == Kind.ABSENT) {
-        return;
-      }
-      LOG.warn(
-          "An incomplete multipart upload to {} remains in the store: {}",
-          destination,
-          e.getMessage());
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
+      // AWS has multipart copies, so the invalid argument is an attribute of this one object.
+      throw bucket.options().aws() && S3Errors.isInvalidArgument(e)
+          ? new UfsException(Kind.REFUSED, e.getMessage(), e)
+          : e;
     }
   }
 
-  @Override
-  public void close() {
-    threads.close();
+  /** The headers of an upload; empty if only CopyObject can keep the source's attributes. */
+  private Optional<Map<String, String>> withTags(
+      Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
+    if (!headers.hasStamp()) {
+      return needsCopyObject(copy, "its metadata, which is too large or not ASCII");
+    }
+    Map<String, String> all = headers.all();
+    try {
+      String tags = tagging.use(() -> tags(copy.source().key(), deadline), () -> "");
+      if (!tags.isEmpty()) {
+        all.put("x-amz-tagging", tags);
+      }
+      return Optional.of(all);
+    } catch (UfsException e) {
+      if (e.retryable() || S3Errors.isDisputed(e)) {
+        throw e.beforeChange();
+      }
+      return needsCopyObject(copy, "its tags; grant s3:GetObjectTagging. " + e.getMessage());
+    }
+  }
+
+  private Optional<Map<String, String>> needsCopyObject(Copy copy, String loss) {
+    if (copy.source().size() > MAX_SINGLE_COPY_BYTES) {
+      throw new UfsException(
+          Kind.REFUSED,
+          "Cannot rename "
+              + bucket.uri(copy.source().key())
+              + ": a multipart copy would lose "
+              + loss);
+    }
+    return Optional.empty();
+  }
+
+  private String tags(String key, StoreDeadline deadline) {
+    return bucket
+        .send(
+            "read the tags of",
+            key,
+            false,
+            deadline,
+            limits ->
+                bucket
+                    .client()
+                    .getObjectTagging(
+                        request ->
+                            request.bucket(bucket.name()).key(key).overrideConfiguration(limits)))
+        .tagSet()
+        .stream()
+        .map(
+            tag ->
+                SdkHttpUtils.urlEncode(tag.key())
+                    + "="
+                    + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
+        .collect(Collectors.joining("&"));
   }
 }

@@ -5,16 +5,12 @@ import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsPath;
-import java.util.Optional;
-import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
- * Renames a file by copying and deleting.
- *
- * <p>A file is copied, the copy's size compared, and then the old key deleted: a process that dies
- * in between leaves both, with equal fingerprints unless the store gave the copy another kind of
- * etag. A copy is never deleted before the original was seen. Where the endpoint keeps conditions,
- * the copy replaces nothing and the delete takes only what was copied.
+ * Renames a file: copies it, verifies the copy, and then deletes the original. A process that dies
+ * in between leaves both, and the copy's {@link RequestStamp} shows that they belong together. If
+ * the endpoint enforces conditions, the copy replaces only the expected object, and the delete
+ * removes only the copied version.
  *
  * <p>{@link TreeMover} renames directories. Thread-safe.
  */
@@ -47,31 +43,27 @@ final class ObjectMover {
       return;
     }
     try {
-      bucket.create(bucket.directoryKey(parent), RequestStamp.next(), deadline);
+      String marker = bucket.directoryKey(parent);
+      if (lookup.object(marker, deadline).isEmpty()) {
+        bucket.create(marker, RequestStamp.next(), deadline);
+      }
     } catch (UfsException e) {
-      // Whichever attempt or program has made it.
+      // Any marker will do, including one of a concurrent writer.
       if (!S3Errors.isTaken(e)) {
-        throw e.beforeChange();
+        throw S3Errors.retryableIfDisputed(e.beforeChange());
       }
     }
   }
 
-  /** What is at a path right after it was changed; if that is not known, nor is the outcome. */
-  ObjectStatus statusAfterChange(String path, StoreDeadline deadline) {
-    String key = bucket.keyOf(path);
-    Optional<HeadObjectResponse> head;
+  /** Reads an object that was just written. A failure leaves the outcome of the change unknown. */
+  StampedObject readAfterChange(String path, StoreDeadline deadline) {
     try {
-      head = bucket.head(key, deadline);
+      return StampedObject.read(bucket, bucket.keyOf(path), deadline)
+          .orElseThrow(
+              () -> new UfsException(Kind.UNAVAILABLE, bucket.uriOf(path) + " was not found"));
     } catch (UfsException e) {
-      throw new UfsException(
-          Kind.UNKNOWN, "The entry was changed, but then could not be read: " + e.getMessage(), e);
+      throw e.afterChange("The entry was changed, but then could not be read: " + e.getMessage());
     }
-    return ObjectStatus.of(
-        key,
-        head.orElseThrow(
-            () ->
-                new UfsException(
-                    Kind.UNKNOWN, bucket.uriOf(path) + " was created, but then was not found")));
   }
 
   /** Deletes a key that was seen; see {@link DisputedChange#checkDeleted}. */
@@ -86,95 +78,116 @@ final class ObjectMover {
     }
   }
 
-  /** Moves a file to where nothing is. */
+  /**
+   * Moves a file, and returns its copy.
+   *
+   * @param replaced the object at the destination; null if the destination is free
+   */
   ObjectStatus moveFile(
-      String source, ObjectStatus file, String destination, StoreDeadline deadline) {
-    keepParent(source, deadline);
-    Optional<String> made = copyToFree(source, file, destination, deadline);
-    ObjectStatus copy = statusAfterChange(destination, deadline);
-    if (copy.size() != file.size()) {
-      UfsException wrong = wrongCopy(file, destination, copy);
-      throw made.filter(copy.etag()::equals).isPresent()
-          ? takeBack(source, destination, copy, wrong, deadline)
-          : new UfsException(Kind.UNKNOWN, wrong.getMessage());
+      String source,
+      ObjectStatus file,
+      String destination,
+      ObjectStatus replaced,
+      StoreDeadline deadline) {
+    if (!UfsPath.isPrefix(UfsPath.parent(source), destination)) {
+      keepParent(source, deadline);
     }
+    Copy request = new Copy(file, bucket.keyOf(destination), replaced, RequestStamp.newRenameId());
+    String etag = copy(source, request, deadline);
+    StampedObject there = readAfterChange(destination, deadline);
+    ObjectStatus copy = there.status();
+    boolean ours = there.stamp().equals(request.stamp()) || copy.etag().equals(etag);
     try {
+      if (copy.size() != file.size()) {
+        throw wrongCopy(copy, "has " + copy.size() + " bytes instead of " + file.size());
+      }
+      if (!ours) {
+        throw wrongCopy(copy, "was overwritten by another program");
+      }
       delete(source, file.key(), file, file.condition(), deadline);
     } catch (UfsException e) {
-      throw takeBack(source, destination, copy, e, deadline);
+      if (e.kind() == Kind.PRECONDITION) {
+        // Another program has written a new source, as it could have done after the rename.
+        return copy;
+      }
+      boolean refused = e.kind().changedNothing() && !e.retryable();
+      throw refused && ours && replaced == null
+          ? undo(source, file, destination, copy, e, deadline)
+          : leftAtBoth(destination, e, e);
     }
     return copy;
   }
 
-  /** The etag that the store says the copy has; empty if it does not say. */
-  private Optional<String> copyToFree(
-      String source, ObjectStatus file, String destination, StoreDeadline deadline) {
-    RequestStamp stamp = RequestStamp.next();
-    String key = bucket.keyOf(destination);
+  /** Returns the copy's ETag; null if the store does not report one. */
+  private String copy(String source, Copy copy, StoreDeadline deadline) {
     try {
-      return Optional.ofNullable(copier.copyToFree(file, key, stamp, deadline));
+      return copier.copyFile(copy, deadline);
     } catch (UfsException e) {
-      if (!S3Errors.isDisputed(e)) {
+      if (!S3Errors.isDisputed(e) && !S3Errors.isTaken(e) && !S3Errors.isGone(e)) {
         throw e;
       }
-      try {
-        disputed.checkMade(destination, key, stamp, false, file.size(), e, deadline);
-        return Optional.empty();
-      } catch (UfsException settled) {
-        throw settled.kind() == Kind.UNAVAILABLE
-            ? whyNotCopied(source, file, settled, deadline)
-            : settled;
-      }
+      return settle(source, copy, e, deadline);
     }
   }
 
-  /** A copy has two conditions, and a store says only that one did not hold. */
-  private UfsException whyNotCopied(
-      String source, ObjectStatus file, UfsException failure, StoreDeadline deadline) {
+  /** Finds out which condition has failed, or whether an earlier attempt has made the copy. */
+  private String settle(String source, Copy copy, UfsException failure, StoreDeadline deadline) {
+    StampedObject there;
+    try {
+      there = StampedObject.read(bucket, copy.key(), deadline).orElse(null);
+    } catch (UfsException e) {
+      throw failure.afterChange(failure.getMessage());
+    }
+    if (there != null && there.stamp().equals(copy.stamp())) {
+      return there.status().etag();
+    }
+    if (!failure.kind().changedNothing()) {
+      throw failure;
+    }
+    if (there != null && !there.status().hasContentOf(copy.replaced())) {
+      throw there.mayBeUnstampedCopyOf(copy.source())
+          ? failure.afterChange(failure.getMessage())
+          : new UfsException(
+              Kind.EXISTS,
+              bucket.uri(copy.key()) + " already exists and was not overwritten",
+              failure);
+    }
     Found now = lookup.findForChange(source, deadline);
     if (now.absent()) {
-      return lookup.absent(source);
+      throw lookup.absent(source);
     }
-    return file.hasContentOf(now.file()) ? failure : disputed.changed(source, failure);
+    throw copy.source().hasContentOf(now.file())
+        ? S3Errors.retryableIfDisputed(failure)
+        : disputed.changed(source, failure);
   }
 
-  private UfsException wrongCopy(ObjectStatus file, String destination, ObjectStatus copy) {
+  private UfsException wrongCopy(ObjectStatus copy, String fault) {
     return new UfsException(
         Kind.REFUSED,
-        "The copy at "
-            + bucket.uriOf(destination)
-            + " has "
-            + copy.size()
-            + " bytes instead of "
-            + file.size()
-            + "; the original was kept");
+        "The copy at " + bucket.uri(copy.key()) + " " + fault + "; the original was kept");
   }
 
-  /**
-   * The old key was not deleted: removes the copy, so that nothing has changed. Only if the
-   * original is seen there, since the copy may else be all that is left, and only if no request to
-   * delete it can be on its way.
-   */
-  private UfsException takeBack(
+  /** Deletes the copy if the original is still there, so that the rename has changed nothing. */
+  private UfsException undo(
       String source,
+      ObjectStatus file,
       String destination,
       ObjectStatus copy,
       UfsException failure,
       StoreDeadline deadline) {
-    UfsException left = failure;
-    if (failure.kind().changedNothing() && failure.kind() != Kind.UNAVAILABLE) {
-      try {
-        if (lookup.find(source, deadline).file() != null) {
-          delete(destination, copy.key(), copy, copy.condition(), deadline);
-          return failure;
-        }
-      } catch (UfsException e) {
-        left = e;
+    try {
+      if (file.hasContentOf(lookup.findForChange(source, deadline).file())) {
+        delete(destination, copy.key(), copy, copy.condition(), deadline);
+        return failure;
       }
+      return leftAtBoth(destination, failure, failure);
+    } catch (UfsException e) {
+      return leftAtBoth(destination, failure, e);
     }
-    return new UfsException(
-        Kind.UNKNOWN,
-        failure.getMessage() + "; it may now be at " + bucket.uriOf(destination) + " too",
-        left);
+  }
+
+  private UfsException leftAtBoth(String destination, UfsException first, UfsException last) {
+    return last.afterChange(
+        first.getMessage() + "; it may now be at " + bucket.uriOf(destination) + " too");
   }
 }

@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,11 +29,11 @@ record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
     return object.key().substring(prefix.length());
   }
 
+  /** A failure is never UNKNOWN, because a listing changes nothing. */
   Page firstPage(StoreDeadline deadline) {
     if (at.file()) {
       return new Page(
-          bucket.head(prefix, deadline).map(head -> ObjectStatus.of(prefix, head)).stream()
-              .toList(),
+          StampedObject.read(bucket, prefix, deadline).map(StampedObject::status).stream().toList(),
           true);
     }
     KeyStream keys = KeyStream.after(bucket, prefix, at.after());
@@ -44,10 +45,14 @@ record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
   }
 
   private List<ObjectStatus> next(KeyStream keys, StoreDeadline deadline) {
-    return keys.next(deadline).stream()
-        .map(KeyStream.Item::object)
-        .filter(o -> at.after() == null || NamespacePath.compareNames(name(o), at.after()) > 0)
-        .toList();
+    try {
+      return keys.next(deadline).stream()
+          .map(KeyStream.Item::object)
+          .filter(o -> at.after() == null || NamespacePath.compareNames(name(o), at.after()) > 0)
+          .toList();
+    } catch (UfsException e) {
+      throw e.beforeChange();
+    }
   }
 
   /**

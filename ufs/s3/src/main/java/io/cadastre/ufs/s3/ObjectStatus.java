@@ -16,7 +16,6 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
   private static final int FILE_MODE = 0644;
 
   private static final int LONGEST_ETAG = 200;
-  private static final String STANDARD = "STANDARD";
 
   static ObjectStatus of(String key, HeadObjectResponse object) {
     return new ObjectStatus(
@@ -35,19 +34,13 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
     return value == null ? "" : value;
   }
 
-  /** The storage class to ask for in a copy; null for the usual one. */
-  String unusualStorageClass() {
-    return storageClass.isEmpty() || storageClass.equals(STANDARD) ? null : storageClass;
-  }
-
   /** The etag that a request may insist on; null if there is none. */
   String condition() {
     return etag.isEmpty() ? null : etag;
   }
 
-  /** Whether it was uploaded in parts. Its ETag then depends on the parts' sizes. */
-  boolean isMultipart() {
-    return etag.contains("-");
+  boolean isMarker() {
+    return key.endsWith("/");
   }
 
   /** Whether both hold the same bytes, as far as size and etag tell. */

@@ -10,6 +10,7 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.HttpStatusCode;
 import software.amazon.awssdk.services.s3.model.AbortMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
@@ -17,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectTaggingRequest;
 import software.amazon.awssdk.services.s3.model.HeadBucketRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -43,6 +45,12 @@ final class RequestMeter implements ExecutionInterceptor {
   /** The attempts of one call. Used by its thread. */
   static final class Attempts {
     private int open;
+    private int throttled;
+
+    /** Whether each ambiguous attempt got status 503. */
+    boolean onlyThrottled() {
+      return open == throttled;
+    }
 
     /** Whether some attempt of a call that failed may have been carried out. */
     boolean ambiguous() {
@@ -71,6 +79,9 @@ final class RequestMeter implements ExecutionInterceptor {
     Attempts attempts = attributes.getAttribute(ATTEMPTS);
     if (attempts != null && S3Errors.isRefusal(context.httpResponse().statusCode())) {
       attempts.open--;
+    } else if (attempts != null
+        && context.httpResponse().statusCode() == HttpStatusCode.SERVICE_UNAVAILABLE) {
+      attempts.throttled++;
     }
   }
 
@@ -79,7 +90,7 @@ final class RequestMeter implements ExecutionInterceptor {
       return Kind.LIST;
     } else if (request instanceof HeadObjectRequest || request instanceof HeadBucketRequest) {
       return Kind.HEAD;
-    } else if (request instanceof GetObjectRequest) {
+    } else if (request instanceof GetObjectRequest || request instanceof GetObjectTaggingRequest) {
       return Kind.GET;
     } else if (request instanceof PutObjectRequest
         || request instanceof CreateMultipartUploadRequest

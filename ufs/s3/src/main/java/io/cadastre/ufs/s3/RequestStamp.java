@@ -1,35 +1,64 @@
 package io.cadastre.ufs.s3;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.UUID;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * Metadata of an object that names the request which made it. A store that answers "there is one
- * already" may speak of the object that this very request has made, if it arrived twice: the stamp
- * tells. Immutable.
+ * User metadata that identifies the request or the rename that wrote an object. Names, sizes and
+ * ETags cannot do that: another program can write an equal object, and a copy can get a new ETag.
+ *
+ * <p>The stamp of a copy is {@code RENAME-ORIGIN}: the random id of the rename, and a hash of both
+ * keys and the original's fingerprint. Later releases must be able to read it.
  */
 record RequestStamp(String value) {
   static final String NAME = "cadastre-request";
+  static final String HEADER = ObjectHeaders.USER_METADATA + NAME;
+  static final int RENAME_ID_CHARS = 16;
 
   static RequestStamp next() {
     return new RequestStamp(UUID.randomUUID().toString());
   }
 
-  /** Metadata with this stamp in place of any other. */
-  Map<String, String> on(Map<String, String> metadata) {
-    Map<String, String> stamped = new HashMap<>(metadata);
-    stamped.put(NAME, value);
-    return stamped;
+  static String newRenameId() {
+    return hash(next().value());
+  }
+
+  static RequestStamp ofCopy(String renameId, ObjectStatus original, String copyKey) {
+    return new RequestStamp(renameId + origin(original, copyKey));
+  }
+
+  /** The stamp of an object; its value is empty if the object has none. */
+  static RequestStamp of(HeadObjectResponse object) {
+    return new RequestStamp(object.sdkHttpResponse().firstMatchingHeader(HEADER).orElse(""));
+  }
+
+  private static String origin(ObjectStatus original, String copyKey) {
+    String version =
+        original.condition() == null
+            ? original.size() + " " + original.toFile("").mtimeMillis()
+            : original.fingerprint();
+    return "-" + hash(original.key() + '\0' + version + '\0' + copyKey);
+  }
+
+  private static String hash(String text) {
+    return HexFormat.of()
+        .formatHex(
+            Md5Utils.computeMD5Hash(text.getBytes(StandardCharsets.UTF_8)), 0, RENAME_ID_CHARS / 2);
+  }
+
+  boolean isOfRename(String renameId) {
+    return value.startsWith(renameId + "-");
+  }
+
+  /** Whether some rename has made the stamped object from this version of the original. */
+  boolean provesCopy(ObjectStatus original, ObjectStatus stamped) {
+    return original.size() == stamped.size() && value.endsWith(origin(original, stamped.key()));
   }
 
   boolean isOn(HeadObjectResponse object) {
-    return value.equals(object.metadata().get(NAME));
-  }
-
-  /** Whether another request of Cadastre made the object. */
-  boolean isReplacedOn(HeadObjectResponse object) {
-    return object.metadata().containsKey(NAME) && !isOn(object);
+    return equals(of(object));
   }
 }

@@ -8,13 +8,11 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -22,13 +20,9 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
-import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -37,10 +31,10 @@ import software.amazon.awssdk.utils.Md5Utils;
  * UNKNOWN if any attempt of it may have been carried out. Thread-safe; blocks.
  */
 final class S3Bucket implements AutoCloseable {
-  /** What a store says of a key that it may not delete, among others that it may. */
-  private static final String DENIED = "AccessDenied";
+  private static final long FIRST_PAUSE_MILLIS = 25;
 
-  private static final byte[] NOTHING = {};
+  /** Enough for a provider to renew its token. The master waits longer, and rereads key files. */
+  private static final int EXPIRED_TOKEN_RETRIES = 2;
 
   private final UfsLocation location;
   private final S3Client client;
@@ -48,11 +42,8 @@ final class S3Bucket implements AutoCloseable {
   private final RequestMeter meter;
   private final String prefix;
   private volatile boolean closed;
-  // What the endpoint has said that it does not know; then it is not asked again.
-  private volatile boolean conditionalWrites;
-  private volatile boolean conditionalCopies;
-  private volatile boolean conditionalDeletes;
-  private volatile boolean manyDeletes = true;
+  private final EndpointFeature conditionalWrites;
+  private final EndpointFeature conditionalDeletes;
 
   S3Bucket(UfsLocation location, S3Client client, S3Options options, RequestMeter meter) {
     this.location = location;
@@ -62,9 +53,8 @@ final class S3Bucket implements AutoCloseable {
     String path = location.path().substring(1);
     this.prefix = path.isEmpty() ? "" : path + "/";
     boolean conditional = options.conditions() != S3Options.Conditions.OFF;
-    this.conditionalWrites = conditional;
-    this.conditionalCopies = conditional;
-    this.conditionalDeletes = conditional;
+    this.conditionalWrites = new EndpointFeature(conditional);
+    this.conditionalDeletes = new EndpointFeature(conditional);
   }
 
   /**
@@ -130,7 +120,7 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /** The URI of a key, for messages. */
-  private String uri(String key) {
+  String uri(String key) {
     return location.scheme() + "://" + location.authority() + "/" + key;
   }
 
@@ -199,6 +189,23 @@ final class S3Bucket implements AutoCloseable {
   /** Empty if there is no such key, or no such bucket: the store does not say which. */
   Optional<HeadObjectResponse> head(String key, StoreDeadline deadline) {
     try {
+      return retrying(
+          e -> e.kind() == Kind.REFUSED,
+          EXPIRED_TOKEN_RETRIES,
+          deadline,
+          () -> headOnce(key, deadline));
+    } catch (UfsException e) {
+      if (e.kind() != Kind.REFUSED) {
+        throw e;
+      }
+      // The response to HEAD has no error code. If the token has expired, a listing says so.
+      checkExists(deadline);
+      return headOnce(key, deadline);
+    }
+  }
+
+  private Optional<HeadObjectResponse> headOnce(String key, StoreDeadline deadline) {
+    try {
       return Optional.of(
           send(
               "read",
@@ -246,80 +253,35 @@ final class S3Bucket implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates an empty object, if the store can see to it only where there is none.
-   *
-   * @return its etag
-   * @throws UfsException PRECONDITION if there is one; otherwise as {@link #change}
-   */
+  /** Creates an empty object; see {@link #create(String, byte[], Map, StoreDeadline)}. */
   String create(String key, RequestStamp stamp, StoreDeadline deadline) {
-    return create(key, HeadObjectResponse.builder().build(), stamp, deadline);
+    return create(key, new byte[0], Map.of(RequestStamp.HEADER, stamp.value()), deadline);
   }
 
   /**
-   * As above, with the metadata of another object.
+   * Creates an object. It replaces none, if the endpoint enforces conditions.
    *
-   * @throws UfsException as above
+   * @return its ETag
+   * @throws UfsException PRECONDITION if the key exists; otherwise as {@link #change}
    */
-  String create(String key, HeadObjectResponse like, RequestStamp stamp, StoreDeadline deadline) {
-    return create(key, NOTHING, like, stamp, deadline);
-  }
-
-  /**
-   * Creates an object with these bytes.
-   *
-   * @throws UfsException as above
-   */
-  String create(String key, byte[] bytes, RequestStamp stamp, StoreDeadline deadline) {
-    return create(key, bytes, HeadObjectResponse.builder().build(), stamp, deadline);
-  }
-
-  private String create(
-      String key,
-      byte[] bytes,
-      HeadObjectResponse like,
-      RequestStamp stamp,
-      StoreDeadline deadline) {
-    return whileKnown(
-        conditionalWrites,
-        () -> put(key, bytes, like, stamp, "*", deadline),
-        () -> conditionalWrites = false,
-        () -> put(key, bytes, like, stamp, null, deadline));
-  }
-
-  /**
-   * Does something the newer way, or the older if the endpoint says that it does not know the
-   * first. Some say only that an argument is invalid: if the older way works, it was that.
-   */
-  private static <T> T whileKnown(
-      boolean known, Supplier<T> newer, Runnable forget, Supplier<T> older) {
-    if (known) {
-      try {
-        return newer.get();
-      } catch (UfsException e) {
-        if (e.kind() != Kind.UNSUPPORTED && !S3Errors.isInvalidArgument(e)) {
-          throw e;
-        }
-      }
-      T answer = older.get();
-      forget.run();
-      return answer;
-    }
-    return older.get();
+  String create(String key, byte[] bytes, Map<String, String> headers, StoreDeadline deadline) {
+    return conditionalWrites.use(
+        () -> put(key, bytes, headers, "*", deadline),
+        () -> put(key, bytes, headers, null, deadline));
   }
 
   private String put(
       String key,
       byte[] bytes,
-      HeadObjectResponse like,
-      RequestStamp stamp,
+      Map<String, String> headers,
       String ifNoneMatch,
       StoreDeadline deadline) {
-    // Buckets with Object Lock take nothing without a checksum; this one every store knows.
+    // A bucket with Object Lock requires a checksum, and every endpoint supports MD5.
     String checksum = Md5Utils.md5AsBase64(bytes);
-    return change(
+    return write(
         "create",
         key,
+        headers,
         deadline,
         limits ->
             client
@@ -328,12 +290,6 @@ final class S3Bucket implements AutoCloseable {
                         request
                             .bucket(name())
                             .key(key)
-                            .metadata(stamp.on(like.metadata()))
-                            .contentType(like.contentType())
-                            .contentEncoding(like.contentEncoding())
-                            .contentDisposition(like.contentDisposition())
-                            .contentLanguage(like.contentLanguage())
-                            .cacheControl(like.cacheControl())
                             .ifNoneMatch(ifNoneMatch)
                             .contentMD5(checksum)
                             .overrideConfiguration(limits),
@@ -342,87 +298,37 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Makes the object of an upload's parts, where there is none, if the store can see to that.
+   * Sends a request that creates an object, with these headers and the mount's encryption.
    *
-   * @return its etag
-   * @throws UfsException PRECONDITION if there is one; otherwise as {@link #change}
+   * @throws UfsException as {@link #change}
    */
-  String complete(String key, String upload, List<CompletedPart> parts, StoreDeadline deadline) {
-    return whileKnown(
-        conditionalWrites,
-        () -> complete(key, upload, parts, "*", deadline),
-        () -> conditionalWrites = false,
-        () -> complete(key, upload, parts, null, deadline));
-  }
-
-  private String complete(
+  <T> T write(
+      String action,
       String key,
-      String upload,
-      List<CompletedPart> parts,
-      String ifNoneMatch,
-      StoreDeadline deadline) {
-    return change(
-        "copy to",
-        key,
-        deadline,
-        limits ->
-            client
-                .completeMultipartUpload(
-                    request ->
-                        request
-                            .bucket(name())
-                            .key(key)
-                            .uploadId(upload)
-                            .multipartUpload(made -> made.parts(parts))
-                            .ifNoneMatch(ifNoneMatch)
-                            .overrideConfiguration(limits))
-                .eTag());
-  }
-
-  /**
-   * Copies an object by one request.
-   *
-   * @param etag the source must still have, in quotes
-   * @param storageClass to keep; null for the bucket's own
-   * @return the copy's etag
-   * @throws UfsException PRECONDITION if the source has another etag, or if the destination exists
-   *     and the store looks at that
-   */
-  String copy(
-      String source, String etag, String destination, String storageClass, StoreDeadline deadline) {
-    return whileKnown(
-        conditionalCopies,
-        () -> copy(source, etag, destination, storageClass, "*", deadline),
-        () -> conditionalCopies = false,
-        () -> copy(source, etag, destination, storageClass, null, deadline));
-  }
-
-  private String copy(
-      String source,
-      String etag,
-      String destination,
-      String storageClass,
-      String ifNoneMatch,
-      StoreDeadline deadline) {
-    return change(
-        "copy",
-        source,
-        deadline,
-        limits ->
-            client
-                .copyObject(
-                    request ->
-                        request
-                            .sourceBucket(name())
-                            .sourceKey(source)
-                            .copySourceIfMatch(etag)
-                            .destinationBucket(name())
-                            .destinationKey(destination)
-                            .storageClass(storageClass)
-                            .ifNoneMatch(ifNoneMatch)
-                            .overrideConfiguration(limits))
-                .copyObjectResult()
-                .eTag());
+      Map<String, String> headers,
+      StoreDeadline deadline,
+      Function<AwsRequestOverrideConfiguration, T> request) {
+    try {
+      return change(
+          action,
+          key,
+          deadline,
+          limits -> {
+            AwsRequestOverrideConfiguration.Builder withHeaders = limits.toBuilder();
+            options.encryption().on(headers).forEach(withHeaders::putHeader);
+            return request.apply(withHeaders.build());
+          });
+    } catch (UfsException e) {
+      if (e.kind() == Kind.DENIED && !e.retryable() && options.encryption().headers().isEmpty()) {
+        throw new UfsException(
+            Kind.DENIED,
+            e.getMessage()
+                + "; if the bucket's policy requires encryption, set the option "
+                + Encryption.ALGORITHM,
+            e.getCause());
+      }
+      throw e;
+    }
   }
 
   /**
@@ -432,11 +338,12 @@ final class S3Bucket implements AutoCloseable {
    * @throws UfsException PRECONDITION, ABSENT, and as {@link #change}
    */
   void delete(String key, String etag, StoreDeadline deadline) {
-    whileKnown(
-        etag != null && conditionalDeletes,
-        () -> deleteIf(key, etag, deadline),
-        () -> conditionalDeletes = false,
-        () -> deleteIf(key, null, deadline));
+    if (etag == null) {
+      deleteIf(key, null, deadline);
+    } else {
+      conditionalDeletes.use(
+          () -> deleteIf(key, etag, deadline), () -> deleteIf(key, null, deadline));
+    }
   }
 
   private DeleteObjectResponse deleteIf(String key, String etag, StoreDeadline deadline) {
@@ -451,99 +358,7 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Deletes up to 1,000 keys, with one request if the store and the keys allow it.
-   *
-   * @param proceed asked before each request
-   * @return how many were deleted; fewer than all only if `proceed` returned false
-   * @throws UfsException as {@link #change}; UNKNOWN if some may be gone and others are not
-   */
-  int deleteAll(List<String> keys, BooleanSupplier proceed, StoreDeadline deadline) {
-    Map<Boolean, List<String>> sayable =
-        keys.stream().collect(Collectors.partitioningBy(S3Bucket::isSayable));
-    List<String> batch = sayable.get(true);
-    boolean together =
-        batch.size() > 1
-            && manyDeletes
-            && proceed.getAsBoolean()
-            && deletedTogether(batch, deadline);
-    int deleted = together ? batch.size() : 0;
-    for (String key : together ? sayable.get(false) : keys) {
-      if (!proceed.getAsBoolean()) {
-        break;
-      }
-      try {
-        delete(key, null, deadline);
-      } catch (UfsException e) {
-        throw deleted > 0 ? new UfsException(Kind.UNKNOWN, e.getMessage(), e.retryable(), e) : e;
-      }
-      deleted++;
-    }
-    return deleted;
-  }
-
-  /** Whether XML 1.0 can say a key: it has no way to write most control characters. */
-  private static boolean isSayable(String key) {
-    return key.codePoints()
-        .allMatch(
-            c ->
-                (c >= ' ' && c <= '\ud7ff')
-                    || (c >= '\ue000' && c <= '\ufffd')
-                    || c >= Character.MIN_SUPPLEMENTARY_CODE_POINT
-                    || c == '\t'
-                    || c == '\n'
-                    || c == '\r');
-  }
-
-  /** False if the store does not know how. */
-  private boolean deletedTogether(List<String> keys, StoreDeadline deadline) {
-    return whileKnown(
-        manyDeletes,
-        () -> {
-          deleteMany(keys, deadline);
-          return true;
-        },
-        () -> manyDeletes = false,
-        () -> false);
-  }
-
-  private void deleteMany(List<String> keys, StoreDeadline deadline) {
-    List<ObjectIdentifier> objects =
-        keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
-    DeleteObjectsResponse answer =
-        change(
-            "delete",
-            keys.get(0),
-            deadline,
-            limits ->
-                client.deleteObjects(
-                    request ->
-                        request
-                            .bucket(name())
-                            .delete(delete -> delete.objects(objects).quiet(true))
-                            .overrideConfiguration(limits)));
-    if (!answer.errors().isEmpty()) {
-      throw notDeleted(answer.errors(), keys.size());
-    }
-  }
-
-  private UfsException notDeleted(List<S3Error> errors, int asked) {
-    boolean denied = errors.stream().allMatch(error -> DENIED.equals(error.code()));
-    return new UfsException(
-        denied && errors.size() == asked ? Kind.DENIED : Kind.UNKNOWN,
-        "Cannot delete "
-            + errors.size()
-            + " of "
-            + asked
-            + " objects, first "
-            + uri(errors.get(0).key())
-            + ": "
-            + errors.get(0).code(),
-        !denied,
-        null);
-  }
-
-  /**
-   * Sends a request that changes something.
+   * Sends a request that changes something, and repeats it if it conflicts with a concurrent one.
    *
    * @throws UfsException as {@link #send}; UNKNOWN if any attempt may have been carried out. ABSENT
    *     and PRECONDITION are {@linkplain S3Errors#isDisputed disputed}
@@ -553,7 +368,37 @@ final class S3Bucket implements AutoCloseable {
       String key,
       StoreDeadline deadline,
       Function<AwsRequestOverrideConfiguration, T> request) {
-    return send(action, key, true, deadline, request);
+    return retrying(
+        S3Errors::isConflict,
+        options.retriesMax(),
+        deadline,
+        () -> send(action, key, true, deadline, request));
+  }
+
+  /** Retries a refusal that the SDK treats as final. */
+  private static <T> T retrying(
+      Predicate<UfsException> passing,
+      int maxRetries,
+      StoreDeadline deadline,
+      Supplier<T> request) {
+    for (int retries = 0; ; retries++) {
+      try {
+        return request.get();
+      } catch (UfsException e) {
+        long pauseMillis = FIRST_PAUSE_MILLIS << retries;
+        if (!passing.test(e)
+            || retries == maxRetries
+            || 2 * pauseMillis > deadline.remainingMillis()) {
+          throw e;
+        }
+        try {
+          Thread.sleep(pauseMillis);
+        } catch (InterruptedException interrupt) {
+          Thread.currentThread().interrupt();
+          throw e;
+        }
+      }
+    }
   }
 
   /**
@@ -562,7 +407,20 @@ final class S3Bucket implements AutoCloseable {
    * @throws UfsException UNAVAILABLE if it was not sent; ABSENT for a key; PRECONDITION, DENIED,
    *     REFUSED, UNSUPPORTED, UNKNOWN
    */
-  private <T> T send(
+  <T> T send(
+      String action,
+      String key,
+      boolean changes,
+      StoreDeadline deadline,
+      Function<AwsRequestOverrideConfiguration, T> request) {
+    return retrying(
+        e -> e.kind() == Kind.DENIED && e.retryable(),
+        Math.min(EXPIRED_TOKEN_RETRIES, options.retriesMax()),
+        deadline,
+        () -> call(action, key, changes, deadline, request));
+  }
+
+  private <T> T call(
       String action,
       String key,
       boolean changes,
@@ -583,6 +441,10 @@ final class S3Bucket implements AutoCloseable {
     } catch (SdkException | IllegalStateException e) {
       if (closed) {
         throw S3Errors.failed(changes ? Kind.UNKNOWN : Kind.UNAVAILABLE, action, uri(key), e);
+      }
+      if (changes && attempts.onlyThrottled() && S3Errors.isSlowDown(e)) {
+        UfsException throttled = S3Errors.failed(Kind.UNAVAILABLE, action, uri(key), e);
+        throw throttled.afterChange(throttled.getMessage());
       }
       Kind kind = S3Errors.kindOf(e);
       // Only changes have conditions.

@@ -23,6 +23,7 @@ final class S3Errors {
           Map.entry(NO_SUCH_BUCKET, Kind.UNKNOWN),
           Map.entry("RequestTimeout", Kind.UNKNOWN),
           Map.entry("ExpiredToken", Kind.DENIED),
+          Map.entry("TokenRefreshRequired", Kind.DENIED),
           Map.entry("InvalidToken", Kind.DENIED),
           Map.entry("InvalidObjectState", Kind.REFUSED),
           Map.entry("NotImplemented", Kind.UNSUPPORTED),
@@ -47,7 +48,12 @@ final class S3Errors {
    */
   private static final Set<Integer> UNCLEAR = Set.of(408, 429);
 
+  /** Denials that end when the credentials are renewed. */
+  private static final Set<String> EXPIRED = Set.of("ExpiredToken", "TokenRefreshRequired");
+
   private static final int NOT_SUCCESSFUL = 300;
+  private static final int NOT_FOUND = 404;
+  private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
@@ -75,8 +81,34 @@ final class S3Errors {
 
   /** Whether the last thing that the store said is that there is an object already. */
   static boolean isTaken(UfsException failure) {
-    return failure.getCause() instanceof AwsServiceException e
-        && e.statusCode() == PRECONDITION_FAILED;
+    return lastStatus(failure) == PRECONDITION_FAILED;
+  }
+
+  /** Whether the last attempt did not find its key or upload, whatever earlier attempts did. */
+  static boolean isGone(UfsException failure) {
+    return lastStatus(failure) == NOT_FOUND
+        && (failure.kind() == Kind.ABSENT || failure.retryable());
+  }
+
+  /** Whether a concurrent request for the same key made the store refuse this one. */
+  static boolean isConflict(UfsException failure) {
+    return failure.kind() == Kind.PRECONDITION && lastStatus(failure) == CONFLICT;
+  }
+
+  private static int lastStatus(UfsException failure) {
+    return failure.getCause() instanceof AwsServiceException e ? e.statusCode() : 0;
+  }
+
+  /** Whether the store itself, and no proxy, has responded that the request rate is too high. */
+  static boolean isSlowDown(RuntimeException failure) {
+    return failure instanceof AwsServiceException e && code(e).equals("SlowDown");
+  }
+
+  /** For a change that reads the store again when it is repeated. */
+  static UfsException retryableIfDisputed(UfsException failure) {
+    return isDisputed(failure)
+        ? new UfsException(Kind.UNAVAILABLE, failure.getMessage(), failure)
+        : failure;
   }
 
   static Kind kindOf(RuntimeException failure) {
@@ -124,6 +156,9 @@ final class S3Errors {
   /** `Cannot <action> <uri>: <reason>`. */
   static UfsException failed(Kind kind, String action, String uri, RuntimeException failure) {
     String message = "Cannot " + action + " " + uri + ": " + reasonOf(failure);
+    if (failure instanceof AwsServiceException e && EXPIRED.contains(code(e))) {
+      return new UfsException(kind, message, true, failure);
+    }
     // No outage: whoever named the bucket has to look.
     return failure instanceof AwsServiceException e && code(e).equals(NO_SUCH_BUCKET)
         ? new UfsException(kind, message, false, failure)

@@ -4,6 +4,7 @@ import io.cadastre.ufs.spi.FilesOfStore;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import java.util.Map;
 import java.util.Optional;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
@@ -40,7 +41,7 @@ final class S3Files extends FilesOfStore {
     }
     RequestStamp stamp = RequestStamp.next();
     try {
-      bucket.create(key, content, stamp, deadline);
+      bucket.create(key, content, Map.of(RequestStamp.HEADER, stamp.value()), deadline);
       return true;
     } catch (UfsException e) {
       if (!S3Errors.isDisputed(e) && !S3Errors.isTaken(e)) {

@@ -100,10 +100,9 @@ final class S3Lookup {
     return !first(bucket.directoryKey(path), 1, deadline).isEmpty();
   }
 
-  /** Whether an object has the very name of a path, be there a directory or not. */
-  boolean isFileToo(String path, StoreDeadline deadline) {
-    String key = bucket.keyOf(path);
-    return first(key, 1, deadline).stream().anyMatch(object -> object.key().equals(key));
+  /** The object with exactly this key, whether or not a directory hides it. */
+  Optional<ObjectStatus> object(String key, StoreDeadline deadline) {
+    return first(key, 1, deadline).stream().filter(object -> object.key().equals(key)).findFirst();
   }
 
   /** Whether nothing lies below a path but its own marker. */

@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
  * @param singleCopyMaxBytes larger objects are copied in parts
  * @param requesterPays whether requests say that their sender pays for them
  * @param conditions whether requests carry conditions
+ * @param encryption of the objects that the mount writes
  * @param prices what requests cost
  */
 record S3Options(
@@ -47,6 +48,7 @@ record S3Options(
     long singleCopyMaxBytes,
     boolean requesterPays,
     Conditions conditions,
+    Encryption encryption,
     StorePrices prices) {
   static final String ENDPOINT = "s3.endpoint";
   static final String REGION = "s3.region";
@@ -85,6 +87,8 @@ record S3Options(
           SINGLE_COPY_MAX,
           REQUESTER_PAYS,
           CONDITIONS,
+          Encryption.ALGORITHM,
+          Encryption.KEY,
           PRICES);
 
   private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h");
@@ -150,6 +154,7 @@ record S3Options(
         value(settings, SINGLE_COPY_MAX, COPIES, "5GB"),
         bool(settings, REQUESTER_PAYS).orElse(false),
         conditions(settings),
+        Encryption.of(settings),
         prices(settings, endpoint.isEmpty() ? "aws" : "none"));
   }
 
@@ -310,6 +315,7 @@ record S3Options(
         singleCopyMaxBytes,
         requesterPays,
         conditions,
+        encryption,
         prices);
   }
 

@@ -17,6 +17,7 @@ import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A prefix of an S3 bucket as a store.
@@ -48,7 +49,8 @@ final class S3UnderFileSystem implements UnderFileSystem {
   private final S3Lookup lookup;
   private final DisputedChange disputed;
   private final BucketIdentity identity;
-  private final ObjectCopier copier;
+  private final MultipartCopier multipart;
+  private final BatchDeleter batches;
   private final ObjectMover mover;
   private final TreeMover trees;
   private final RequestThreads probes;
@@ -62,9 +64,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
     this.lookup = new S3Lookup(bucket);
     this.identity = new BucketIdentity(bucket);
     this.disputed = new DisputedChange(bucket, lookup);
-    this.copier = new ObjectCopier(bucket);
+    this.multipart = new MultipartCopier(bucket);
+    this.batches = new BatchDeleter(bucket);
+    ObjectCopier copier = new ObjectCopier(bucket, multipart);
     this.mover = new ObjectMover(bucket, lookup, disputed, copier);
-    this.trees = new TreeMover(bucket, copier);
+    this.trees = new TreeMover(bucket, copier, multipart, batches);
     this.probes = new RequestThreads("s3-probe " + bucket.name(), PROBE_THREADS);
     this.pageEntries = pageEntries;
   }
@@ -139,7 +143,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
   public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
     checkFree(path, deadline);
     create(path, bucket.keyOf(path), deadline);
-    return mover.statusAfterChange(path, deadline).toFile(UfsPath.name(path));
+    return mover.readAfterChange(path, deadline).status().toFile(UfsPath.name(path));
   }
 
   private void checkFree(String path, StoreDeadline deadline) {
@@ -158,7 +162,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
       if (!S3Errors.isDisputed(e)) {
         throw e;
       }
-      disputed.checkMade(path, key, stamp, true, 0, e, deadline);
+      disputed.checkMade(path, key, stamp, e, deadline);
     }
   }
 
@@ -167,7 +171,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
     refuseRoot(path, "delete");
     Found found = findPresent(path, deadline);
     if (found.directory()) {
-      checkEmpty(path, deadline);
+      if (!isEmpty(path, deadline)) {
+        throw new UfsException(Kind.NOT_EMPTY, "The directory is not empty: " + bucket.uriOf(path));
+      }
       mover.keepParent(path, deadline);
       mover.delete(path, bucket.directoryKey(path), null, null, deadline);
       return;
@@ -195,11 +201,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
     return found;
   }
 
-  private void checkEmpty(String path, StoreDeadline deadline) {
+  private boolean isEmpty(String path, StoreDeadline deadline) {
     try {
-      if (!lookup.isEmptyDirectory(path, deadline)) {
-        throw new UfsException(Kind.NOT_EMPTY, "The directory is not empty: " + bucket.uriOf(path));
-      }
+      return lookup.isEmptyDirectory(path, deadline);
     } catch (UfsException e) {
       throw e.beforeChange();
     }
@@ -207,74 +211,134 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public void deleteRecursive(String path, StoreDeadline deadline) {
-    UfsStep.Result first = step(whole(Action.DELETE, path, "", ""), deadline);
+    UfsStep.Result first =
+        step(new UfsStep(Action.DELETE, path, "", "", false, () -> true), deadline);
     try {
       if (!first.finished()) {
-        finish(Action.DELETE, path, "", first.position(), deadline);
+        finish(Action.DELETE, path, "", null, first.position(), deadline);
       }
     } catch (UfsException e) {
-      throw new UfsException(
-          Kind.UNKNOWN, "Deleted only part of " + uriOf(path) + ": " + e.getMessage(), e);
+      throw e.afterChange("Deleted only part of " + uriOf(path) + ": " + e.getMessage());
     }
   }
 
   @Override
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    Found found = checkRename(source, destination, deadline);
+    return move(source, destination, expectedFingerprint, null, deadline);
+  }
+
+  @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return move(
+        source,
+        destination,
+        expectedFingerprint,
+        Objects.toString(replacedFingerprint, ""),
+        deadline);
+  }
+
+  /**
+   * @param replaced see {@link UfsStep#replaced()}
+   */
+  private UfsStatus move(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replaced,
+      StoreDeadline deadline) {
+    Found found = checkSource(source, destination, deadline);
+    ObjectStatus old = checkDestination(found, destination, replaced, deadline);
     if (found.directory()) {
-      moveDirectory(source, destination, deadline);
+      moveDirectory(source, destination, replaced, deadline);
       return ObjectStatus.directory(UfsPath.name(destination));
     }
     mover.checkExpected(source, found.file(), expectedFingerprint);
     return mover
-        .moveFile(source, found.file(), destination, deadline)
+        .moveFile(source, found.file(), destination, old, deadline)
         .toFile(UfsPath.name(destination));
   }
 
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    ObjectStatus original = lookup.findForChange(UfsPath.check(source), deadline).file();
+    return original != null
+        && StampedObject.read(bucket, bucket.keyOf(UfsPath.check(destination)), deadline)
+            .filter(copy -> copy.isCopyOf(original))
+            .isPresent();
+  }
+
   /** Returns what is at the source. */
-  private Found checkRename(String source, String destination, StoreDeadline deadline) {
+  private Found checkSource(String source, String destination, StoreDeadline deadline) {
     refuseRoot(source, "rename");
     refuseRoot(destination, "rename to");
     if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
       throw new UfsException(
           Kind.REFUSED, "Cannot move " + uriOf(source) + " into itself: " + uriOf(destination));
     }
-    Found found = findPresent(source, deadline);
-    checkFree(destination, deadline);
-    return found;
+    return findPresent(source, deadline);
   }
 
-  private void moveDirectory(String source, String destination, StoreDeadline deadline) {
+  /** Returns the file that the rename replaces; null if there is none. */
+  private ObjectStatus checkDestination(
+      Found source, String destination, String replaced, StoreDeadline deadline) {
+    Found old =
+        replaced == null || source.path().equals(destination)
+            ? null
+            : lookup.findForChange(destination, deadline);
+    if (old == null || old.absent()) {
+      checkFree(destination, deadline);
+      return null;
+    }
+    boolean expected =
+        old.directory()
+            ? isEmpty(destination, deadline)
+            : replaced.isEmpty() || replaced.equals(old.file().fingerprint());
+    if (!expected || old.directory() != source.directory()) {
+      throw UfsException.notReplaced(uriOf(destination));
+    }
+    return old.file();
+  }
+
+  private void moveDirectory(
+      String source, String destination, String replaced, StoreDeadline deadline) {
     mover.keepParent(source, deadline);
     try {
-      String position = finish(Action.COPY, source, destination, "", deadline);
-      finish(Action.DELETE_ORIGINALS, source, destination, position, deadline);
+      String position = finish(Action.COPY, source, destination, replaced, "", deadline);
+      finish(Action.DELETE_ORIGINALS, source, destination, replaced, position, deadline);
     } catch (UfsException e) {
-      throw new UfsException(
-          Kind.UNKNOWN,
+      throw e.afterChange(
           "Moved only part of "
               + uriOf(source)
               + " to "
               + uriOf(destination)
               + ": "
-              + e.getMessage(),
-          e);
+              + e.getMessage());
     }
   }
 
   /** Runs all steps of an action within one deadline, and returns the last position. */
   private String finish(
-      Action action, String path, String destination, String position, StoreDeadline deadline) {
-    UfsStep.Result result = step(whole(action, path, destination, position), deadline);
+      Action action,
+      String path,
+      String destination,
+      String replaced,
+      String position,
+      StoreDeadline deadline) {
+    UfsStep.Result result = new UfsStep.Result(false, position, 0, 0, 0);
     while (!result.finished()) {
-      result = step(whole(action, path, destination, result.position()), deadline);
+      result =
+          step(
+              new UfsStep(
+                  action, path, destination, result.position(), false, () -> true, replaced, null),
+              deadline);
     }
     return result.position();
-  }
-
-  private static UfsStep whole(Action action, String path, String destination, String position) {
-    return new UfsStep(action, path, destination, position, false, () -> true);
   }
 
   @Override
@@ -295,17 +359,21 @@ final class S3UnderFileSystem implements UnderFileSystem {
     String path = step.path();
     if (step.position().isEmpty()) {
       Found found = findPresent(path, deadline);
+      if (step.deletable() != null && !step.deletable().test(path, found.status())) {
+        return new UfsStep.Result(false, "", 0, 0, 0);
+      }
       mover.keepParent(path, deadline);
       if (!found.directory()) {
         mover.delete(path, bucket.keyOf(path), found.file(), null, deadline);
         return new UfsStep.Result(true, "", 1, 0, 0);
       }
     }
-    return new TreeDeleter(bucket, step, deadline).deleteAll(lookup);
+    return new TreeDeleter(bucket, batches, step, deadline).deleteAll(lookup);
   }
 
   private UfsStep.Result prepareStep(UfsStep step, StoreDeadline deadline) {
-    Found found = checkRename(step.path(), step.destination(), deadline);
+    Found found = checkSource(step.path(), step.destination(), deadline);
+    checkDestination(found, step.destination(), step.replaced(), deadline);
     mover.keepParent(step.path(), deadline);
     return new UfsStep.Result(
         true, StepPosition.start(Action.PREPARE, !found.directory()).text(), 0, 0, 0);
@@ -360,6 +428,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
     return true;
   }
 
+  @Override
+  public boolean supportsReplaceInSteps() {
+    return true;
+  }
+
   /** For files; directories have nothing to compare. */
   @Override
   public boolean supportsConditionalMutations() {
@@ -384,7 +457,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
   @Override
   public void close() {
     trees.close();
-    copier.close();
+    multipart.close();
     probes.close();
     bucket.close();
   }

@@ -2,10 +2,13 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
-import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStep;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One step that deletes up to a page of a directory's objects. The directory's marker goes last: if
@@ -14,13 +17,25 @@ import java.util.function.UnaryOperator;
  */
 final class TreeDeleter {
   private final S3Bucket bucket;
+  private final BatchDeleter batches;
   private final UfsStep step;
   private final StoreDeadline deadline;
   private boolean sent;
   private long deleted;
+  private long kept;
 
-  TreeDeleter(S3Bucket bucket, UfsStep step, StoreDeadline deadline) {
+  /** What happens to one object. */
+  enum Verdict {
+    DELETE,
+    /** It stays, and the step reports it. */
+    KEEP,
+    /** It stays, because it belongs to another writer. */
+    FOREIGN
+  }
+
+  TreeDeleter(S3Bucket bucket, BatchDeleter batches, UfsStep step, StoreDeadline deadline) {
     this.bucket = bucket;
+    this.batches = batches;
     this.step = step;
     this.deadline = deadline;
   }
@@ -31,62 +46,98 @@ final class TreeDeleter {
    * @throws UfsException UNKNOWN if this step may have deleted something
    */
   UfsStep.Result deleteAll(S3Lookup lookup) {
-    StepPosition at = StepPosition.of(step);
     try {
-      if (step.position().isEmpty()
-          && lookup.isFileToo(step.path(), deadline)
-          && !delete(List.of(bucket.keyOf(step.path())))) {
+      if (step.position().isEmpty() && !deleteHiddenFile(lookup)) {
         return new UfsStep.Result(false, "", 0, 0, 0);
       }
-      return delete(ObjectRange.of(bucket, step.path(), at), UnaryOperator.identity());
+      return delete(
+          ObjectRange.of(bucket, step.path(), StepPosition.of(step)),
+          page ->
+              page.stream().allMatch(this::isDeletable)
+                  ? Collections.nCopies(page.size(), Verdict.DELETE)
+                  : List.of());
     } catch (UfsException e) {
-      throw sent ? afterChange(e) : e.beforeChange();
+      if (deleted > 0) {
+        throw e.afterChange(
+            "Deleted only part of " + bucket.uriOf(step.path()) + ": " + e.getMessage());
+      }
+      throw sent ? e : e.beforeChange();
     }
+  }
+
+  /** The namespace never shows this object, so a checked delete removes it only if it is empty. */
+  private boolean deleteHiddenFile(S3Lookup lookup) {
+    Optional<ObjectStatus> hidden = lookup.object(bucket.keyOf(step.path()), deadline);
+    if (step.deletable() != null && hidden.isPresent() && hidden.get().size() > 0) {
+      kept++;
+      return true;
+    }
+    return delete(hidden.stream().toList());
+  }
+
+  private boolean isDeletable(ObjectStatus object) {
+    if (step.deletable() == null) {
+      return true;
+    }
+    String key = object.key();
+    String path =
+        key.substring(bucket.keyOf("").length(), key.length() - (object.isMarker() ? 1 : 0));
+    String name = UfsPath.name(path);
+    return step.deletable()
+        .test(path, object.isMarker() ? ObjectStatus.directory(name) : object.toFile(name));
   }
 
   /**
    * Deletes some objects of a range's first page.
    *
-   * @param choice selects them from a page that is not empty
+   * @param judge gets a page that is not empty, and returns the verdicts on its first objects
    */
-  UfsStep.Result delete(ObjectRange range, UnaryOperator<List<ObjectStatus>> choice) {
+  UfsStep.Result delete(ObjectRange range, Function<List<ObjectStatus>, List<Verdict>> judge) {
     ObjectRange.Page page = range.firstPage(deadline);
     List<ObjectStatus> objects = page.objects();
+    List<Verdict> verdicts = objects.isEmpty() ? List.of() : judge.apply(objects);
     StepPosition at = range.at();
-    int kept = 0;
-    if (!objects.isEmpty()) {
-      List<String> chosen = choice.apply(objects).stream().map(ObjectStatus::key).toList();
-      List<String> keys = chosen.stream().filter(key -> !key.equals(range.prefix())).toList();
-      if (!delete(keys)) {
-        return new UfsStep.Result(false, at.text(), deleted, 0, 0);
+    List<ObjectStatus> chosen = new ArrayList<>();
+    for (int i = 0; i < verdicts.size(); i++) {
+      ObjectStatus object = objects.get(i);
+      at = at.withAfter(range.name(object));
+      if (verdicts.get(i) != Verdict.DELETE) {
+        continue;
       }
-      kept = objects.size() - chosen.size();
-      at = keys.size() < chosen.size() ? at.withMarker() : at;
-      at = at.withAfter(range.name(objects.get(objects.size() - 1)));
+      if (object.isMarker() && object.key().equals(range.prefix())) {
+        at = at.withMarker();
+      } else {
+        chosen.add(object);
+      }
     }
-    boolean finished = page.last() && (!at.marked() || delete(List.of(range.prefix())));
+    if (!delete(chosen)) {
+      return new UfsStep.Result(false, range.at().text(), deleted, 0, kept);
+    }
+    kept += Collections.frequency(verdicts, Verdict.KEEP);
+    boolean finished =
+        page.last()
+            && verdicts.size() == objects.size()
+            && (!at.marked()
+                || at.file()
+                || delete(List.of(new ObjectStatus(range.prefix(), 0, "", null, ""))));
     return new UfsStep.Result(finished, at.text(), deleted, 0, kept);
   }
 
-  /** Returns false if the step was over before all keys were deleted. */
-  private boolean delete(List<String> keys) {
-    if (keys.isEmpty()) {
+  /** Returns false if some of the objects are left for the next step. */
+  private boolean delete(List<ObjectStatus> objects) {
+    if (objects.isEmpty()) {
       return true;
     }
     sent = true;
-    int count = bucket.deleteAll(keys, step.proceed(), deadline);
-    deleted += count;
-    return count == keys.size();
-  }
-
-  private UfsException afterChange(UfsException failure) {
-    if (deleted == 0 && failure.kind().changedNothing() && !S3Errors.isDisputed(failure)) {
-      return failure;
+    boolean conditional = step.action() != UfsStep.Action.DELETE || step.deletable() != null;
+    try {
+      int count = batches.delete(objects, conditional, step.proceed(), deadline);
+      deleted += count;
+      return count == objects.size();
+    } catch (UfsException e) {
+      throw S3Errors.isDisputed(e)
+          ? S3Errors.retryableIfDisputed(e).afterChange(e.getMessage())
+          : e;
     }
-    return new UfsException(
-        Kind.UNKNOWN,
-        "Deleted only part of " + bucket.uriOf(step.path()) + ": " + failure.getMessage(),
-        failure.retryable() || S3Errors.isDisputed(failure),
-        failure);
   }
 }

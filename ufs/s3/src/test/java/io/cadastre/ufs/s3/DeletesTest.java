@@ -55,12 +55,14 @@ class DeletesTest {
   }
 
   @Test
-  void aBusyStoreWhoseDirectoryHasItsMarkerAlreadyIsNoReasonToFail() {
-    write("d/", "d/f");
+  void aMarkerWhoseResponseWasLostDoesNotFailADelete() {
+    write("d/f");
     AtomicInteger writes = new AtomicInteger();
     server.between(
         (request, answer) ->
-            request.method().equals("PUT") && writes.incrementAndGet() == 1
+            request.method().equals("PUT")
+                    && writes.incrementAndGet() == 1
+                    && answer.get().status() == 200
                 ? MemoryBucket.Answer.error(503, "ServiceUnavailable")
                 : answer.get());
     store.delete("d/f", null, soon());

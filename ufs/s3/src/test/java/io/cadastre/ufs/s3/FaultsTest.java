@@ -190,7 +190,8 @@ class FaultsTest {
     proxy
         .on(
             request -> {
-              if (request.method().equals("GET") && request.target().contains("root%2Fe%2F")) {
+              if (request.method().equals("GET")
+                  && server.objects.keys(S3Server.BUCKET).contains("root/e/z")) {
                 server.objects.write(S3Server.BUCKET, "root/d/z", 30);
               }
               return false;

@@ -10,7 +10,6 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -119,11 +118,12 @@ class StepsTest {
   @Test
   void aDeleteThatIsPartlyDeniedIsNotWorthRepeating() {
     fill();
-    bucket.keep("from/a b");
+    bucket.faults().denyDelete("from/a b");
 
+    assertThat(step(Action.DELETE, 9).entries()).isEqualTo(5);
     UfsException failure = catchThrowableOfType(UfsException.class, () -> step(Action.DELETE, 9));
 
-    assertThat(failure.kind()).isEqualTo(Kind.UNKNOWN);
+    assertThat(failure.kind()).isEqualTo(Kind.DENIED);
     assertThat(failure.retryable()).isFalse();
   }
 
@@ -196,22 +196,48 @@ class StepsTest {
   }
 
   @Test
-  void thePositionStopsGrowingAndThenExcludesNoOriginal() {
+  void thePositionStopsGrowingAndThenProvesNoFurtherCopy() {
     ObjectStatus copied = new ObjectStatus("a", 1, "e1", null, "");
-    ObjectStatus overwritten = new ObjectStatus("a", 1, "e2", null, "");
-    CopiedOriginals full =
-        CopiedOriginals.NONE.with(Collections.nCopies(CopiedOriginals.MAX_OBJECTS, copied));
+    ObjectStatus late = new ObjectStatus("b", 1, "e2", null, "");
+    StepPosition full = StepPosition.start(Action.COPY, false).withAfter("%".repeat(1_024));
+    for (int i = 0; i < CopiedOriginals.MAX_OBJECTS; i++) {
+      full = full.withCopied(copied);
+    }
 
-    String longestKey = "%".repeat(1_024);
-    assertThat(new StepPosition(Action.COPY, false, true, true, longestKey, full, null).text())
-        .hasSizeLessThan(UfsStep.MAX_SAVED_POSITION_CHARS);
-    assertThat(full.mayInclude(overwritten)).isFalse();
-    assertThat(full.with(List.of(copied)).text()).hasSize(1);
-    assertThat(full.with(List.of(copied)).with(List.of()).mayInclude(overwritten)).isTrue();
+    assertThat(full.text()).hasSizeLessThan(UfsStep.MAX_SAVED_POSITION_CHARS);
+    assertThat(full.withCopied(late).copied().includes(copied)).isTrue();
+    assertThat(full.withCopied(late).copied().includes(late)).isFalse();
   }
 
   @Test
-  void anUploadWhoseCompletionWasNotSavedIsCopiedAgain() {
+  void aRenameOfAnEarlierReleaseResumesWithoutStamps() {
+    List.of("from/a", "from/b", "from/c", "to/a", "to/b")
+        .forEach(key -> bucket.write(key, new byte[1]));
+    position = "COPY a a ";
+    repeated = true;
+
+    finish(Action.COPY, 9);
+    finish(Action.DELETE_ORIGINALS, 9);
+
+    assertThat(bucket.contents("").keySet()).containsExactly("to/a", "to/b", "to/c");
+  }
+
+  @Test
+  void anUploadThatIsAlwaysLostIsNotRestartedForever() {
+    copyInPartsOfFiveMegabytes();
+    bucket.write("from/large", "x".repeat(6_000_000));
+    s3.between(
+        (request, bucket) ->
+            request.operation() == BucketOperation.COMPLETE_UPLOAD
+                ? Answer.error(404, "NoSuchUpload")
+                : bucket.get());
+
+    assertThat(catchThrowableOfType(UfsException.class, () -> finish(Action.COPY, 9)))
+        .hasMessageContaining("NoSuchUpload");
+  }
+
+  @Test
+  void anUploadWhoseCompletionWasNotSavedIsAdopted() {
     copyInPartsOfFiveMegabytes();
     bucket.write("from/large", "x".repeat(6_000_000));
     bucket.write("from/small", "x");

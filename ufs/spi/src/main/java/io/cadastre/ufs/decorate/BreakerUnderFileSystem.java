@@ -168,6 +168,24 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return guarded(
+        deadline,
+        () ->
+            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline));
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    return guarded(deadline, () -> store.isHalfRenamed(source, destination, deadline));
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     return guarded(deadline, () -> store.step(step, deadline));
   }

@@ -126,6 +126,23 @@ public final class ContextLoaderUnderFileSystem extends ForwardingUnderFileSyste
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return within(
+        () ->
+            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline));
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    return within(() -> store.isHalfRenamed(source, destination, deadline));
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     return within(() -> store.step(step, deadline));
   }

@@ -166,6 +166,23 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    mutations.increment();
+    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    lookups.increment();
+    return store.isHalfRenamed(source, destination, deadline);
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     mutations.increment();
     return store.step(step, deadline);

@@ -138,6 +138,24 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return pool.call(
+        () ->
+            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline),
+        deadline);
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    return pool.call(() -> store.isHalfRenamed(source, destination, deadline), deadline);
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     return pool.call(() -> store.step(step, deadline), deadline);
   }

@@ -84,6 +84,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean supportsReplaceInSteps() {
+    return store.supportsReplaceInSteps();
+  }
+
+  @Override
   public boolean supportsConditionalMutations() {
     return store.supportsConditionalMutations();
   }

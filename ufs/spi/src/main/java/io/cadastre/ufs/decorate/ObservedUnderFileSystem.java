@@ -119,6 +119,24 @@ public final class ObservedUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return observed(
+        "rename",
+        () ->
+            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline));
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    return observed("status", () -> store.isHalfRenamed(source, destination, deadline));
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     return observed(step.operation(), () -> store.step(step, deadline));
   }

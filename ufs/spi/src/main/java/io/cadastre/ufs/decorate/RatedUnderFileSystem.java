@@ -156,6 +156,23 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    await(deadline);
+    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    await(deadline);
+    return store.isHalfRenamed(source, destination, deadline);
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     await(deadline);
     return store.step(step, deadline);

@@ -134,6 +134,23 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    checkBeforeChange(deadline);
+    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    checkBeforeChange(deadline);
+    return store.isHalfRenamed(source, destination, deadline);
+  }
+
+  @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
     checkBeforeChange(deadline);
     return store.step(step, deadline);

@@ -1,5 +1,7 @@
 package io.cadastre.ufs.spi;
 
+import java.util.Optional;
+
 /** The answer to "what is at this path?": present, absent, or not known. */
 public sealed interface StoreLookup {
 
@@ -26,5 +28,18 @@ public sealed interface StoreLookup {
 
   static StoreLookup unknown(UfsException cause) {
     return new Unknown(cause.getMessage(), cause);
+  }
+
+  /**
+   * Returns the entry, or empty if it is absent.
+   *
+   * @throws UfsException if the result is unknown; never of kind UNKNOWN, because a lookup changes
+   *     nothing
+   */
+  default Optional<UfsStatus> orThrow() {
+    if (this instanceof Unknown unknown) {
+      throw unknown.cause().beforeChange();
+    }
+    return this instanceof Present present ? Optional.of(present.status()) : Optional.empty();
   }
 }

@@ -60,6 +60,7 @@ public final class UfsException extends RuntimeException {
 
   private final Kind kind;
   private final boolean retryable;
+  private final boolean inFlight;
 
   public UfsException(Kind kind, String message) {
     this(kind, message, kind.retryable, null);
@@ -70,10 +71,34 @@ public final class UfsException extends RuntimeException {
   }
 
   public UfsException(Kind kind, String message, boolean retryable, Throwable cause) {
+    this(kind, message, retryable, kind == Kind.UNKNOWN, cause);
+  }
+
+  private UfsException(
+      Kind kind, String message, boolean retryable, boolean inFlight, Throwable cause) {
     // A failing store fails often, and its own exception is the cause: no stack trace of ours.
     super(message, cause, true, false);
     this.kind = kind;
     this.retryable = retryable;
+    this.inFlight = inFlight;
+  }
+
+  /** The refusal of {@link UnderFileSystem#replace} for an unexpected destination. */
+  public static UfsException notReplaced(String uri) {
+    return new UfsException(Kind.EXISTS, uri + " has changed in the store and was not replaced");
+  }
+
+  /** This failure, after a part of the change may have been made. Its kind is UNKNOWN. */
+  public UfsException afterChange(String message) {
+    return new UfsException(Kind.UNKNOWN, message, retryable, inFlight, this);
+  }
+
+  /**
+   * Whether a request may still take effect. Otherwise the store has responded to every request,
+   * and a lookup immediately shows the final outcome.
+   */
+  public boolean inFlight() {
+    return inFlight;
   }
 
   public Kind kind() {

@@ -56,4 +56,16 @@ public interface UfsListing extends AutoCloseable {
    * @param reason for the user, for example `special file` or `permission denied`
    */
   record UnreadableEntry(String name, boolean exact, String reason) {}
+
+  /** Whether no entry is left, readable or not. Consumes pages; fails as {@link #next} does. */
+  default boolean isEmpty(StoreDeadline deadline) {
+    Page page;
+    do {
+      page = next(deadline);
+      if (!page.entries().isEmpty() || !page.unreadable().isEmpty()) {
+        return false;
+      }
+    } while (!page.last());
+    return true;
+  }
 }

@@ -1,5 +1,7 @@
 package io.cadastre.ufs.spi;
 
+import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,6 +22,12 @@ import java.util.function.BooleanSupplier;
  *     store may already have some work from after the position
  * @param proceed the store asks this before each request that changes something, on the calling
  *     thread. If it returns false, the store waits for its requests in flight and returns
+ * @param replaced null if the destination of a rename must be free. Otherwise the fingerprint of
+ *     the entry that the rename replaces, or empty for any entry; see {@link
+ *     UnderFileSystem#replace}
+ * @param deletable null for an unchecked delete. Otherwise a store that deletes entry by entry
+ *     tests each entry's path and current status first, on the calling thread. If the test fails,
+ *     the store keeps the entry and ends the step
  */
 public record UfsStep(
     Action action,
@@ -27,7 +35,20 @@ public record UfsStep(
     String destination,
     String position,
     boolean repeated,
-    BooleanSupplier proceed) {
+    BooleanSupplier proceed,
+    String replaced,
+    BiPredicate<String, UfsStatus> deletable) {
+
+  /** A step that replaces nothing, and deletes without a check. */
+  public UfsStep(
+      Action action,
+      String path,
+      String destination,
+      String position,
+      boolean repeated,
+      BooleanSupplier proceed) {
+    this(action, path, destination, position, repeated, proceed, null, null);
+  }
 
   /**
    * A longer position is not saved, so another process resumes from an earlier one. The last
@@ -45,7 +66,7 @@ public record UfsStep(
     COPY,
     /** Deletes each entry of the source whose copy is at the destination. */
     DELETE_ORIGINALS,
-    /** Deletes each entry of the destination whose original is at the source. */
+    /** Deletes each copy that this rename has made, if its original is at the source. */
     DELETE_COPIES
   }
 
@@ -56,9 +77,21 @@ public record UfsStep(
    * @param position opaque text for the next step, also if that step has another action
    * @param entries how many entries it copied or deleted
    * @param bytes how many bytes it copied
-   * @param kept how many entries it did not delete, because they have no equal on the other side
+   * @param kept how many entries it did not delete, because it could not prove that this was safe
+   * @param changedCopies the copied files that have another fingerprint than their originals, by
+   *     their paths relative to the destination
    */
-  public record Result(boolean finished, String position, long entries, long bytes, long kept) {}
+  public record Result(
+      boolean finished,
+      String position,
+      long entries,
+      long bytes,
+      long kept,
+      Map<String, UfsStatus> changedCopies) {
+    public Result(boolean finished, String position, long entries, long bytes, long kept) {
+      this(finished, position, entries, bytes, kept, Map.of());
+    }
+  }
 
   /** The name of the whole change in metrics. */
   public String operation() {

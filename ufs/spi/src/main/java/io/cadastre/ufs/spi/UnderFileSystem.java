@@ -1,6 +1,7 @@
 package io.cadastre.ufs.spi;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One mounted root of an under store: its metadata, never its bytes. Opened by an {@link
@@ -187,6 +188,46 @@ public interface UnderFileSystem extends AutoCloseable {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline);
 
   /**
+   * Renames a file over a file, or a directory over an empty directory. If nothing is at the
+   * destination, this is a {@link #rename}. The old destination goes only when the new one is in
+   * place.
+   *
+   * <p>A store that can replace an entry in one step overrides this method. The default moves the
+   * destination to a hidden name first, where it stays if the process dies.
+   *
+   * @param replacedFingerprint the expected fingerprint of the destination; null for any
+   * @return what is at the destination now
+   * @throws UfsException as {@link #rename}; EXISTS if the destination has another fingerprint or
+   *     type, or is a directory with entries
+   */
+  default UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return new ReplaceByRenames(this, deadline)
+        .replace(source, destination, expectedFingerprint, replacedFingerprint);
+  }
+
+  /**
+   * Whether an interrupted rename has left one file under both names, so that deleting the source
+   * completes the rename. The default compares the fingerprints.
+   *
+   * @throws UfsException if the store cannot be read
+   */
+  default boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    Optional<String> original =
+        status(source, deadline)
+            .orThrow()
+            .filter(entry -> !entry.isDirectory())
+            .map(UfsStatus::fingerprint)
+            .filter(fingerprint -> !fingerprint.isEmpty());
+    return original.isPresent()
+        && original.equals(status(destination, deadline).orThrow().map(UfsStatus::fingerprint));
+  }
+
+  /**
    * Runs one step of a recursive delete, or of a rename if {@link #supportsRenameInSteps()} holds.
    * A step can be repeated from its position, whatever became of it. The default deletes everything
    * in one step, which suits a store that does so with one request.
@@ -261,6 +302,11 @@ public interface UnderFileSystem extends AutoCloseable {
 
   /** Whether a rename copies its source, and {@link #step} can do that in parts. */
   default boolean supportsRenameInSteps() {
+    return false;
+  }
+
+  /** Whether a rename in steps honors {@link UfsStep#replaced()}. */
+  default boolean supportsReplaceInSteps() {
     return false;
   }
 

@@ -822,6 +822,53 @@ public abstract class AbstractUnderFileSystemTest {
 
   // Helpers, also for the tests of a store.
 
+  @Test
+  void replaceMovesAFileOverAFileOrToAFreeName() throws Exception {
+    writeOutside("new", 3);
+    writeOutside("old", 5);
+
+    UfsStatus moved =
+        store.replace(
+            "new", "old", present("new").fingerprint(), present("old").fingerprint(), soon());
+
+    assertThat(moved.size()).isEqualTo(3);
+    assertThat(entries("")).containsExactly(moved);
+    store.replace("old", "free", null, null, soon());
+    assertThat(names("")).containsExactly("free");
+  }
+
+  @Test
+  void replaceMovesADirectoryOverAnEmptyOne() {
+    directory("new");
+    file("new/f");
+    directory("old");
+
+    store.replace("new", "old", null, null, soon());
+
+    assertThat(names("")).containsExactly("old");
+    assertThat(names("old")).containsExactly("f");
+  }
+
+  @Test
+  void aRefusedReplaceKeepsBothEntries() throws Exception {
+    writeOutside("new", 3);
+    writeOutside("old", 5);
+    directory("empty");
+    directory("full");
+    String other = file("full/f").fingerprint();
+
+    assertFails(Kind.ABSENT, () -> store.replace("missing", "old", null, null, soon()));
+    assertFails(Kind.PRECONDITION, () -> store.replace("new", "old", other, null, soon()));
+    assertFails(Kind.EXISTS, () -> store.replace("new", "old", null, other, soon()));
+    assertFails(Kind.EXISTS, () -> store.replace("old", "old", null, null, soon()));
+    assertFails(Kind.EXISTS, () -> store.replace("new", "empty", null, null, soon()));
+    assertFails(Kind.EXISTS, () -> store.replace("empty", "old", null, null, soon()));
+    assertFails(Kind.EXISTS, () -> store.replace("empty", "full", null, null, soon()));
+
+    assertThat(names("")).containsExactly("empty", "full", "new", "old");
+    assertThat(present("old").size()).isEqualTo(5);
+  }
+
   protected final StoreLookup lookup(String path) {
     return store.status(path, soon());
   }

@@ -4,6 +4,7 @@ import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsPath;
+import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import java.util.NavigableSet;
@@ -41,10 +42,23 @@ final class MemoryStep {
         && entries + kept < store.stepEntries()
         && step.proceed().getAsBoolean()) {
       String entry = left.pollFirst();
+      if (!isDeletable(top + entry)) {
+        return new UfsStep.Result(false, position, entries, bytes, kept);
+      }
       request(top, entry);
       position = step.action() + ":" + entry;
     }
     return new UfsStep.Result(left.isEmpty(), position, entries, bytes, kept);
+  }
+
+  private boolean isDeletable(String path) {
+    if (step.deletable() == null) {
+      return true;
+    }
+    UfsStatus status =
+        store.atomically(
+            () -> node(path) == null ? null : store.status(node(path), UfsPath.name(path)));
+    return status == null || step.deletable().test(path, status);
   }
 
   private UfsStep.Result prepare() {

@@ -209,6 +209,32 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
   @Override
   public UfsStatus rename(
       String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
+    return move(source, destination, expectedFingerprint, false, null, deadline);
+  }
+
+  @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return move(
+        source,
+        destination,
+        expectedFingerprint,
+        !source.equals(destination),
+        replacedFingerprint,
+        deadline);
+  }
+
+  private UfsStatus move(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      boolean replaces,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
     refuseRoot(source);
     refuseRoot(destination);
     return request(
@@ -222,7 +248,8 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
           Node node = find(source);
           checkExpected(source, node, expectedFingerprint);
           Node parent = parentOf(destination);
-          if (parent.children.containsKey(UfsPath.name(destination))) {
+          Node old = parent.children.get(UfsPath.name(destination));
+          if (old != null && !(replaces && mayReplace(node, old, replacedFingerprint))) {
             throw failure(Kind.EXISTS, "Already exists: ", destination);
           }
           unlink(source);
@@ -230,6 +257,12 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
           store.touch(parent);
           return store.status(node, UfsPath.name(destination));
         });
+  }
+
+  private boolean mayReplace(Node node, Node old, String fingerprint) {
+    return old.isDirectory() == node.isDirectory()
+        && (!old.isDirectory() || old.children.isEmpty())
+        && (fingerprint == null || isSameContent(fingerprint, old.fingerprint()));
   }
 
   @Override

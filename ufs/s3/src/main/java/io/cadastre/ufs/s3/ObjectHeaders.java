@@ -1,0 +1,99 @@
+package io.cadastre.ufs.s3;
+
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+
+/**
+ * The request headers that give a copy the attributes of its original. S3 uses the same names in
+ * the response to HEAD and in the three requests that create an object.
+ *
+ * @param settings what no copy inherits: encryption, storage class, Object Lock and redirect
+ * @param metadata user metadata, content headers and the stamp. Empty if a request cannot restate
+ *     them exactly; only CopyObject can then copy them, and the copy has no stamp
+ */
+record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata) {
+  static final String USER_METADATA = "x-amz-meta-";
+
+  /** S3's limit for the names and values of an object's user metadata. */
+  private static final int MAX_METADATA_BYTES = 2_048;
+
+  private static final String STORAGE_CLASS = "x-amz-storage-class";
+  private static final String LOCK = "x-amz-object-lock-";
+  private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+  private static final Set<String> CONTENT =
+      Set.of(
+          "cache-control",
+          "content-disposition",
+          "content-encoding",
+          "content-language",
+          "content-type",
+          "expires");
+  private static final Set<String> SETTINGS =
+      Set.of(
+          Encryption.HEADER,
+          Encryption.KEY_HEADER,
+          Encryption.HEADER + "-bucket-key-enabled",
+          STORAGE_CLASS,
+          "x-amz-website-redirect-location");
+
+  /** Whether the object is readable only through a temporary restore, which a copy does not get. */
+  static boolean isRestored(HeadObjectResponse object) {
+    return object.restore() != null
+        && ARCHIVES.contains(String.valueOf(object.storageClassAsString()));
+  }
+
+  static ObjectHeaders of(HeadObjectResponse original, RequestStamp stamp) {
+    Map<String, String> settings = new TreeMap<>();
+    Map<String, String> metadata = new TreeMap<>();
+    original
+        .sdkHttpResponse()
+        .forEachHeader(
+            (header, values) -> {
+              String name = header.toLowerCase(Locale.ROOT);
+              String value = String.join(",", values);
+              if (name.startsWith(USER_METADATA) || CONTENT.contains(name)) {
+                metadata.put(name, value);
+              } else if (SETTINGS.contains(name)
+                  || (name.startsWith(LOCK) && !value.equals("OFF"))) {
+                settings.put(name, value);
+              }
+            });
+    settings.remove(STORAGE_CLASS, "STANDARD");
+    Instant retainUntil = original.objectLockRetainUntilDate();
+    if (retainUntil != null && retainUntil.isBefore(Instant.now())) {
+      // S3 refuses a date in the past.
+      settings.remove(LOCK + "mode");
+      settings.remove(LOCK + "retain-until-date");
+    }
+    metadata.put(RequestStamp.HEADER, stamp.value());
+    boolean complete = original.missingMeta() == null || original.missingMeta() == 0;
+    return new ObjectHeaders(settings, complete && canBeSent(metadata) ? metadata : Map.of());
+  }
+
+  private static boolean canBeSent(Map<String, String> metadata) {
+    int bytes =
+        metadata.entrySet().stream()
+            .filter(header -> header.getKey().startsWith(USER_METADATA))
+            .mapToInt(header -> header.getKey().length() + header.getValue().length())
+            .sum();
+    return bytes <= MAX_METADATA_BYTES
+        && metadata.values().stream()
+            .flatMapToInt(String::chars)
+            .allMatch(c -> c >= ' ' && c <= '~');
+  }
+
+  boolean hasStamp() {
+    return !metadata.isEmpty();
+  }
+
+  /** Returns a modifiable map of all headers. */
+  Map<String, String> all() {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.putAll(metadata);
+    return all;
+  }
+}

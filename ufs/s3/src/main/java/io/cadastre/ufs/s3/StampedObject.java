@@ -1,0 +1,41 @@
+package io.cadastre.ufs.s3;
+
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
+import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+
+/** An object as HEAD describes it. Unlike a listing, that includes its {@link RequestStamp}. */
+record StampedObject(ObjectStatus status, HeadObjectResponse head) {
+
+  /**
+   * Returns empty if the key does not exist.
+   *
+   * @throws UfsException never UNKNOWN, because the request changes nothing
+   */
+  static Optional<StampedObject> read(S3Bucket bucket, String key, StoreDeadline deadline) {
+    try {
+      return bucket
+          .head(key, deadline)
+          .map(head -> new StampedObject(ObjectStatus.of(key, head), head));
+    } catch (UfsException e) {
+      throw e.beforeChange();
+    }
+  }
+
+  RequestStamp stamp() {
+    return RequestStamp.of(head);
+  }
+
+  boolean isCopyOf(ObjectStatus original) {
+    return stamp().provesCopy(original, status);
+  }
+
+  /**
+   * Whether a rename could have made this object, although its metadata has no room for a stamp.
+   */
+  boolean mayBeUnstampedCopyOf(ObjectStatus original) {
+    return original.size() == status.size()
+        && !ObjectHeaders.of(head, RequestStamp.next()).hasStamp();
+  }
+}

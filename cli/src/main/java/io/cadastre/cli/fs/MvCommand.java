@@ -64,10 +64,18 @@ final class MvCommand extends PathsCommand {
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath source) {
     NamespacePath target = target(client, source);
-    client.rename(source.toString(), target.toString(), overwrite || force);
+    String notice =
+        client.rename(source.toString(), target.toString(), overwrite || force).value().getNotice();
     output().clearProgress();
     if (json()) {
-      output().json(Json.object().put("source", source).put("destination", target));
+      output()
+          .json(
+              Json.object()
+                  .put("source", source)
+                  .put("destination", target)
+                  .putIfPresent("notice", notice));
+    } else if (!notice.isEmpty()) {
+      output().note(notice);
     }
     return ExitCodes.OK;
   }

@@ -150,7 +150,8 @@ final class FileChanges {
   static Json renamed(Arguments arguments, Done done) {
     return Json.object()
         .put("source", arguments.path("source"))
-        .put("destination", arguments.path("destination"));
+        .put("destination", arguments.path("destination"))
+        .putIfPresent("notice", done.getNotice());
   }
 
   static Json changed(Arguments arguments, Done done) {

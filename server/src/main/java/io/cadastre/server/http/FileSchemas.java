@@ -121,7 +121,9 @@ final class FileSchemas {
       Schema.object("Renamed", "The result of a rename.")
           .including(CommonSchemas.CHANGE_INFO)
           .has("source", STRING, "The old path.")
-          .has("destination", STRING, "The new path.");
+          .has("destination", STRING, "The new path.")
+          .optional(
+              "notice", STRING, "A warning that objects of another writer remain at the source.");
 
   static final Schema ATTRIBUTES_SET =
       Schema.object("AttributesSet", "The result of a change of attributes.")

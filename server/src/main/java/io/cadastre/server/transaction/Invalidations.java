@@ -107,7 +107,9 @@ public final class Invalidations {
   }
 
   private static JournalRecord entry(AppliedView view, long parentId, ByteString name) {
-    return Records.invalidEntry(parentId, name.toByteArray(), next(view));
+    return isFine(view)
+        ? Records.invalidEntry(parentId, name.toByteArray(), next(view))
+        : subtree(view, parentId);
   }
 
   private static boolean isFine(AppliedView view) {

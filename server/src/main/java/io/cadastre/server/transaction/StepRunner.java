@@ -69,9 +69,9 @@ public final class StepRunner {
     Steps.Outcome outcome = steps.next(leadership, stepped);
     if (outcome instanceof Steps.Done done) {
       journal.failpoints().hit(Failpoints.Point.STORE_CHANGE_DONE);
-      end(done.records(), null);
+      end(done.records(), done.notice(), null);
     } else if (outcome instanceof Steps.Failed failed) {
-      end(failed.records(), failed.error());
+      end(failed.records(), "", failed.error());
     } else if (outcome instanceof Steps.Pause pause) {
       pause(pause.reason());
     } else {
@@ -115,7 +115,7 @@ public final class StepRunner {
   /**
    * @param error null if the change was made
    */
-  private void end(List<JournalRecord> records, MetadataException error) {
+  private void end(List<JournalRecord> records, String notice, MetadataException error) {
     steps.release();
     OpenIntent intent = stepped.intent();
     OperationAnswer answer = intent.getEffect().getAnswer();
@@ -134,7 +134,7 @@ public final class StepRunner {
             .addAllRecords(records)
             .addRecords(Records.closeIntent(intent.getClient(), intent.getSequence()));
     if (error == null) {
-      closing.setAnswer(answer);
+      closing.setAnswer(StoredAnswers.withNotice(answer, notice));
     } else if (isFinal(error)) {
       // The caller may be between two attempts, and the next one must not start the change again.
       closing.setAnswer(StoredAnswers.failed(answer, error));
@@ -150,9 +150,10 @@ public final class StepRunner {
               }
               if (journal.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
                 // Not on the apply thread, which a test must not hold up.
-                stores.execute(intent.getMountId(), user, () -> ended(index, error));
+                stores.execute(
+                    intent.getMountId(), user, () -> ended(index, close.getAnswer(), error));
               } else {
-                ended(index, error);
+                ended(index, close.getAnswer(), error);
               }
             });
   }
@@ -162,11 +163,10 @@ public final class StepRunner {
         || error.advice().outcome() == RetryAdvice.Outcome.FAILED;
   }
 
-  private void ended(long index, MetadataException error) {
+  private void ended(long index, OperationAnswer answer, MetadataException error) {
     Applied applied = null;
     if (error == null) {
       journal.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
-      OperationAnswer answer = stepped.intent().getEffect().getAnswer();
       applied = new Applied(StoredAnswers.done(answer), index, leadership.term());
     }
     leadership.intents().settled(unsettled, applied, error);

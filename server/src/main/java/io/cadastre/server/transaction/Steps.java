@@ -24,8 +24,9 @@ public interface Steps {
    * The store has made the change, and no request of it can still arrive.
    *
    * @param records its effect
+   * @param notice a warning for the caller; empty if there is none
    */
-  record Done(List<JournalRecord> records) implements Outcome {}
+  record Done(List<JournalRecord> records, String notice) implements Outcome {}
 
   /**
    * The change is over without its effect, and no request of it can still arrive.

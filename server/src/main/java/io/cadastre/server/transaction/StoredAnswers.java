@@ -49,6 +49,13 @@ public final class StoredAnswers {
         .build();
   }
 
+  /** The row of a planned success, with a notice for the caller. */
+  static OperationAnswer withNotice(OperationAnswer planned, String notice) {
+    return planned.toBuilder()
+        .setDone(done(planned).toBuilder().setNotice(notice).build().toByteString())
+        .build();
+  }
+
   /** An error as an answer that can be stored. */
   public static Done of(MetadataException error) {
     // The master that repeats the answer derives the advice from the code again.

@@ -2,6 +2,7 @@ package io.cadastre.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
@@ -79,6 +80,23 @@ class ObjectOverwriteTest {
     assertThat(replaced.getMode()).isEqualTo(0640);
     assertThat(replaced.getFingerprint()).isEqualTo(BUCKET.peek("stays/f").fingerprint());
     assertThat(status("/view/stays/f").getSize()).isEqualTo(8);
+  }
+
+  @Test
+  void anOverwriteWithoutAModeKeepsOwnerGroupAndMode() throws Exception {
+    upload("private/f", 1);
+    client.setAttributes(
+        "/b/private/f", AttributeChanges.NONE.owner("alice").group("payroll").mode(0600));
+
+    assertThat(prepare("/b/private/f")).isEqualTo("OK");
+    BUCKET.write("private/f", 2);
+    assertThat(api.post("complete", "{\"path\":\"/b/private/f\",\"overwrite\":true}"))
+        .isEqualTo("OK");
+
+    assertThat(status("/b/private/f"))
+        .extracting(
+            FileStatus::getSize, FileStatus::getOwner, FileStatus::getGroup, FileStatus::getMode)
+        .containsExactly(2L, "alice", "payroll", 0600);
   }
 
   @Test

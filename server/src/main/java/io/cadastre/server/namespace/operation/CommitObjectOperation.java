@@ -28,10 +28,14 @@ import java.util.List;
  * <p>The entry always gets a new inode id, so that an overtaken writer cannot remove it by the id
  * of its incomplete file. Parents that were deleted during the upload are made again, as the object
  * has made them in the store.
+ *
+ * <p>Unless the request names a mode, the entry keeps the owner, group and mode of the file that it
+ * replaces, as it does when another program overwrites the object.
  */
 final class CommitObjectOperation implements Operation {
   private final NamespacePath path;
   private final int mode;
+  private final boolean hasMode;
   private final PathResolver resolver;
   private final StoreAccess stores;
   private NamespacePath locked;
@@ -39,6 +43,7 @@ final class CommitObjectOperation implements Operation {
   CommitObjectOperation(CompleteFile request, PathResolver resolver, StoreAccess stores) {
     this.path = NamespacePath.of(request.getPath());
     this.mode = request.hasMode() ? NewInode.checkMode(request.getMode()) : NewInode.FILE_MODE;
+    this.hasMode = request.hasMode();
     this.resolver = resolver;
     this.stores = stores;
     if (request.hasSize() || request.getInodeId() != 0) {
@@ -82,8 +87,27 @@ final class CommitObjectOperation implements Operation {
       records.add(Records.delete(file.parentId(), path.name(), file.id(), context.nowMillis()));
     }
     InodeBody body = NewInode.body(context, InodeKind.FILE, mode, made.group(), List.of()).build();
+    if (!hasMode && file.exists() && hasOwnAttributes(context, mount, file.body())) {
+      InodeBody old = file.body();
+      body =
+          body.toBuilder()
+              .setOwner(old.getOwner())
+              .setGroup(old.getGroup())
+              .setMode(old.getMode())
+              .build();
+    }
     records.add(NewInode.create(context, made.parentId(), path.name(), body));
     records.addAll(Invalidations.endOfFile(context.view(), file));
     return new Plan.ThroughStore(stores.commitObject(mount, file, body.getId(), records));
+  }
+
+  /** An entry with the defaults of a sync may be this very upload, which belongs to its writer. */
+  private static boolean hasOwnAttributes(
+      PlanContext context, MountResolution mount, InodeBody file) {
+    InodeBody defaults = context.resolve(mount.mount().path()).body();
+    return !file.getIncomplete()
+        && (file.getMode() != NewInode.FILE_MODE
+            || !file.getOwner().equals(defaults.getOwner())
+            || !file.getGroup().equals(defaults.getGroup()));
   }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
  * A recursive delete in steps. Unless it is unchecked, it first compares the subtree with the
  * store, which must hold nothing that the namespace does not know. After an interruption it
  * compares what is left again, because other programs may have written there in the meantime.
+ * {@link DeleteCheck} covers what they write later.
  *
  * <p>A small delete compares and deletes in one step, and journals no progress.
  */
@@ -70,10 +71,7 @@ final class DeleteSteps extends SubtreeSteps {
     compared = true;
     String difference = result.get().difference();
     if (difference != null) {
-      return Optional.of(
-          !touched
-              ? undone(store.call(), DeleteChange.outOfSync(difference, intent().getPaths(0)))
-              : giveUp(store.call(), "the store has changed: " + difference));
+      return Optional.of(stopAt(store, difference));
     }
     if (touched && nothingSaved && !result.get().missing()) {
       // The first step has done nothing. The caller decides whether to try a failing store again.
@@ -86,19 +84,34 @@ final class DeleteSteps extends SubtreeSteps {
     return Optional.empty();
   }
 
+  private Outcome deleted(FencedStore store) {
+    return done(store.call(), effect(Map.of(), false), progress.getKept() > 0);
+  }
+
+  private Outcome stopAt(FencedStore store, String difference) {
+    return touched
+        ? giveUp(store.call(), "the store has changed: " + difference)
+        : undone(store.call(), DeleteChange.outOfSync(difference, intent().getPaths(0)));
+  }
+
   private Outcome delete(FencedStore store) {
     if (progress.getPhase() == Phase.CHECKING) {
       progress.setEntries(0);
     }
+    DeleteCheck check = new DeleteCheck(store, intent());
     try {
-      if (step(store, UfsStep.Action.DELETE)) {
-        return done(store, Map.of());
+      if (step(store, UfsStep.Action.DELETE, intent().getUnchecked() ? null : check).finished()) {
+        return deleted(store);
       }
     } catch (UfsException e) {
       if (e.kind() != UfsException.Kind.ABSENT) {
         throw e;
       }
-      return done(store, Map.of());
+      return deleted(store);
+    }
+    if (check.difference().isPresent()) {
+      touched |= progress.getEntries() > 0;
+      return stopAt(store, check.difference().get());
     }
     touched = true;
     progress.setPhase(Phase.DELETING);
@@ -112,7 +125,7 @@ final class DeleteSteps extends SubtreeSteps {
 
   @Override
   Optional<Outcome> sourceIsGone(FencedStore store) {
-    return Optional.of(done(store, Map.of()));
+    return Optional.of(deleted(store));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
@@ -86,9 +87,20 @@ final class FencedStore {
     return change(deadline -> store.rename(source, destination, fingerprint, deadline));
   }
 
-  UfsStep.Result step(
-      UfsStep.Action action, String path, String destination, String position, boolean repeated) {
-    UfsStep step = new UfsStep(action, path, destination, position, repeated, new StepLimit());
+  UfsStatus replace(String source, String destination, String fingerprint, String replaced) {
+    return change(deadline -> store.replace(source, destination, fingerprint, replaced, deadline));
+  }
+
+  boolean isHalfRenamed(OpenIntent rename) {
+    return store.isHalfRenamed(rename.getStorePaths(0), rename.getStorePaths(1), deadline());
+  }
+
+  /** Returns a new {@link UfsStep#proceed()}, which checks the lease. */
+  BooleanSupplier stepLimit() {
+    return new StepLimit();
+  }
+
+  UfsStep.Result step(UfsStep step) {
     return change(deadline -> store.step(step, deadline));
   }
 
@@ -136,7 +148,8 @@ final class FencedStore {
       return answer;
     } catch (UfsException e) {
       if (!e.kind().changedNothing()) {
-        throw new OutcomeUnknownException(e.getMessage(), deadline.atNanos(), e);
+        throw new OutcomeUnknownException(
+            e.getMessage(), e.inFlight() ? deadline.atNanos() : System.nanoTime(), e);
       }
       throw e;
     }
@@ -161,7 +174,9 @@ final class FencedStore {
   }
 
   static MetadataException error(UfsException e) {
-    ErrorCode code = e.kind().errorCode();
+    // A retryable denial is an expired token, which the client's next attempt may not meet.
+    boolean passing = e.kind() == UfsException.Kind.DENIED && e.retryable();
+    ErrorCode code = passing ? ErrorCode.STORE_UNAVAILABLE : e.kind().errorCode();
     return new MetadataException(code, e.getMessage(), e);
   }
 

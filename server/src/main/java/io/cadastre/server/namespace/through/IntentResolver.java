@@ -90,7 +90,9 @@ public final class IntentResolver {
     Throwable cause = failure instanceof MetadataException ? failure.getCause() : failure;
     return (failure instanceof MetadataException known
             && known.code() == ErrorCode.DEADLINE_EXCEEDED)
-        || (cause instanceof UfsException refused && FOR_GOOD.contains(refused.kind()));
+        || (cause instanceof UfsException refused
+            && FOR_GOOD.contains(refused.kind())
+            && !refused.retryable());
   }
 
   /**
@@ -115,7 +117,9 @@ public final class IntentResolver {
       return half.forward().get();
     } catch (OutcomeUnknownException e) {
       boolean answered =
-          System.nanoTime() - e.mayArriveUntilNanos() < 0 && !hasStuckRequests(mount);
+          (System.nanoTime() - e.mayArriveUntilNanos() < 0
+                  || (e.getCause() instanceof UfsException cause && !cause.inFlight()))
+              && !hasStuckRequests(mount);
       if (answered && isOld(look)) {
         return look.givenUp(e.getMessage());
       }

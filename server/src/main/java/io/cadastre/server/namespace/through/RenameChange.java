@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
@@ -27,9 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Renames within one store. Stores replace nothing, so what is at the destination is deleted first,
- * under the same intent: between the two requests the store has nothing at the destination, and a
- * master that dies there leaves it to the settler to go on with the rename.
+ * Renames within one store. A replacing rename is one call of the store, so a failure never leaves
+ * the destination missing.
  *
  * <p>From format level 5, {@link RenameSteps} renames directories and large files in a store that
  * copies.
@@ -67,7 +67,8 @@ final class RenameChange implements StoreChange {
         mayStep
             && (body.getKind() == InodeKind.DIRECTORY || body.getSize() > MAX_BYTES_WITHOUT_STEPS)
             && !body.getIncomplete()
-            && mounted.of(from.mount()).store().supportsRenameInSteps();
+            && mounted.of(from.mount()).store().supportsRenameInSteps()
+            && (!destination.exists() || mounted.of(from.mount()).store().supportsReplaceInSteps());
     this.replaced = destination.exists() ? destination.body() : null;
     this.records =
         records.withRow(
@@ -127,52 +128,31 @@ final class RenameChange implements StoreChange {
     OpenIntentOrBuilder intent = intent().orElseThrow();
     FencedStore store = new FencedStore(mounted, from.mount(), call);
     try {
-      if (replaced != null) {
-        checkSource(store, intent, body.getIncomplete());
-        deleteReplaced(store, intent);
-      }
+      String expected = StoreState.fingerprint(state(body));
       UfsStatus moved =
-          store.rename(from.relativePath(), to.relativePath(), StoreState.fingerprint(state(body)));
+          replaced == null
+              ? store.rename(from.relativePath(), to.relativePath(), expected)
+              : store.replace(
+                  from.relativePath(),
+                  to.relativePath(),
+                  expected,
+                  StoreState.fingerprint(state(replaced)));
       return effect(Map.of(body.getId(), moved), store.raw().supportsOwnership());
     } catch (UfsException e) {
-      if (e.kind() == Kind.ABSENT && body.getIncomplete() && nothingAtSource(store)) {
-        // The bytes of an incomplete file never came: there is nothing to move in the store.
-        return plannedEffect();
+      if (e.kind() == Kind.ABSENT && body.getIncomplete() && isAbsent(store, from)) {
+        if (isAbsent(store, to)) {
+          // The file has not been written yet, so there is nothing to move in the store.
+          return plannedEffect();
+        }
+        if (replaced != null) {
+          throw new MetadataException(
+                  ErrorCode.FILE_STATE,
+                  "The file cannot replace another before it has been written: " + source)
+              .with("path", source);
+        }
       }
       throw store.failure(error(e, intent));
     }
-  }
-
-  /** So that nothing is deleted for a rename that would be refused anyway. */
-  static void checkSource(FencedStore store, OpenIntentOrBuilder intent, boolean incomplete) {
-    StoreLookup there = store.status(intent.getStorePaths(0));
-    if (there instanceof StoreLookup.Unknown unknown) {
-      throw FencedStore.unreadable(unknown);
-    }
-    if (there instanceof StoreLookup.Present present) {
-      if (!StoreState.matches(intent.getBefore(0), present.status(), store.raw())) {
-        throw FencedStore.changedInStore(intent.getPaths(0));
-      }
-    } else if (!incomplete) {
-      throw gone(intent.getPaths(0));
-    }
-  }
-
-  static void deleteReplaced(FencedStore store, OpenIntentOrBuilder intent) {
-    try {
-      store.delete(intent.getStorePaths(1), StoreState.fingerprint(intent.getBefore(1)));
-    } catch (UfsException e) {
-      if (e.kind() == Kind.PRECONDITION || e.kind() == Kind.NOT_EMPTY) {
-        throw FencedStore.changedInStore(intent.getPaths(1));
-      }
-      if (e.kind() != Kind.ABSENT) {
-        throw e;
-      }
-    }
-  }
-
-  private boolean nothingAtSource(FencedStore store) {
-    return isAbsent(store, from) && isAbsent(store, to);
   }
 
   private static boolean isAbsent(FencedStore store, MountResolution path) {
@@ -183,10 +163,17 @@ final class RenameChange implements StoreChange {
     return there instanceof StoreLookup.Absent;
   }
 
+  static boolean replaces(OpenIntentOrBuilder intent) {
+    return !intent.getBefore(1).equals(StoreState.ABSENT);
+  }
+
   static MetadataException error(UfsException e, OpenIntentOrBuilder intent) {
     return switch (e.kind()) {
       case ABSENT -> gone(intent.getPaths(0));
-      case EXISTS -> FencedStore.unknownToNamespace(intent.getPaths(1));
+      case EXISTS ->
+          replaces(intent)
+              ? FencedStore.changedInStore(intent.getPaths(1))
+              : FencedStore.unknownToNamespace(intent.getPaths(1));
       case PRECONDITION -> FencedStore.changedInStore(intent.getPaths(0));
       default -> FencedStore.error(e);
     };

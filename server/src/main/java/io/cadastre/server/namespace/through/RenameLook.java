@@ -3,27 +3,28 @@ package io.cadastre.server.namespace.through;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.util.List;
 import java.util.Map;
 
 /**
- * A rename, perhaps with the delete of what was at the destination before it. Stores without an
- * atomic rename may have one file under both names.
+ * Settles an interrupted rename. A store without an atomic rename may have one file under both
+ * names.
  *
  * <pre>
  * source   destination         finding
- * absent   what was replaced   not done, of an incomplete file whose bytes never came; of any other
- *                              given up: the source was removed by somebody else
- * absent   anything else       done; not proven if an incomplete file was to replace an entry
- * present  absent              not done; half if the destination was to be replaced
- * present  what was replaced   not done
- * present  the same file       half: the old name is removed
- * present  anything else       given up: somebody else's, or a part of what was moved
- * absent   absent              given up: both were removed by somebody else; but of an incomplete
- *                              file the bytes may never have come, then it is as good as renamed
+ * absent   the replaced entry  not done if the file was never written; otherwise given up
+ * absent   anything else       done; given up if both files were incomplete, and so look alike
+ * absent   absent              done if the file was never written; otherwise given up
+ * present  absent              not done; half if an entry was to be replaced, because earlier
+ *                              releases and some plug-ins remove that entry first
+ * present  the source's copy   half: the source is deleted
+ * present  the replaced entry  not done
+ * present  anything else       given up
  * </pre>
  */
 final class RenameLook {
@@ -46,11 +47,7 @@ final class RenameLook {
     return to == null ? onlySource(look, from) : both(look, from, to);
   }
 
-  /**
-   * Whether the destination certainly is what was to be replaced. It cannot be told of two files
-   * that both were incomplete, whose fingerprints nobody knew: if either's bytes came, they may be
-   * the renamed ones, and must not be deleted.
-   */
+  /** Whether the destination is certainly the entry that was to be replaced. */
   private static boolean isReplacedThere(IntentResolver.Look look, UfsStatus to) {
     return isCertainly(look, 1, to) && !isCertainly(look, 0, to);
   }
@@ -68,7 +65,7 @@ final class RenameLook {
     return InodeRow.body(row(look.intent())).getIncomplete();
   }
 
-  /** Half, not done: a request that deletes what was to be replaced may still be on its way. */
+  /** Half, not done: a request of the rename may still be in flight. */
   private static Finding neither(IntentResolver.Look look) {
     return isIncomplete(look)
         ? new Finding.Half(look::done)
@@ -81,9 +78,12 @@ final class RenameLook {
           ? new Finding.NotDone()
           : look.givenUp("the source no longer exists");
     }
+    if (isIncomplete(look) && look.intent().getBefore(1).equals(StoreState.FILE)) {
+      return look.givenUp("the destination may be either of two incomplete files");
+    }
     boolean directory = look.intent().getBefore(0).startsWith(StoreState.DIRECTORY);
     return to.isDirectory() == directory
-        ? look.done(Map.of(id(look.intent()), to), !isIncomplete(look) || !replaces(look))
+        ? look.done(Map.of(id(look.intent()), to))
         : look.givenUp("another entry is at the destination");
   }
 
@@ -97,12 +97,8 @@ final class RenameLook {
   }
 
   private static Finding both(IntentResolver.Look look, UfsStatus from, UfsStatus to) {
-    boolean same =
-        !from.isDirectory()
-            && !from.fingerprint().isEmpty()
-            && from.fingerprint().equals(to.fingerprint());
-    if (same) {
-      return new Finding.Half(() -> removeOldName(look, from));
+    if (!from.isDirectory() && look.store().isHalfRenamed(look.intent())) {
+      return new Finding.Half(() -> removeOldName(look, from, to));
     }
     return replaces(look) && isUntouched(look, to)
         ? new Finding.NotDone()
@@ -119,14 +115,7 @@ final class RenameLook {
 
   private static boolean isEmpty(FencedStore store, String path) {
     try (UfsListing listing = store.list(path, null)) {
-      UfsListing.Page page;
-      do {
-        page = listing.next(store.deadline());
-        if (!page.entries().isEmpty() || !page.unreadable().isEmpty()) {
-          return false;
-        }
-      } while (!page.last());
-      return true;
+      return listing.isEmpty(store.deadline());
     }
   }
 
@@ -144,18 +133,27 @@ final class RenameLook {
     }
   }
 
-  private static Finding removeOldName(IntentResolver.Look look, UfsStatus from) {
+  private static Finding removeOldName(IntentResolver.Look look, UfsStatus from, UfsStatus to) {
     try {
       look.store().delete(look.intent().getStorePaths(0), from.fingerprint());
     } catch (UfsException e) {
-      return look.refused(e);
+      if (e.retryable() || look.owners()) {
+        return look.refused(e);
+      }
+      if (e.kind() != UfsException.Kind.ABSENT) {
+        List<JournalRecord> effect =
+            StoreRows.refreshed(look.effect(), Map.of(id(look.intent()), to), false);
+        return new Finding.GivenUp(
+            RenameLeftovers.atSource(look.store().call(), effect),
+            e.getMessage() + RenameLeftovers.DESTINATION_IS_COMPLETE);
+      }
     }
     // Removing a name changes what some stores call the file's fingerprint.
     return of(look);
   }
 
   private static boolean replaces(IntentResolver.Look look) {
-    return !look.intent().getBefore(1).equals(StoreState.ABSENT);
+    return RenameChange.replaces(look.intent());
   }
 
   /** The inode that an intent renames. */
@@ -164,9 +162,14 @@ final class RenameLook {
   }
 
   private static byte[] row(OpenIntent intent) {
-    return intent.getEffect().getRecordsList().stream()
+    return record(intent.getEffect().getRecordsList()).getRow().toByteArray();
+  }
+
+  /** The record that moves the inode. */
+  static RenameInode record(List<JournalRecord> effect) {
+    return effect.stream()
         .filter(JournalRecord::hasRenameInode)
-        .map(record -> record.getRenameInode().getRow().toByteArray())
+        .map(JournalRecord::getRenameInode)
         .findFirst()
         .orElseThrow();
   }

@@ -4,13 +4,20 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.IntentProgress.Phase;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A rename that copies, in steps. Each phase is journaled before its first request:
@@ -20,10 +27,13 @@ import java.util.Optional;
  *                     -> UNDOING  -> failed
  * </pre>
  *
- * <p>So a new leader knows that the objects at the destination are copies, and which side is
- * complete. A rename that stops while it copies is undone. Once it deletes, it is never undone.
+ * <p>So a new leader knows which side is complete. A rename that stops while it copies is undone.
+ * Once it has replaced a file or begun to delete, it is never undone.
  */
 final class RenameSteps extends SubtreeSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(RenameSteps.class);
+
+  private final CopyFingerprints fingerprints = new CopyFingerprints();
 
   RenameSteps(MountedFileSystems mounted, IntentProgress from) {
     super(mounted, from);
@@ -34,28 +44,41 @@ final class RenameSteps extends SubtreeSteps {
     return switch (progress.getPhase()) {
       case CHECKING -> check(store);
       case COPYING -> copy(store);
-      case DELETING -> step(store, Action.DELETE_ORIGINALS) ? moved(store) : new Continue();
-      case UNDOING -> step(store, Action.DELETE_COPIES) ? undone(store.call()) : new Continue();
+      case DELETING ->
+          step(store, Action.DELETE_ORIGINALS, null).finished() ? moved(store) : new Continue();
+      case UNDOING ->
+          step(store, Action.DELETE_COPIES, null).finished() ? undone(store) : new Continue();
       case UNRECOGNIZED -> giveUp(store.call(), "its phase is unknown to this release");
     };
   }
 
   private Outcome check(FencedStore store) {
-    if (replaces() || isFile()) {
-      RenameChange.checkSource(store, intent(), false);
+    if (isFile()
+        && lookUp(store, 0)
+            .filter(file -> !StoreState.matches(intent().getBefore(0), file, store.raw()))
+            .isPresent()) {
+      throw FencedStore.changedInStore(intent().getPaths(0));
     }
-    if (replaces()) {
-      RenameChange.deleteReplaced(store, intent());
-      touched = true;
-    }
-    step(store, Action.PREPARE);
+    step(store, Action.PREPARE, null);
     touched = true;
     enter(Phase.COPYING);
     return new Continue();
   }
 
+  /**
+   * @param side 0 for the source, 1 for the destination
+   */
+  private Optional<UfsStatus> lookUp(FencedStore store, int side) {
+    return store.status(intent().getStorePaths(side)).orThrow();
+  }
+
   private Outcome copy(FencedStore store) {
-    if (step(store, Action.COPY)) {
+    UfsStep.Result result = step(store, Action.COPY, null);
+    fingerprints.add(store.call(), RenameLook.id(intent()), result.changedCopies());
+    if (result.finished()) {
+      if (progress.getEntries() == 0) {
+        return giveUp(store.call(), "another program has deleted the source");
+      }
       progress.setCopiedEntries(progress.getEntries());
       enter(Phase.DELETING);
     }
@@ -63,23 +86,43 @@ final class RenameSteps extends SubtreeSteps {
   }
 
   private Outcome moved(FencedStore store) {
-    if (!isFile() && progress.getCopiedEntries() > 0) {
-      return done(store, Map.of());
+    Map<Long, UfsStatus> statuses = Map.of();
+    if (isFile()) {
+      Optional<UfsStatus> copy = lookUp(store, 1);
+      if (copy.isEmpty()) {
+        return giveUp(store.call(), "another program has deleted the destination");
+      }
+      statuses = Map.of(RenameLook.id(intent()), copy.get());
     }
-    StoreLookup there = store.status(intent().getStorePaths(1));
-    if (there instanceof StoreLookup.Unknown unknown) {
-      throw FencedStore.unreadable(unknown);
+    List<JournalRecord> effect = new ArrayList<>(fingerprints.updates());
+    effect.addAll(effect(statuses, store.raw().supportsOwnership()));
+    if (progress.getKept() == 0) {
+      return done(store.call(), effect, !fingerprints.isComplete());
     }
-    return there instanceof StoreLookup.Present present
-        ? done(store, Map.of(RenameLook.id(intent()), present.status()))
-        : giveUp(store.call(), "another program has deleted the source or the destination");
+    String notice =
+        "Objects that changed during the rename remain at "
+            + intent().getPaths(0)
+            + ": "
+            + progress.getKept();
+    LOG.warn(
+        "A rename has kept {} objects at its source: {}",
+        progress.getKept(),
+        intent().getPathsList());
+    return new Done(RenameLeftovers.atSource(store.call(), effect), notice);
   }
 
-  private Outcome undone(StoreCall call) {
-    if (progress.getKept() > 0 || replaces()) {
-      return giveUp(
+  private Outcome undone(FencedStore store) {
+    StoreCall call = store.call();
+    if (replaces() && isFile() && store.isHalfRenamed(intent())) {
+      // A copy whose response was lost has replaced the destination.
+      progress.setKept(0).setCopiedEntries(1);
+      enter(Phase.DELETING);
+      return new Continue();
+    }
+    if (progress.getKept() > 0 || (replaces() && lookUp(store, 1).isEmpty())) {
+      return leaveCopies(
           call,
-          progress.getFailure() + ". The source is complete, but the destination has changed");
+          progress.getFailure() + ". No original was deleted, but the destination has changed");
     }
     return undone(
         call,
@@ -88,20 +131,31 @@ final class RenameSteps extends SubtreeSteps {
             "The rename was undone: " + progress.getFailure()));
   }
 
+  private Outcome leaveCopies(StoreCall call, String reason) {
+    List<JournalRecord> records = new ArrayList<>();
+    if (!replaces()) {
+      records.addAll(RenameLeftovers.atDestination(call, intent().getEffect().getRecordsList()));
+    }
+    records.addAll(invalidations(call));
+    return giveUp(records, reason);
+  }
+
   @Override
   Outcome stop(StoreCall call, MetadataException error) {
     String reason = error.getMessage();
     return switch (progress.getPhase()) {
-      case CHECKING -> touched && replaces() ? giveUp(call, reason) : undone(call, error);
+      case CHECKING -> undone(call, error);
       case COPYING -> {
         enter(Phase.UNDOING);
         progress.setFailureCode(error.code().name()).setFailure(reason);
         yield new Continue();
       }
       case DELETING ->
-          giveUp(call, reason + ". The destination is complete; delete what is left of the source");
-      case UNDOING, UNRECOGNIZED ->
           giveUp(
+              RenameLeftovers.atSource(call, effect(Map.of(), false)),
+              reason + RenameLeftovers.DESTINATION_IS_COMPLETE);
+      case UNDOING, UNRECOGNIZED ->
+          leaveCopies(
               call,
               progress.getFailure()
                   + ". The source is complete; delete the copies at the destination, which were"
@@ -123,7 +177,7 @@ final class RenameSteps extends SubtreeSteps {
   @Override
   Optional<Outcome> resume(FencedStore store, StoreLookup source) {
     return source instanceof StoreLookup.Absent && progress.getPhase() == Phase.COPYING
-        ? Optional.of(giveUp(store.call(), "the source no longer exists"))
+        ? Optional.of(leaveCopies(store.call(), "the source no longer exists"))
         : Optional.empty();
   }
 
@@ -135,7 +189,7 @@ final class RenameSteps extends SubtreeSteps {
   }
 
   private boolean replaces() {
-    return !intent().getBefore(1).equals(StoreState.ABSENT);
+    return RenameChange.replaces(intent());
   }
 
   private boolean isFile() {

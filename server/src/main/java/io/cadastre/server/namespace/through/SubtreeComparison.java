@@ -207,12 +207,12 @@ final class SubtreeComparison {
     }
   }
 
-  private static boolean same(FencedStore store, InodeBody known, UfsStatus entry) {
+  static boolean same(FencedStore store, InodeBody known, UfsStatus entry) {
     InodeKind kind =
         entry.isDirectory()
             ? InodeKind.DIRECTORY
             : entry.isSymlink() ? InodeKind.SYMLINK : InodeKind.FILE;
-    // The bytes of an incomplete file come when they come.
+    // The contents of an incomplete file can arrive at any time.
     return known.getKind() == kind
         && (known.getIncomplete()
             || known.getFingerprint().isEmpty()

@@ -25,6 +25,7 @@ import io.cadastre.ufs.spi.UfsStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,38 +273,58 @@ abstract class SubtreeSteps implements Steps {
     return new MetadataException(ErrorCode.CANCELLED, "Cancelled by " + user);
   }
 
-  /** Runs one step in the store, and counts its work. Returns whether the action is finished. */
-  final boolean step(FencedStore store, UfsStep.Action action) {
+  /**
+   * Runs one step in the store, and counts its work.
+   *
+   * @param check null except in a checked delete
+   */
+  final UfsStep.Result step(FencedStore store, UfsStep.Action action, DeleteCheck check) {
+    String destination = stepped.isRename() ? intent().getStorePaths(1) : "";
+    String replaced =
+        stepped.isRename() && RenameChange.replaces(intent())
+            ? Objects.toString(StoreState.fingerprint(intent().getBefore(1)), "")
+            : null;
     UfsStep.Result result =
         store.step(
-            action,
-            intent().getStorePaths(0),
-            stepped.isRename() ? intent().getStorePaths(1) : "",
-            position,
-            repeated);
+            new UfsStep(
+                action,
+                intent().getStorePaths(0),
+                destination,
+                position,
+                repeated,
+                store.stepLimit(),
+                replaced,
+                check));
     position = result.position();
     progress
         .setEntries(progress.getEntries() + result.entries())
         .setCopiedBytes(progress.getCopiedBytes() + result.bytes())
         .setKept(progress.getKept() + result.kept());
-    return result.finished();
+    return result;
   }
 
   final void enter(IntentProgress.Phase phase) {
     progress.setPhase(phase).setEntries(0);
   }
 
-  /** The effect, with what the store says of these inodes. */
-  final Outcome done(FencedStore store, Map<Long, UfsStatus> statuses) {
-    List<JournalRecord> effect = intent().getEffect().getRecordsList();
-    List<JournalRecord> records =
-        StoreRows.refreshed(effect, statuses, store.raw().supportsOwnership());
-    if (isLengthy() || stepped.isInherited() || progress.getKept() > 0) {
-      try (AppliedView view = store.call().view()) {
+  /** The planned records, with what the store says of these inodes. */
+  final List<JournalRecord> effect(Map<Long, UfsStatus> statuses, boolean owners) {
+    return StoreRows.refreshed(intent().getEffect().getRecordsList(), statuses, owners);
+  }
+
+  /**
+   * Ends a change that the store has made.
+   *
+   * @param differs whether the store is known to differ from the effect
+   */
+  final Outcome done(StoreCall call, List<JournalRecord> effect, boolean differs) {
+    List<JournalRecord> records = new ArrayList<>(effect);
+    if (differs || isLengthy() || stepped.isInherited()) {
+      try (AppliedView view = call.view()) {
         records.addAll(Invalidations.afterSteps(view, effect));
       }
     }
-    return new Done(records);
+    return new Done(records, "");
   }
 
   /** Ends a change that has left the store's entries as they were. */
@@ -313,13 +334,17 @@ abstract class SubtreeSteps implements Steps {
 
   /** Ends a change of which the store may keep a part. */
   final Outcome giveUp(StoreCall call, String reason) {
+    return giveUp(invalidations(call), reason);
+  }
+
+  final Outcome giveUp(List<JournalRecord> records, String reason) {
     LOG.warn(
         "Abandoned a store change; its paths will be synced on the next access: {} {}: {}",
         intent().getKind(),
         intent().getPathsList(),
         reason);
     return new Failed(
-        invalidations(call),
+        records,
         new MetadataException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "The store may have applied all or part of the change; check the path before you"
@@ -327,7 +352,7 @@ abstract class SubtreeSteps implements Steps {
             .with(ErrorInfos.GIVEN_UP, reason));
   }
 
-  private List<JournalRecord> invalidations(StoreCall call) {
+  final List<JournalRecord> invalidations(StoreCall call) {
     List<JournalRecord> effect = intent().getEffect().getRecordsList();
     try (AppliedView view = call.view()) {
       List<JournalRecord> records = new ArrayList<>(Invalidations.ofGivenUp(view, effect));

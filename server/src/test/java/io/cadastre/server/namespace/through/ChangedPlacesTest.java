@@ -124,7 +124,7 @@ class ChangedPlacesTest {
     mount.file("/data/from", 1);
     mount.file("/data/to", 1);
     int before = kept().size();
-    mount.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
+    mount.overtakeRenameTo("to");
     assertThat(code(() -> mount.client.rename("/data/from", "/data/to", true)))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(kept().subList(before, kept().size())).containsExactly("from/*", "to/*");

@@ -113,9 +113,9 @@ final class Changes {
         done -> isMoved("over/from", "over/target", done));
     mount.directory(path("open"));
     ids.put("open/from", mount.client.createFile(path("open/from")).value().getInodeId());
-    file("open/target");
+    mount.client.createFile(path("open/target"));
     add(
-        "mv of a file without bytes over a file",
+        "mv of a file without bytes over another one",
         Operation.rename(path("open/from"), path("open/target"), true),
         done -> {
           FileStatus moved = mount.status(path("open/target"));

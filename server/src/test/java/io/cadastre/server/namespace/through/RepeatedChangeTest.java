@@ -13,8 +13,6 @@ import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.Rename;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.server.transaction.Failpoints;
-import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.testing.StoreOperation;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -132,7 +130,7 @@ class RepeatedChangeTest {
     lead(Failpoints.NONE);
     mount.file("/data/from", 1);
     mount.file("/data/to", 2);
-    mount.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
+    mount.overtakeRenameTo("to");
     CallRequest rename =
         delete(1, "/").toBuilder()
             .setRename(

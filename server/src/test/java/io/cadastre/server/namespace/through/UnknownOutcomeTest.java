@@ -140,15 +140,17 @@ class UnknownOutcomeTest {
     endsOnlyAfterItsRequest(delete, StoreOperation.DELETE, "unwritten");
   }
 
-  /** The request could otherwise delete the destination after the rename was acknowledged. */
   @Test
-  void aFileThatWasNeverWrittenDoesNotProveThatItsRenameArrived() throws Exception {
-    mount.client.createFile("/data/unwritten-from", FileOptions.DEFAULT);
-    mount.client.createFile("/data/unwritten-to", FileOptions.DEFAULT);
-    mount.store.write("unwritten-to", 1);
-    Operation rename = Operation.rename("/data/unwritten-from", "/data/unwritten-to", true);
-    endsOnlyAfterItsRequest(rename, StoreOperation.DELETE, "unwritten-to");
-    assertThat(mount.store.exists("unwritten-to")).isFalse();
+  void anInterruptedRenameDoesNotConfuseTwoIncompleteFiles() {
+    mount.client.createFile("/data/unwritten-from");
+    long id = mount.client.createFile("/data/unwritten-to").value().getInodeId();
+    mount.overtakeRenameTo("unwritten-to");
+
+    assertThat(code(() -> mount.client.rename("/data/unwritten-from", "/data/unwritten-to", true)))
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+
+    mount.client.completeFile("/data/unwritten-to", CompleteOptions.DEFAULT);
+    assertThat(mount.status("/data/unwritten-to").getId()).isEqualTo(id);
   }
 
   @Test
@@ -236,15 +238,27 @@ class UnknownOutcomeTest {
   void aHalfDoneReplacingRenameIsCompleted() throws Exception {
     long id = mount.file("/data/replace/from", 1).getId();
     mount.file("/data/replace/to", 2);
+    // As a leader of an earlier release leaves it.
+    mount
+        .store
+        .faults()
+        .on(StoreOperation.RENAME)
+        .times(1)
+        .run(() -> mount.store.remove("replace/to"));
     mount.store.faults().on(StoreOperation.RENAME).times(1).fail(Kind.UNKNOWN);
-    Done done = mount.client.rename("/data/replace/from", "/data/replace/to", true).value();
+    Done done =
+        mount
+            .client
+            .withRetries(false)
+            .rename("/data/replace/from", "/data/replace/to", true)
+            .value();
     assertThat(done.getInodeId()).isEqualTo(id);
     assertThat(mount.store.peek("replace/to").size()).isEqualTo(1);
     mount.assertAgree();
   }
 
   @Test
-  void aHalfDoneReplacingRenameThatIsRefusedIsGivenUp() throws Exception {
+  void aRefusedReplacingRenameKeepsBothFiles() throws Exception {
     long from = mount.file("/data/refused/from", 1).getId();
     mount.file("/data/refused/to", 2);
     mount.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
@@ -255,13 +269,9 @@ class UnknownOutcomeTest {
                         .client
                         .withRetries(false)
                         .rename("/data/refused/from", "/data/refused/to", true)))
-        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-    mount.store.faults().clear();
-    // The paths are free, and the next access finds out what is left, at interval -1 too.
-    assertThat(mount.exists("/data/refused/to")).isFalse();
+        .isEqualTo(ErrorCode.STORE_REFUSED);
+    assertThat(mount.store.peek("refused/to").size()).isEqualTo(2);
     assertThat(mount.status("/data/refused/from").getId()).isEqualTo(from);
-    mount.client.rename("/data/refused/from", "/data/refused/to", false);
-    assertThat(mount.status("/data/refused/to").getId()).isEqualTo(from);
     mount.assertAgree();
   }
 

@@ -18,12 +18,14 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -159,5 +161,11 @@ final class WritableMount implements AutoCloseable {
     store.faults().clear();
     master.close();
     MemoryStore.forget(name);
+  }
+
+  /** The next rename fails ambiguously, and another program writes its destination. */
+  void overtakeRenameTo(String storePath) {
+    store.faults().on(StoreOperation.RENAME).times(1).run(() -> store.write(storePath, 99));
+    store.faults().on(StoreOperation.RENAME).times(1).fail(UfsException.Kind.UNKNOWN);
   }
 }

@@ -1,0 +1,144 @@
+package io.cadastre.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.ufs.s3.BucketMode;
+import io.cadastre.ufs.s3.StoredObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A renamed object has the attributes of its original, and a fingerprint of its own. */
+class S3CopiesTest extends AbstractMountedBucketTest {
+  private static final String ENCRYPTION = "x-amz-server-side-encryption";
+  private static final String KEY = ENCRYPTION + "-aws-kms-key-id";
+
+  @Test
+  void theFilesOfARenamedDirectoryCanBeRenamedAndDeleted() {
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    start("attempt/a", "attempt/day=1/b");
+
+    client.rename("/m/attempt", "/m/task", false);
+    client.rename("/m/task/a", "/m/a", false);
+    deleteTree("/m/task");
+
+    assertThat(files()).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"on, 4", "auto, 4", "auto, 0", "on, 6000000000"})
+  void aCopyKeepsAllAttributes(String conditions, long size) {
+    Map<String, String> headers =
+        new HashMap<>(
+            Map.of(
+                "content-type",
+                "text/csv",
+                "content-encoding",
+                "gzip",
+                "cache-control",
+                "no-cache, private",
+                "expires",
+                "0",
+                "x-amz-meta-team",
+                "sales",
+                "x-amz-storage-class",
+                "STANDARD_IA",
+                "x-amz-website-redirect-location",
+                "/other",
+                "x-amz-tagging",
+                "class=pay%20roll&a=b%2Bc"));
+    headers.putAll(
+        Map.of(
+            ENCRYPTION,
+            "aws:kms",
+            KEY,
+            "payroll",
+            "x-amz-object-lock-legal-hold",
+            "ON",
+            "x-amz-object-lock-mode",
+            "GOVERNANCE",
+            "x-amz-object-lock-retain-until-date",
+            "2999-01-01T00:00:00Z"));
+    bucket.writeLarge("d/f", size == 0 ? "" : "data", size, headers);
+    StoredObject original = object("d/f");
+    options.put("s3.conditions", conditions);
+    start();
+
+    client.rename("/m/d/f", "/m/d/g", false);
+    client.rename("/m/d", "/m/e", false);
+
+    assertThat(files()).containsExactly("e/g");
+    assertThat(object("e/g").attributes().headers())
+        .containsAllEntriesOf(original.attributes().headers());
+    assertThat(object("e/g").attributes().tags()).isEqualTo(original.attributes().tags());
+  }
+
+  @Test
+  void metadataWithoutRoomForAStampIsKept() {
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    bucket.write("d/f", new byte[1], Map.of("x-amz-meta-a", "x".repeat(2_030)));
+    StoredObject original = object("d/f");
+    start();
+
+    client.rename("/m/d", "/m/e", false);
+    client.rename("/m/e/f", "/m/g", false);
+
+    assertThat(files()).containsExactly("g");
+    assertThat(object("g").attributes()).isEqualTo(original.attributes());
+  }
+
+  @Test
+  void aRestoredObjectIsNotArchivedAgain() {
+    start("f");
+    bucket.archive("f");
+    bucket.restore("f");
+
+    assertThat(failure(() -> client.rename("/m/f", "/m/g", false)))
+        .hasMessageContaining("change its storage class");
+
+    assertThat(files()).containsExactly("f");
+  }
+
+  @Test
+  void theMountsKeyEncryptsEveryObjectThatHasNoKey() {
+    write("d/plain", "x");
+    bucket.write("d/own", new byte[1], Map.of(ENCRYPTION, "aws:kms", KEY, "payroll"));
+    bucket.faults().enable(BucketMode.ENCRYPTION_REQUIRED);
+    start();
+    assertThat(failure(() -> client.createDirectory("/m/new")))
+        .hasMessageContaining("s3.encryption");
+    options.putAll(Map.of("s3.encryption", "sse-kms", "s3.encryption.key", "lake"));
+    mount("/n");
+
+    client.createDirectory("/n/new");
+    client.rename("/n/d", "/n/e", false);
+
+    assertThat(List.of("new/", "e/plain", "e/own"))
+        .map(key -> object(key).attributes().headers().get(KEY))
+        .containsExactly("lake", "lake", "payroll");
+  }
+
+  @Test
+  void wrongEncryptionOptionsAreRefused() {
+    start();
+    options.put("s3.encryption", "SSE-C");
+    assertThat(failure(() -> mount("/n"))).hasMessageContaining("'SSE-C': expected AES256");
+    options.putAll(Map.of("s3.encryption", "AES256", "s3.encryption.key", "lake"));
+    assertThat(failure(() -> mount("/n"))).hasMessageContaining("requires s3.encryption=aws:kms");
+  }
+
+  @Test
+  void aLargeFileIsRenamedWithoutUploadPartCopy() {
+    bucket.faults().enable(BucketMode.NO_PART_COPY);
+    bucket.writeLarge("f", "data", LARGE, Map.of());
+    start();
+
+    client.rename("/m/f", "/m/g", false);
+
+    assertThat(files()).containsExactly("g");
+    assertThat(bucket.openUploads()).isEmpty();
+  }
+}

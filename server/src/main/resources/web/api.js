@@ -28,12 +28,17 @@ function sawEpoch(header) {
   }
 }
 
+/** A browser sends one byte for each character of a header, and refuses characters outside Latin-1. */
+function utf8Bytes(text) {
+  return String.fromCharCode(...new TextEncoder().encode(text));
+}
+
 function headers() {
   const who = identity();
   if (!who) {
     return {};
   }
-  return isToken(who) ? { Authorization: `Bearer ${who}` } : { 'Cadastre-User': who };
+  return isToken(who) ? { Authorization: `Bearer ${who}` } : { 'Cadastre-User': utf8Bytes(who) };
 }
 
 /** What a master has refused: `code` and `message` as everywhere. */

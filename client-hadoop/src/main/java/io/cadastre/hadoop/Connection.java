@@ -7,18 +7,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
-import java.net.ProxySelector;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.util.List;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A TCP connection to a master, with TLS if its URL says so. For one thread at a time. */
+/** A direct TCP connection to a master, with TLS if its URL says so. For one thread at a time. */
 final class Connection {
-  private static final int CONNECT_MILLIS = 5_000;
+  static final int CONNECT_MILLIS = 5_000;
 
   /** Longer than a connect: many threads of a cold JVM may start their handshakes together. */
   private static final int HANDSHAKE_MILLIS = 15_000;
@@ -29,52 +26,34 @@ final class Connection {
   private final Socket tcp;
   private final InputStream in;
   private final OutputStream out;
-  private final boolean endsAtProxy;
 
-  /** When it was last returned to its {@link Endpoint}, which guards this field. */
+  /** When it was last returned to its {@link ConnectionPool}, which guards this field. */
   long idleSinceNanos;
 
-  private Connection(Socket tcp, Socket top, boolean endsAtProxy) throws IOException {
+  private Connection(Socket tcp, Socket top) throws IOException {
     this.tcp = tcp;
     this.in = new BufferedInputStream(top.getInputStream(), BUFFER_BYTES);
     this.out = top.getOutputStream();
-    this.endsAtProxy = endsAtProxy;
   }
 
   /**
-   * Connects, through the proxy that the JVM's settings name for this URL.
+   * Connects to a master.
    *
    * @param tls null for plain HTTP
    */
-  static Connection open(URI master, SSLSocketFactory tls, int timeoutMillis) throws IOException {
-    String host = master.getHost().replaceAll("^\\[|]$", "");
-    Proxy proxy = proxyFor(master);
-    // Socket tunnels through an HTTP proxy with CONNECT, which proxies allow only for TLS.
-    boolean endsAtProxy = tls == null && proxy.type() == Proxy.Type.HTTP;
-    InetSocketAddress peer =
-        endsAtProxy
-            ? (InetSocketAddress) proxy.address()
-            : InetSocketAddress.createUnresolved(host, master.getPort());
-    if (endsAtProxy || proxy.type() == Proxy.Type.DIRECT) {
-      peer = new InetSocketAddress(peer.getHostString(), peer.getPort());
-    }
-    Socket tcp = new Socket(endsAtProxy ? Proxy.NO_PROXY : proxy);
+  static Connection open(Address master, SSLSocketFactory tls, int timeoutMillis)
+      throws IOException {
+    Socket tcp = new Socket(Proxy.NO_PROXY);
     try {
-      tcp.connect(peer, CONNECT_MILLIS);
+      tcp.connect(new InetSocketAddress(master.host(), master.port()), CONNECT_MILLIS);
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(Math.min(timeoutMillis, HANDSHAKE_MILLIS));
-      Socket top = tls == null ? tcp : handshake(tls, tcp, host, master.getPort());
-      return new Connection(tcp, top, endsAtProxy);
+      Socket top = tls == null ? tcp : handshake(tls, tcp, master.host(), master.port());
+      return new Connection(tcp, top);
     } catch (IOException | RuntimeException e) {
       tcp.close();
       throw e;
     }
-  }
-
-  private static Proxy proxyFor(URI master) {
-    ProxySelector selector = ProxySelector.getDefault();
-    List<Proxy> proxies = selector == null ? null : selector.select(master);
-    return proxies == null || proxies.isEmpty() ? Proxy.NO_PROXY : proxies.get(0);
   }
 
   private static Socket handshake(SSLSocketFactory tls, Socket tcp, String host, int port)
@@ -86,11 +65,6 @@ final class Connection {
     socket.setSSLParameters(parameters);
     socket.startHandshake();
     return socket;
-  }
-
-  /** Whether requests must name the master's whole URL. */
-  boolean endsAtProxy() {
-    return endsAtProxy;
   }
 
   void write(byte[] request) throws IOException {

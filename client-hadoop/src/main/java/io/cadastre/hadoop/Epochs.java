@@ -106,9 +106,7 @@ final class Epochs {
               }
             }
           };
-      Thread thread = new Thread(task, "cadastre-epoch");
-      thread.setDaemon(true);
-      thread.start();
+      new DaemonThreads("cadastre-epoch").newThread(task).start();
     }
     try {
       first.await();

@@ -1,6 +1,7 @@
 package io.cadastre.hadoop;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -26,6 +27,11 @@ final class HealthCheck {
 
   HealthCheck(Endpoint master) {
     this.master = master;
+  }
+
+  /** The error of a request that has stopped waiting because of a failed check. */
+  static SocketTimeoutException failure() {
+    return new SocketTimeoutException("no response, and the master fails a health check");
   }
 
   /**

@@ -58,7 +58,7 @@ final class Refusal extends IOException {
     }
     return new Refusal(
         "",
-        "HTTP status " + httpStatus + ": " + body.trim(),
+        "HTTP status " + httpStatus + remedy(httpStatus) + ": " + body.trim(),
         retryWithoutAdvice(httpStatus),
         false);
   }
@@ -81,6 +81,18 @@ final class Refusal extends IOException {
     Object progress = context instanceof Map ? ((Map<?, ?>) context).get("progress id") : null;
     refusal.progressId = progress == null ? null : progress.toString();
     return refusal;
+  }
+
+  private static String remedy(int httpStatus) {
+    if (httpStatus == HttpURLConnection.HTTP_PROXY_AUTH) {
+      return " (the proxy requires valid credentials; install a java.net.Authenticator, or add the"
+          + " masters to http.nonProxyHosts)";
+    }
+    return httpStatus / 100 == 3
+        ? " (the client does not follow redirects; set "
+            + Settings.MASTERS
+            + " to the final address)"
+        : "";
   }
 
   private static Retry retry(String advice) {

@@ -6,6 +6,10 @@ import java.util.Map;
 
 /** An HTTP request that can be sent to any master, any number of times. */
 final class Request {
+  /** As HttpURLConnection sends it. Some firewalls refuse a request without one. */
+  private static final String USER_AGENT =
+      (System.getProperty("http.agent", "") + " Java/" + System.getProperty("java.version")).trim();
+
   private final String target;
   private final Map<String, String> headers;
   private final byte[] body;
@@ -26,6 +30,15 @@ final class Request {
     return headers;
   }
 
+  String target() {
+    return target;
+  }
+
+  /** Null for a GET. */
+  byte[] body() {
+    return body;
+  }
+
   boolean isChange() {
     return body != null;
   }
@@ -35,24 +48,31 @@ final class Request {
     return written;
   }
 
+  void markWritten() {
+    written = true;
+  }
+
+  /** Refuses a header value that would add another header. */
+  void checkHeaders() {
+    headers.forEach(
+        (name, value) -> {
+          if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
+            throw new IllegalArgumentException(
+                "The value for the header " + name + " contains a line break");
+          }
+        });
+  }
+
   /** The bytes for a connection to the master at {@code authority}, to be sent in one write. */
-  byte[] encodeFor(Connection connection, String authority) {
+  byte[] encodeFor(String authority) {
     StringBuilder head = new StringBuilder(512).append(body == null ? "GET " : "POST ");
-    head.append(connection.endsAtProxy() ? "http://" + authority : "").append(target);
-    head.append(" HTTP/1.1\r\nHost: ").append(authority).append("\r\n");
-    for (Map.Entry<String, String> header : headers.entrySet()) {
-      String value = header.getValue();
-      if (value.indexOf('\n') >= 0 || value.indexOf('\r') >= 0) {
-        throw new IllegalArgumentException(
-            "The value for the header " + header.getKey() + " contains a line break");
-      }
-      head.append(header.getKey()).append(": ").append(value).append("\r\n");
-    }
+    head.append(target).append(" HTTP/1.1\r\nHost: ").append(authority);
+    head.append("\r\nUser-Agent: ").append(USER_AGENT).append("\r\n");
+    headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     if (body != null) {
       head.append("Content-Length: ").append(body.length).append("\r\n");
     }
     byte[] bytes = head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8);
-    written = true;
     if (body == null) {
       return bytes;
     }

@@ -1,7 +1,6 @@
 package io.cadastre.hadoop;
 
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -113,18 +112,18 @@ final class Routing {
       }
     }
     for (int master = 0; master < masters.size(); master++) {
-      if (isSamePort(URI.create(masters.get(master)), address)) {
+      if (isSamePort(Address.parse(masters.get(master)), address)) {
         return master;
       }
     }
     return NONE;
   }
 
-  private static boolean isSamePort(URI master, String address) {
+  private static boolean isSamePort(Address master, String address) {
     try {
-      return address.endsWith(":" + master.getPort())
+      return address.endsWith(":" + master.port())
           && !Collections.disjoint(
-              resolve(address.substring(0, address.lastIndexOf(':'))), resolve(master.getHost()));
+              resolve(address.substring(0, address.lastIndexOf(':'))), resolve(master.host()));
     } catch (UnknownHostException e) {
       return false;
     }

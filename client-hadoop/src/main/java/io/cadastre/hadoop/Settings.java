@@ -1,7 +1,6 @@
 package io.cadastre.hadoop;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Paths;
@@ -28,7 +27,6 @@ final class Settings {
   private static final long COMMIT_WAIT_MILLIS = 3_000;
   private static final long TIMEOUT_MILLIS = 30_000;
   private static final long LONGEST_MILLIS = 86_400_000;
-  private static final String LOOPBACK = "(?i)localhost|127(\\.\\d+){3}|\\[::1\\]";
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";
   private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
@@ -74,22 +72,19 @@ final class Settings {
     boolean hasToken = !configuration.getTrimmed(TOKEN, "").isEmpty();
     List<String> masters = new ArrayList<>();
     for (String master : configuration.getTrimmedStrings(MASTERS)) {
-      String address =
-          master.contains("://") ? master : (encrypted ? "https://" : "http://") + master;
-      URI uri;
-      try {
-        uri = URI.create(address);
-      } catch (IllegalArgumentException e) {
-        throw noMaster(master, e);
+      Address address = address(master, encrypted ? "https://" : "http://");
+      if (address.isEncrypted() && address.host().contains("_") && !JdkHttp.hasCustomVerifier()) {
+        throw new IOException(
+            MASTERS
+                + ": Java cannot verify a TLS certificate for a host name with an underscore ("
+                + master
+                + "); use another name or address that the certificate lists");
       }
-      if (uri.getHost() == null || uri.getPort() < 0 || !uri.getScheme().matches("https?")) {
-        throw noMaster(master, null);
-      }
-      if (hasToken && uri.getScheme().equals("http") && !uri.getHost().matches(LOOPBACK)) {
+      if (hasToken && !address.isEncrypted() && !Address.isLoopback(address.host())) {
         throw new IOException(
             TOKEN + " is not sent unencrypted to another host (" + master + "); set " + TLS_CA);
       }
-      masters.add(uri.getScheme() + "://" + uri.getRawAuthority());
+      masters.add(address.url());
     }
     if (masters.isEmpty()) {
       throw new IOException(
@@ -98,9 +93,13 @@ final class Settings {
     return masters;
   }
 
-  private static IOException noMaster(String master, Exception cause) {
-    return new IOException(
-        MASTERS + ": expected host:port of a master's HTTP port, got '" + master + "'", cause);
+  private static Address address(String master, String defaultScheme) throws IOException {
+    try {
+      return Address.parse(master.contains("://") ? master : defaultScheme + master);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          MASTERS + ": expected host:port of a master's HTTP port, got '" + master + "'", e);
+    }
   }
 
   /** How long a request is sent again before its failure is told. */

@@ -13,11 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.hadoop.SocketServer.Received;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
-import java.security.KeyStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,8 +23,6 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
@@ -38,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class ConnectionsTest {
   private static final Path TABLE = new Path("/t");
-  private static final String CERTIFICATES = "../server/src/test/resources/openssl/";
   private static final int THREADS = 16;
 
   private static String respond(Received request) {
@@ -144,15 +139,9 @@ class ConnectionsTest {
 
   @Test
   void fileSystemsShareATlsConnectionAndCheckTheHostName() throws Exception {
-    char[] password = "secret".toCharArray();
-    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(KeyStore.getInstance(new File(CERTIFICATES + "P-256.p12"), password), password);
-    SSLContext tls = SSLContext.getInstance("TLS");
-    tls.init(keys.getKeyManagers(), null, null);
-    try (SocketServer master =
-        new SocketServer(tls.getServerSocketFactory(), ConnectionsTest::respond)) {
+    try (SocketServer master = SocketServer.withTls(ConnectionsTest::respond)) {
       Configuration configuration = configuration(master.address());
-      configuration.set(Settings.TLS_CA, CERTIFICATES + "ca.crt");
+      configuration.set(Settings.TLS_CA, SocketServer.CA);
       configuration.set(Settings.TIMEOUT, "5m");
 
       assertThat(fileSystem(configuration).exists(new Path("/absent"))).isFalse();

@@ -3,19 +3,23 @@ package io.cadastre.hadoop;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
-import java.util.HashMap;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import javax.net.ServerSocketFactory;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 
@@ -25,6 +29,9 @@ final class SocketServer implements AutoCloseable {
   static final String HANG_UP = "<hang up>";
 
   static final String STATUS = "{\"path\":\"/t\",\"type\":\"file\",\"mode\":\"0644\"}";
+
+  private static final String CERTIFICATES = "../server/src/test/resources/openssl/";
+  static final String CA = CERTIFICATES + "ca.crt";
 
   record Received(String method, String target, Map<String, String> headers) {}
 
@@ -41,7 +48,7 @@ final class SocketServer implements AutoCloseable {
     this(ServerSocketFactory.getDefault(), handler);
   }
 
-  SocketServer(ServerSocketFactory sockets, Handler handler) throws IOException {
+  private SocketServer(ServerSocketFactory sockets, Handler handler) throws IOException {
     port = sockets.createServerSocket(0, 100, InetAddress.getLoopbackAddress());
     start(
         () -> {
@@ -53,8 +60,18 @@ final class SocketServer implements AutoCloseable {
         });
   }
 
+  /** With a certificate from {@link #CA} that is for 127.0.0.1 only. */
+  static SocketServer withTls(Handler handler) throws Exception {
+    char[] password = "secret".toCharArray();
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(KeyStore.getInstance(new File(CERTIFICATES + "P-256.p12"), password), password);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    return new SocketServer(tls.getServerSocketFactory(), handler);
+  }
+
   /** Runs the task until a socket is closed. */
-  private static void start(Callable<Void> task) {
+  private static void start(Callable<?> task) {
     Thread thread = new Thread(new FutureTask<>(task));
     thread.setDaemon(true);
     thread.start();
@@ -70,9 +87,19 @@ final class SocketServer implements AutoCloseable {
         requests.add(request);
         response = handler.respond(request);
         connection.getOutputStream().write(response.replace(HANG_UP, "").getBytes(ISO_8859_1));
+        if (request.method().equals("CONNECT") && response.startsWith("HTTP/1.1 200")) {
+          tunnel(connection, URI.create("//" + request.target()).getPort());
+        }
       }
     }
     return null;
+  }
+
+  private static void tunnel(Socket client, int port) throws IOException {
+    try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      start(() -> server.getInputStream().transferTo(client.getOutputStream()));
+      client.getInputStream().transferTo(server.getOutputStream());
+    }
   }
 
   private static Received read(BufferedReader in) throws IOException {
@@ -80,7 +107,7 @@ final class SocketServer implements AutoCloseable {
     if (first == null) {
       throw new IOException("The client has closed the connection");
     }
-    Map<String, String> headers = new HashMap<>();
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
       headers.put(line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 2));
     }

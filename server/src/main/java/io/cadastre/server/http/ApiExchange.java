@@ -11,9 +11,11 @@ import io.cadastre.server.call.Calls;
 import io.cadastre.server.call.Principal;
 import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.transaction.MetadataExceptions;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ final class ApiExchange {
   static final String USER = "Cadastre-User";
   static final String GROUPS = "Cadastre-Groups";
   private static final String NOBODY = "nobody";
+  private static final Pattern PERCENT_ENCODED =
+      Pattern.compile("UTF-8''((?:[^%]|%\\p{XDigit}{2})*+)");
   private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
   private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);
 
@@ -95,9 +99,16 @@ final class ApiExchange {
     return audited;
   }
 
-  /** A header that holds names: in UTF-8 as curl sends it, or else in Latin-1 as Python does. */
+  /** A header that holds names: percent-encoded as in RFC 8187, in UTF-8, or else in Latin-1. */
   private Optional<String> text(String name) {
-    return header(name).map(ApiExchange::decoded);
+    return header(name).map(ApiExchange::unescaped).map(ApiExchange::decoded);
+  }
+
+  private static String unescaped(String value) {
+    Matcher encoded = PERCENT_ENCODED.matcher(value);
+    return encoded.matches()
+        ? URLDecoder.decode(encoded.group(1).replace("+", "%2B"), StandardCharsets.ISO_8859_1)
+        : value;
   }
 
   private static String decoded(String latin1) {

@@ -1,11 +1,10 @@
 package io.cadastre.client;
 
 import io.cadastre.core.api.FrameLimits;
+import io.cadastre.core.config.HostPort;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -54,16 +53,16 @@ record ClientSettings(
   static final int MAX_INBOUND_BYTES = 64 << 20;
 
   ClientSettings {
-    masters = new ArrayList<>(new LinkedHashSet<>(masters));
+    masters =
+        masters.stream().map(master -> MasterAddress.parse(master).toString()).distinct().toList();
     Checks.require(!masters.isEmpty(), "masters", "at least one host:port expected");
     for (String master : masters) {
-      MasterAddress address = MasterAddress.parse(master);
+      HostPort address = MasterAddress.parse(master);
       if (token.isPresent()) {
         TokenCredentials.checkAddress(address, tls.isPresent());
       }
     }
     Checks.require(token.isPresent() || !caller.user().isEmpty(), "user", "must not be empty");
-    masters = List.copyOf(masters);
     positive(callTimeout, "callTimeout");
     positive(probeTimeout, "probeTimeout");
     positive(probePause, "probePause");

@@ -1,6 +1,8 @@
 package io.cadastre.client;
 
+import io.cadastre.core.api.GrpcTargets;
 import io.cadastre.core.api.TlsCredentials;
+import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.tls.ReloadingTls;
 import io.grpc.ChannelCredentials;
@@ -98,11 +100,11 @@ final class IoLoop implements Executor {
    *
    * @throws MetadataException INVALID_ARGUMENT if others could read the token on the way
    */
-  ManagedChannel connect(MasterAddress address) {
+  ManagedChannel connect(HostPort address) {
     if (token.isPresent()) {
       TokenCredentials.checkAddress(address, encrypted);
     }
-    return NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
+    return NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
         .eventLoopGroup(group)
         .channelType(socketType)
         .directExecutor()

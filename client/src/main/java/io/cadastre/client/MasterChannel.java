@@ -4,6 +4,7 @@ import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
+import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -16,7 +17,7 @@ import java.util.function.BiConsumer;
 /** One master and the connection to it. Thread-safe. */
 final class MasterChannel {
   private final String address;
-  private final MasterAddress parsed;
+  private final HostPort parsed;
   private final IoLoop loop;
   private ManagedChannel channel;
   private boolean closed;

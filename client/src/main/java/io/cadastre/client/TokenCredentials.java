@@ -2,6 +2,7 @@ package io.cadastre.client;
 
 import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
+import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.grpc.CallOptions;
@@ -108,8 +109,8 @@ final class TokenCredentials implements ClientInterceptor {
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
-  static void checkAddress(MasterAddress address, boolean encrypted) {
-    if (!encrypted && !address.isLoopback()) {
+  static void checkAddress(HostPort address, boolean encrypted) {
+    if (!encrypted && !MasterAddress.isLoopback(address)) {
       throw new MetadataException(
               ErrorCode.INVALID_ARGUMENT,
               "A token is not sent unencrypted to another host; set cadastre.tls.ca to the CA"

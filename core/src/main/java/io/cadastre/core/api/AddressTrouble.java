@@ -31,7 +31,11 @@ public enum AddressTrouble {
   OWN_EXPIRED(
       "rejects the certificate in cadastre.tls.certificate as expired or not valid yet; renew it,"
           + " or check the clocks",
-      false);
+      false),
+  UNVERIFIABLE_HOST(
+      "has a host name for which Java cannot verify a certificate, such as one with an underscore;"
+          + " use another name or address that the certificate lists",
+      true);
 
   private final String text;
   private final boolean lasting;
@@ -100,6 +104,9 @@ public enum AddressTrouble {
       }
       if (cause instanceof CertificateNotYetValidException) {
         return NOT_YET_VALID;
+      }
+      if (String.valueOf(cause.getMessage()).contains("Illegal given domain name")) {
+        return UNVERIFIABLE_HOST;
       }
     }
     return NOT_BELIEVED;

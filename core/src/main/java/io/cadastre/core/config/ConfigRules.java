@@ -36,6 +36,7 @@ final class ConfigRules {
     inOrder(ConfigKeys.UFS_BREAKER_PAUSE_MIN, ConfigKeys.UFS_BREAKER_PAUSE_MAX, false);
     inOrder(ConfigKeys.JOURNAL_BATCH_BYTES, ConfigKeys.JOURNAL_QUEUE_BYTES, false);
     checkName();
+    checkHosts();
     checkBindAddress();
     checkTls();
     checkSuperuser();
@@ -62,6 +63,21 @@ final class ConfigRules {
               + " ("
               + configuration.origin(ConfigKeys.CLUSTER_MEMBERS)
               + ")");
+    }
+  }
+
+  /** A single master makes no Raft connection, so it may have any host name. */
+  private void checkHosts() {
+    ClusterMembers members = configuration.get(ConfigKeys.CLUSTER_MEMBERS);
+    if (members.size() > 1) {
+      String key =
+          ConfigKeys.CLUSTER_MEMBERS
+              + " ("
+              + configuration.origin(ConfigKeys.CLUSTER_MEMBERS)
+              + ")";
+      for (ClusterMember member : members.all()) {
+        member.hostProblem().ifPresent(problem -> problems.add(key + ": " + problem));
+      }
     }
   }
 

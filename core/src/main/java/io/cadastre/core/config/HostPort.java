@@ -1,5 +1,8 @@
 package io.cadastre.core.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
+
 /**
  * A host and a TCP port. The host is a name, an IPv4 address, or an IPv6 address without brackets.
  */
@@ -78,6 +81,18 @@ public record HostPort(String host, int port) {
       throw new IllegalArgumentException("'" + text + "' is not a port between 1 and 65535");
     }
     return Integer.parseInt(text);
+  }
+
+  /**
+   * Whether {@link URI}, on which gRPC and Ratis rely, accepts the host. It refuses some names that
+   * container platforms assign, such as {@code stack_master} and {@code master.1.8kq3z}.
+   */
+  public boolean hasStandardHost() {
+    try {
+      return new URI("//" + this).getHost() != null;
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   /** {@code host:port}, an IPv6 address in brackets; {@link #parse} reads it back. */

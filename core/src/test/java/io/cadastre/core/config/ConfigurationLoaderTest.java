@@ -238,6 +238,15 @@ class ConfigurationLoaderTest {
   }
 
   @Test
+  void aHostToWhichRaftCannotConnectIsRefused() throws IOException {
+    refused(
+        "cadastre.cluster.members=m1=[::1]:1:2:3,m2=stack_master:4:5:6",
+        "cadastre.cluster.members (FILE:1): masters cannot replicate to the host 'stack_master' of"
+            + " m2; use an IP address, or a DNS name that has no underscore and whose last label"
+            + " starts with a letter");
+  }
+
+  @Test
   void onlyLoopbackIsBoundUnlessAskedFor() throws IOException {
     refused(
         "cadastre.master.bind.address=0.0.0.0",

@@ -1,5 +1,6 @@
 package io.cadastre.server.quorum;
 
+import io.cadastre.core.api.GrpcTargets;
 import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.tls.ReloadingTls;
@@ -26,7 +27,7 @@ public final class Dialer {
 
   /** To the client port of a master; past any proxy. */
   public NettyChannelBuilder dial(HostPort address) {
-    return NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
+    return NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
         .proxyDetector(any -> null);
   }
 }

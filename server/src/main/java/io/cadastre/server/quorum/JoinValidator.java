@@ -11,6 +11,7 @@ import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.Membership;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks that a master may join the cluster: it must be running, be formatted for this cluster, and
@@ -48,6 +49,10 @@ record JoinValidator(JournalMember journal, String groupId, Dialer dialer) {
 
   /** Requests the node info of the joining master in the name of the leader, and validates it. */
   NodeInfo ask(ClusterMember place, String leader) {
+    Optional<String> problem = place.hostProblem();
+    if (problem.isPresent()) {
+      throw MetadataException.invalid("add", problem.get());
+    }
     NodeInfo info;
     try (MemberChannels channels = new MemberChannels(dialer)) {
       info =

@@ -89,6 +89,14 @@ class BadMembersTest extends RunningMaster {
   }
 
   @Test
+  @Tag("bad-input:members.host")
+  void aHostWithAnUnderscore() {
+    shell
+        .run("quorum", "add", "m2=stack_master:1:2:3", "--yes")
+        .refuses(INVALID, "'stack_master'", "underscore");
+  }
+
+  @Test
   @Tag("bad-input:members.recover")
   void recoveringWhatRunsOrIsNoStorage() {
     shell

@@ -9,6 +9,7 @@ final class Announced {
   private final String path;
   private final long id;
   private final String storeUri;
+  private boolean removed;
 
   private Announced(Cluster cluster, String path, Map<String, Object> answer) {
     this.cluster = cluster;
@@ -61,6 +62,12 @@ final class Announced {
     remove(true, cause);
   }
 
+  /** As {@link #forget}, and then loads whatever the store has at the path. */
+  void yieldToStore(Exception cause) {
+    forget(cause);
+    cluster.tryRefresh(path);
+  }
+
   /** Removes the entry and its file in the store, if the entry is still this writer's. */
   void delete(Exception cause) {
     remove(false, cause);
@@ -69,8 +76,9 @@ final class Announced {
   private void remove(boolean cadastreOnly, Exception cause) {
     try {
       // The id 0 would match any inode.
-      if (hasEntry()) {
+      if (hasEntry() && !removed) {
         cluster.change("delete", "path", path, "id", id, "cadastreOnly", cadastreOnly);
+        removed = true;
       }
     } catch (IOException e) {
       cause.addSuppressed(e);

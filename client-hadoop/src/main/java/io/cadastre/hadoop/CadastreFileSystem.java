@@ -52,6 +52,7 @@ public final class CadastreFileSystem extends FileSystem {
   private TrashRoots trashRoots;
   private Reads reads;
   private Writes writes;
+  private MoveGuard moves;
 
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
@@ -65,8 +66,9 @@ public final class CadastreFileSystem extends FileSystem {
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     cluster = new Cluster(settings, user);
     stores = new Stores(configuration, user);
-    reads = new Reads(cluster, stores, settings);
-    writes = new Writes(cluster, stores);
+    moves = new MoveGuard(uri);
+    reads = new Reads(cluster, stores, moves, settings);
+    writes = new Writes(cluster, stores, moves);
     workingDirectory = getHomeDirectory();
     trashRoots = new TrashRoots(this, cluster, user.getShortUserName());
   }
@@ -279,8 +281,7 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
-    NewFile.Wish wish = new NewFile.Wish();
-    wish.mode = permission.applyUMask(FsPermission.getUMask(getConf()));
+    NewFile.Wish wish = wishWith(permission);
     wish.overwrite = overwrite;
     wish.parents = true;
     wish.bufferSize = bufferSize;
@@ -300,8 +301,7 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
-    NewFile.Wish wish = new NewFile.Wish();
-    wish.mode = permission.applyUMask(FsPermission.getUMask(getConf()));
+    NewFile.Wish wish = wishWith(permission);
     wish.overwrite = flags.contains(CreateFlag.OVERWRITE);
     wish.bufferSize = bufferSize;
     wish.replication = replication;
@@ -310,9 +310,61 @@ public final class CadastreFileSystem extends FileSystem {
     return create(path, wish);
   }
 
+  private NewFile.Wish wishWith(FsPermission permission) {
+    NewFile.Wish wish = new NewFile.Wish();
+    FsPermission standard = masked(FsPermission.getFileDefault());
+    wish.mode = permission == null ? standard : masked(permission);
+    wish.defaultMode = wish.mode.equals(standard);
+    return wish;
+  }
+
+  private FsPermission masked(FsPermission permission) {
+    return permission.applyUMask(FsPermission.getUMask(getConf()));
+  }
+
   private FSDataOutputStream create(Path path, NewFile.Wish wish) throws IOException {
-    return new FSDataOutputStream(
-        call(path, name -> new NewFile(name, writes.begin(name, wish))), null);
+    return call(path, name -> new NewFile(name, writes.begin(name, wish))).asHadoopStream();
+  }
+
+  @Override
+  public void copyFromLocalFile(boolean move, boolean overwrite, Path source, Path destination)
+      throws IOException {
+    if (move) {
+      checkMoveFromLocal(destination, source);
+    }
+    super.copyFromLocalFile(move, overwrite, source, destination);
+  }
+
+  @Override
+  public void copyFromLocalFile(boolean move, boolean overwrite, Path[] sources, Path destination)
+      throws IOException {
+    if (move) {
+      checkMoveFromLocal(destination, sources);
+    }
+    super.copyFromLocalFile(move, overwrite, sources, destination);
+  }
+
+  private void checkMoveFromLocal(Path destination, Path... sources) throws IOException {
+    Optional<Path> stored = locationOf(destination);
+    if (stored.isPresent()) {
+      for (Path source : sources) {
+        LocalCopies.check(getLocal(getConf()).makeQualified(source), stored.get(), true);
+      }
+    }
+  }
+
+  @Override
+  public void copyToLocalFile(boolean move, Path source, Path destination, boolean raw)
+      throws IOException {
+    Optional<Path> stored = locationOf(source);
+    if (stored.isPresent()) {
+      LocalCopies.check(stored.get(), getLocal(getConf()).makeQualified(destination), move);
+    }
+    super.copyToLocalFile(move, source, destination, raw);
+  }
+
+  private Optional<Path> locationOf(Path path) throws IOException {
+    return call(path, name -> cluster.mounts()).locationOf(makeQualified(path));
   }
 
   /** Not to be had: a file that is complete stays as it is, but for being replaced. */
@@ -329,7 +381,7 @@ public final class CadastreFileSystem extends FileSystem {
     if (trash.isPresent()) {
       mkdirs(trash.get(), new FsPermission("700"));
     }
-    FsPermission mode = permission.applyUMask(FsPermission.getUMask(getConf()));
+    FsPermission mode = masked(permission == null ? FsPermission.getDirDefault() : permission);
     call(
         path,
         name ->
@@ -340,10 +392,25 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
     try {
-      find(path, name -> changeStored(name, "delete", "path", name, "recursive", recursive));
+      find(path, name -> delete(name, recursive));
       return true;
     } catch (FileNotFoundException e) {
       return false;
+    }
+  }
+
+  private Map<String, Object> delete(String path, boolean recursive) throws IOException {
+    moves.checkDelete(path, recursive);
+    try {
+      return changeStored(path, "delete", "path", path, "recursive", recursive);
+    } catch (Refusal e) {
+      if (!recursive || !e.is("OUT_OF_SYNC")) {
+        throw e;
+      }
+      // A master deletes only what it has loaded. Counting loads the directories that were never
+      // listed, so the master still refuses if a listed directory has changed.
+      Map<String, Object> unused = cluster.count(path);
+      return changeStored(path, "delete", "path", path, "recursive", true);
     }
   }
 
@@ -368,6 +435,8 @@ public final class CadastreFileSystem extends FileSystem {
     String base = from.substring(from.lastIndexOf('/'));
     if (to.equals("/")) {
       return moveInto(from, base);
+    } else if (to.startsWith(from + "/")) {
+      return false;
     }
     try {
       rename(from, to, false);
@@ -376,6 +445,11 @@ public final class CadastreFileSystem extends FileSystem {
       return false;
     } catch (FileAlreadyExistsException e) {
       return find(destination, cluster::status).isDirectory() && moveInto(from, to + base);
+    } catch (Refusal e) {
+      if (e.is("MOUNT_INSIDE") && cluster.mounts().hasMountAtOrBelow(to)) {
+        return moveInto(from, to + base);
+      }
+      throw e;
     }
   }
 

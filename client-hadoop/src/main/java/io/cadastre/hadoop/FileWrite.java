@@ -1,7 +1,11 @@
 package io.cadastre.hadoop;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
@@ -12,10 +16,15 @@ import org.apache.hadoop.fs.Path;
  */
 final class FileWrite implements Write {
   private final Announced file;
-  private final OutputStream bytes;
+  private final FileSystem store;
+  private final Path place;
+  private final FSDataOutputStream bytes;
+  private final Optional<Object> identity;
 
   FileWrite(Announced file, FileSystem store, Path place, NewFile.Wish wish) throws IOException {
     this.file = file;
+    this.store = store;
+    this.place = place;
     // Hadoop passes 1 for a caller who says nothing, and statuses say 1: neither asks for one copy.
     short replication =
         wish.replication > 1 ? wish.replication : store.getDefaultReplication(place);
@@ -23,6 +32,7 @@ final class FileWrite implements Write {
     bytes =
         store.create(
             place, wish.mode, false, wish.bufferSize, replication, wish.blockSize, wish.progress);
+    identity = FileIdentity.ofNew(store, place, bytes);
   }
 
   @Override
@@ -35,7 +45,7 @@ final class FileWrite implements Write {
     try {
       bytes.close();
     } catch (IOException | RuntimeException e) {
-      file.delete(e);
+      cleanUp(e);
       throw e;
     }
     try {
@@ -56,6 +66,27 @@ final class FileWrite implements Write {
     } catch (IOException | RuntimeException e) {
       cause.addSuppressed(e);
     }
-    file.delete(cause);
+    cleanUp(cause);
+  }
+
+  /**
+   * Deletes the store's file only if this write created it. Another program may have replaced it,
+   * which in HDFS is what makes a write fail. In doubt, the file stays and remains incomplete.
+   */
+  private void cleanUp(Exception cause) {
+    try {
+      Optional<Object> current = FileIdentity.of(store, place);
+      if (!identity.isPresent() || !current.isPresent()) {
+        cause.addSuppressed(new IOException(place + " was kept, because its writer is unknown"));
+      } else if (identity.equals(current)) {
+        file.delete(cause);
+      } else {
+        file.yieldToStore(cause);
+      }
+    } catch (FileNotFoundException | NoSuchFileException e) {
+      file.forget(cause);
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
   }
 }

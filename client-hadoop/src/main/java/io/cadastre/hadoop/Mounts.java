@@ -22,6 +22,10 @@ final class Mounts {
     return storeUriByPath.values();
   }
 
+  boolean hasMountAtOrBelow(String path) {
+    return storeUriByPath.keySet().stream().anyMatch(mount -> (mount + "/").startsWith(path + "/"));
+  }
+
   /** The path of the innermost mount that contains an absolute path; empty outside mounts. */
   Optional<String> containing(Path path) {
     for (Path above = path; above != null; above = above.getParent()) {
@@ -30,6 +34,16 @@ final class Mounts {
       }
     }
     return Optional.empty();
+  }
+
+  /** Where an absolute path is in that mount's store, whether or not it exists. */
+  Optional<Path> locationOf(Path path) {
+    String name = path.toUri().getPath();
+    return containing(path)
+        .map(
+            mount ->
+                Stores.below(
+                    Stores.path(storeUriByPath.get(mount)), name.substring(mount.length())));
   }
 
   /** The root of that mount's store. */

@@ -2,13 +2,14 @@ package io.cadastre.hadoop;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
 
 /**
  * The stream of a file that is being written. Closing it finishes the {@link Write}, unless writing
  * has failed: then the write is discarded. Nobody reads the file before it is finished, so flushing
- * promises nothing that others would see.
+ * promises nothing that others would see. Thread-safe, as Hadoop's stream specification recommends.
  */
 final class NewFile extends OutputStream {
   private final String path;
@@ -19,6 +20,10 @@ final class NewFile extends OutputStream {
   /** How a caller wants it. */
   static final class Wish {
     FsPermission mode;
+
+    /** Whether {@link #mode} is just Hadoop's default for the umask. */
+    boolean defaultMode;
+
     boolean overwrite;
     boolean parents;
     int bufferSize;
@@ -36,7 +41,22 @@ final class NewFile extends OutputStream {
     void run() throws IOException;
   }
 
-  private void run(Step step) throws IOException {
+  /** The stream for the caller. After close, it allows flush, but neither hflush nor hsync. */
+  FSDataOutputStream asHadoopStream() {
+    return new FSDataOutputStream(this, null) {
+      @Override
+      public void hflush() throws IOException {
+        run(write.bytes()::flush);
+      }
+
+      @Override
+      public void hsync() throws IOException {
+        hflush();
+      }
+    };
+  }
+
+  private synchronized void run(Step step) throws IOException {
     if (closed) {
       throw new IOException(path + " is closed");
     }
@@ -59,12 +79,14 @@ final class NewFile extends OutputStream {
   }
 
   @Override
-  public void flush() throws IOException {
-    run(write.bytes()::flush);
+  public synchronized void flush() throws IOException {
+    if (!closed) {
+      run(write.bytes()::flush);
+    }
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     if (closed) {
       return;
     }

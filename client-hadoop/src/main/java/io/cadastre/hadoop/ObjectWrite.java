@@ -20,6 +20,9 @@ final class ObjectWrite implements Write {
   /** What s3a throws for a failed precondition. The class may not be on our class path. */
   private static final String PRECONDITION_FAILED = "RemoteFileChangedException";
 
+  /** What a master gives a new file if the request has no mode. */
+  private static final String DEFAULT_MODE = "0644";
+
   private final Cluster cluster;
   private final Announced file;
   private final String mode;
@@ -36,7 +39,7 @@ final class ObjectWrite implements Write {
       throws IOException {
     this.cluster = cluster;
     this.file = file;
-    mode = Cluster.octal(wish.mode);
+    mode = overwrite ? modeForOverwrite(wish) : Cluster.octal(wish.mode);
     conditional = !overwrite && store.hasPathCapability(place, IF_ABSENT);
     FSDataOutputStreamBuilder<?, ?> builder = store.createFile(place);
     builder.recursive().overwrite(overwrite).bufferSize(wish.bufferSize);
@@ -75,9 +78,8 @@ final class ObjectWrite implements Write {
     try {
       bytes.close();
     } catch (IOException | RuntimeException e) {
-      file.forget(e);
       // The key has another writer's object, or ours if only the response was lost.
-      cluster.tryRefresh(file.path());
+      file.yieldToStore(e);
       if (conditional && e.getClass().getSimpleName().equals(PRECONDITION_FAILED)) {
         throw (IOException)
             new FileAlreadyExistsException(
@@ -104,6 +106,26 @@ final class ObjectWrite implements Write {
       if (!cluster.tryRefresh(file.path()).filter(Entry::isCompleteFile).isPresent()) {
         throw e;
       }
+    }
+  }
+
+  /**
+   * Null if the caller has chosen no mode, so that a replaced file keeps its owner, group and mode.
+   * Only the cluster holds those. A new file must still respect the caller's umask.
+   */
+  private String modeForOverwrite(NewFile.Wish wish) throws IOException {
+    String octal = Cluster.octal(wish.mode);
+    return wish.defaultMode && (octal.equals(DEFAULT_MODE) || replacesFile()) ? null : octal;
+  }
+
+  private boolean replacesFile() throws IOException {
+    try {
+      return cluster.status(file.path()).isCompleteFile();
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        return false;
+      }
+      throw e;
     }
   }
 

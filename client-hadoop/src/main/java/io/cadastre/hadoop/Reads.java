@@ -35,12 +35,14 @@ final class Reads {
 
   private final Cluster cluster;
   private final Stores stores;
+  private final MoveGuard moves;
   private final long commitWaitNanos;
   private final boolean checksIceberg;
 
-  Reads(Cluster cluster, Stores stores, Configuration configuration) {
+  Reads(Cluster cluster, Stores stores, MoveGuard moves, Configuration configuration) {
     this.cluster = cluster;
     this.stores = stores;
+    this.moves = moves;
     commitWaitNanos = TimeUnit.MILLISECONDS.toNanos(Settings.commitWaitMillis(configuration));
     checksIceberg = Settings.checksIceberg(configuration);
   }
@@ -60,6 +62,7 @@ final class Reads {
 
   FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
     Entry file = readable(cluster.status(path));
+    moves.opened(path, file.storeUri());
     for (int attempt = 1; ; attempt++) {
       try {
         if (checksIceberg && IcebergCheck.appliesTo(file)) {

@@ -54,5 +54,7 @@ final class ReplacingWrite implements Write {
   @Override
   public void discard(Exception cause) {
     write.discard(cause);
+    // Its random name proves that the file is ours, even if the store cannot.
+    temporary.delete(cause);
   }
 }

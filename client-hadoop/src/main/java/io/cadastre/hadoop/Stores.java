@@ -1,14 +1,18 @@
 package io.cadastre.hadoop;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
@@ -56,6 +60,37 @@ final class Stores implements Closeable {
             ? null
             : storeUri.substring(authority, path < 0 ? storeUri.length() : path),
         path < 0 ? "/" : storeUri.substring(path));
+  }
+
+  /** Unlike {@code new Path(parent, child)}, accepts an empty child and one with a colon. */
+  static Path below(Path directory, String relative) {
+    URI uri = directory.toUri();
+    return new Path(uri.getScheme(), uri.getAuthority(), uri.getPath() + "/" + relative);
+  }
+
+  /** Empty for a path in another store, and for a name that the JVM's locale cannot encode. */
+  static Optional<java.nio.file.Path> onDisk(Path place) {
+    URI uri = place.toUri();
+    try {
+      return "file".equals(uri.getScheme())
+          ? Optional.of(new File(uri.getPath()).toPath())
+          : Optional.empty();
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether two paths in stores are equal, or lead to one file on a disk. */
+  static boolean isSameFile(Path one, Path other) {
+    Optional<java.nio.file.Path> first = onDisk(one);
+    Optional<java.nio.file.Path> second = onDisk(other);
+    try {
+      return first.isPresent() && second.isPresent()
+          ? Files.isSameFile(first.get(), second.get())
+          : one.equals(other);
+    } catch (IOException e) {
+      return false; // One of them is absent or inaccessible.
+    }
   }
 
   /**

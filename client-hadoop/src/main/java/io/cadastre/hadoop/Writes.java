@@ -13,15 +13,20 @@ import org.apache.hadoop.fs.Path;
 final class Writes {
   private final Cluster cluster;
   private final Stores stores;
+  private final MoveGuard moves;
 
-  Writes(Cluster cluster, Stores stores) {
+  Writes(Cluster cluster, Stores stores, MoveGuard moves) {
     this.cluster = cluster;
     this.stores = stores;
+    this.moves = moves;
   }
 
   Write begin(String path, NewFile.Wish wish) throws IOException {
     try {
-      return open(Announced.at(cluster, path, wish, wish.overwrite), wish, wish.overwrite);
+      Announced file = Announced.at(cluster, path, wish, wish.overwrite);
+      Write write = open(file, wish, wish.overwrite);
+      moves.writing(path, file.storeUri());
+      return write;
     } catch (Refusal e) {
       if (!e.is("ALREADY_EXISTS")) {
         throw e;
@@ -43,7 +48,10 @@ final class Writes {
       throw outsideMounts(path);
     }
     Announced temporary = Announced.at(cluster, ReplacingWrite.temporaryPath(path), wish, false);
-    return new ReplacingWrite(cluster, temporary, open(temporary, wish, false), path);
+    Write write = open(temporary, wish, false);
+    String directory = temporary.storeUri().substring(0, temporary.storeUri().lastIndexOf('/'));
+    moves.writing(path, directory + path.substring(path.lastIndexOf('/')));
+    return new ReplacingWrite(cluster, temporary, write, path);
   }
 
   private Write open(Announced file, NewFile.Wish wish, boolean overwrite) throws IOException {

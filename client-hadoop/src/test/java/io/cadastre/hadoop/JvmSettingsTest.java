@@ -248,6 +248,15 @@ class JvmSettingsTest {
   }
 
   @Test
+  void tlsToAHostWithAnUnderscoreNeedsAVerifier() throws IOException {
+    Configuration configuration = withTls("stack_master:1");
+    assertThatThrownBy(() -> Settings.masters(configuration)).hasMessageContaining("underscore");
+
+    HttpsURLConnection.setDefaultHostnameVerifier((host, session) -> false);
+    assertThat(Settings.masters(configuration)).containsExactly("https://stack_master:1");
+  }
+
+  @Test
   void aNewDefaultSocketFactoryAppliesToAnOpenFileSystem() throws Exception {
     try (SocketServer master = SocketServer.withTls(JvmSettingsTest::respond)) {
       Configuration configuration = withTls("https://" + master.address());

@@ -91,6 +91,14 @@ final class HadoopMaster implements BeforeAllCallback {
     return store;
   }
 
+  /** Mounts a directory that is mounted already. */
+  static void mountAgain(String path, Path store) {
+    running
+        .master
+        .client()
+        .mount(path, "file://" + store, MountOptions.DEFAULT.withWritable(true).withShared(true));
+  }
+
   /** What is mounted. */
   static Path store() {
     return running.directory.resolve("store");

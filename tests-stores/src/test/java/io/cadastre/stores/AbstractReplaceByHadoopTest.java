@@ -233,6 +233,25 @@ abstract class AbstractReplaceByHadoopTest {
   }
 
   @Test
+  void aWriterThatFailsDeletesItsOwnFileButNotThatOfAnotherProgram() throws Exception {
+    Path file = new Path("/m/foreign/f");
+    failAndClose(files.create(file, false));
+    assertThat(bare.exists(inStore(file))).isFalse();
+
+    OutputStream failing = files.create(file, false);
+    bare.delete(inStore(file), false);
+    writeInStore(file, 6);
+    failAndClose(failing);
+    assertThat(read(bare, inStore(file))).isEqualTo(6);
+  }
+
+  static void failAndClose(OutputStream out) {
+    assertThatThrownBy(() -> out.write(new byte[1], 0, 2))
+        .isInstanceOf(IndexOutOfBoundsException.class);
+    assertThatThrownBy(out::close).hasMessageContaining("was discarded");
+  }
+
+  @Test
   void anOvertakenExclusiveWriterIsRefusedAndChangesNothing() throws Exception {
     Path file = new Path("/m/refused/f");
     OutputStream first = files.create(file, false);

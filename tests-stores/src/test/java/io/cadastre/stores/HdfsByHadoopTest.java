@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountOptions;
 import io.cadastre.server.testing.TestMaster;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
@@ -40,10 +41,25 @@ class HdfsByHadoopTest {
         try (InputStream in = files.open(new Path("/data/usual"))) {
           assertThat(in.readAllBytes()).containsExactly(7);
         }
+        checkFailedWritersDeleteOnlyTheirOwnFiles(store, files);
       }
       assertThat(copies(store, "/usual")).isEqualTo(3);
       assertThat(copies(store, "/two")).isEqualTo(2);
       checkBytesBelongToTheUserOfTheFileSystem(store, configuration);
+    }
+  }
+
+  private static void checkFailedWritersDeleteOnlyTheirOwnFiles(
+      HdfsStoreFixture store, FileSystem files) throws Exception {
+    Path file = new Path("/data/contested");
+    AbstractReplaceByHadoopTest.failAndClose(files.create(file, false));
+    OutputStream overtaken = files.create(file, false);
+
+    store.write("contested", 6);
+
+    assertThatThrownBy(overtaken::close).isInstanceOf(IOException.class);
+    try (InputStream in = files.open(file)) {
+      assertThat(in.readAllBytes()).hasSize(6);
     }
   }
 

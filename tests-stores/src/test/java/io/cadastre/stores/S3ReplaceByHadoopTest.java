@@ -13,6 +13,7 @@ import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,15 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
     bucket.removeKey("deleted/f");
     assertThatThrownBy(() -> files.open(file)).isInstanceOf(FileNotFoundException.class);
     assertThat(files.exists(file)).isFalse();
+  }
+
+  @Test
+  void theUmaskAppliesToANewObject() throws Exception {
+    Path file = new Path("/m/umask/f");
+    try (FileSystem discreet = with(FsPermission.UMASK_LABEL, "077")) {
+      discreet.create(file, true).close();
+    }
+    assertThat(files.getFileStatus(file).getPermission()).hasToString("rw-------");
   }
 
   @Test

@@ -1,0 +1,96 @@
+package io.cadastre.hadoop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Behavior of Hadoop's own file systems that its contract tests do not check. */
+@ExtendWith(HadoopMaster.class)
+class HadoopConventionsTest {
+  private FileSystem files;
+
+  @BeforeEach
+  void open() throws IOException {
+    Configuration configuration = HadoopMaster.configuration();
+    FsPermission.setUMask(configuration, new FsPermission("027"));
+    files = FileSystem.newInstance(URI.create("cadastre:///"), configuration);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    files.close();
+  }
+
+  @Test
+  void aClosedStreamIgnoresFlushAndCloseAndRefusesTheRest() throws IOException {
+    FSDataOutputStream out = files.create(new Path("/data/closed"));
+    out.write('a');
+    out.hsync();
+    out.close();
+
+    out.flush();
+    out.close();
+
+    assertThatThrownBy(() -> out.write('b')).hasMessage("/data/closed is closed");
+    assertThatThrownBy(out::hflush).hasMessage("/data/closed is closed");
+    assertThatThrownBy(out::hsync).hasMessage("/data/closed is closed");
+    assertThat(out.hasCapability("hsync")).isFalse();
+    assertThat(HadoopMaster.store().resolve("closed")).hasContent("a");
+  }
+
+  @Test
+  void aNullPermissionMeansTheDefault() throws IOException {
+    Path directory = new Path("/data/defaults");
+    files.mkdirs(directory, null);
+    files.create(new Path(directory, "a"), null, false, 512, (short) 1, 512, null).close();
+    files
+        .createNonRecursive(new Path(directory, "b"), null, false, 512, (short) 1, 512, null)
+        .close();
+
+    assertThat(files.getFileStatus(directory).getPermission()).hasToString("rwxr-x---");
+    assertThat(files.listStatus(directory))
+        .extracting(file -> file.getPermission().toString())
+        .containsExactly("rw-r-----", "rw-r-----");
+  }
+
+  @Test
+  void aFileMovesIntoAMountPoint() throws IOException {
+    files.create(new Path("/data/lower/lifted")).close();
+
+    assertThat(files.rename(new Path("/data/lower/lifted"), new Path("/data"))).isTrue();
+    assertThat(files.rename(new Path("/data/lifted"), new Path("/data"))).isTrue();
+
+    assertThat(HadoopMaster.store().resolve("lifted")).exists();
+    assertThatThrownBy(() -> files.rename(new Path("/data"), new Path("/renamed")))
+        .hasMessageContaining("mount point");
+  }
+
+  @Test
+  void aRenameIntoTheSourceReturnsFalse() throws IOException {
+    files.mkdirs(new Path("/data/outer"));
+
+    assertThat(files.rename(new Path("/data/outer"), new Path("/data/outer/inner"))).isFalse();
+  }
+
+  @Test
+  void aDirectoryThatWasNeverListedCanBeDeleted() throws IOException {
+    java.nio.file.Path table = HadoopMaster.mountAtItsOwnPath("unlisted").resolve("table");
+    Files.writeString(Files.createDirectories(table.resolve("day=1")).resolve("f"), "rows");
+
+    assertThat(files.delete(new Path(table.toString()), true)).isTrue();
+
+    assertThat(table).doesNotExist();
+  }
+}

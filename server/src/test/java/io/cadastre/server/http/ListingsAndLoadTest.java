@@ -82,7 +82,8 @@ class ListingsAndLoadTest {
 
   private static String mkdir(String path) {
     String body = "{\"path\":\"" + path + "\"}";
-    return "POST /v1/mkdir HTTP/1.1\r\nCadastre-User: admin\r\nContent-Type: application/json\r\n"
+    return "POST /v1/mkdir HTTP/1.1\r\nHost: localhost\r\nCadastre-User: admin\r\n"
+        + "Content-Type: application/json\r\n"
         + ("Content-Length: " + body.length() + "\r\n\r\n" + body);
   }
 

@@ -6,10 +6,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
@@ -175,6 +177,11 @@ final class RequestDecoder extends HttpRequestDecoder {
       return rejection(part.decoderResult().cause());
     }
     if (part instanceof HttpRequest request) {
+      // RFC 9112, section 3.2.
+      int hosts = request.headers().getAll(HttpHeaderNames.HOST).size();
+      if (hosts > 1 || (hosts == 0 && !request.protocolVersion().equals(HttpVersion.HTTP_1_0))) {
+        return new Rejection(400, "The request has " + hosts + " Host headers; send exactly one");
+      }
       head = request;
       if (HttpUtil.getContentLength(request, 0L) > Limits.MAX_BODY_BYTES) {
         return new Request(head, null);

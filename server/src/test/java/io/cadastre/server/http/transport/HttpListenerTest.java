@@ -90,7 +90,11 @@ class HttpListenerTest {
   }
 
   private static String post(String target, int length) {
-    return "POST " + target + " HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n";
+    return "POST "
+        + target
+        + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+        + length
+        + "\r\n\r\n";
   }
 
   private long gauge(MetricName name) {
@@ -148,7 +152,7 @@ class HttpListenerTest {
   @Test
   void aClientThatExpectsContinueGetsItUnlessItsBodyIsTooLarge() throws Exception {
     start();
-    String head = "POST / HTTP/1.1\r\nExpect: 100-continue\r\n";
+    String head = "POST / HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n";
     RawClient client = connect().send(head + "Transfer-Encoding: chunked\r\n\r\n");
     assertThat(client.head().status()).isEqualTo(100);
     assertThat(client.send("1\r\na\r\n2\r\nbc\r\n0\r\n\r\n").response()).isEqualTo("abc");
@@ -162,7 +166,8 @@ class HttpListenerTest {
     start();
     assertThat(connect().send(post("/", MIB) + "x".repeat(MIB)).response()).hasSize(MIB);
     String body = "GET /hold HTTP/1.1\r\n\r\n".repeat(LARGE / 22);
-    String chunked = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n";
+    String chunked =
+        "POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n";
     for (String head : List.of(post("/", body.length()), chunked.formatted(body.length()))) {
       RawClient client = connect().send(head).send(body);
 
@@ -175,13 +180,27 @@ class HttpListenerTest {
   @Test
   void aHeadThatIsTooLargeOrAmbiguousIsRejected() throws Exception {
     start();
-    String get = "GET / HTTP/1.1\r\n";
+    String get = "GET / HTTP/1.1\r\nHost: localhost\r\n";
     assertThat(connect().get("/?" + "x".repeat(MIB)).head().status()).isEqualTo(414);
     assertThat(connect().send(get + "A: " + "x".repeat(MIB)).head().status()).isEqualTo(431);
     assertThat(connect().send(get + "A: b\r\n".repeat(201)).head().status()).isEqualTo(431);
     assertThat(connect().get("/%zz").head().status()).isEqualTo(400);
     String twoLengths = "Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n";
     assertThat(connect().send(get + twoLengths).head().status()).isEqualTo(400);
+  }
+
+  @Test
+  void aMissingOrRepeatedHostIsRejected() throws Exception {
+    start();
+    for (String head :
+        List.of(
+            "GET / HTTP/1.1",
+            "GET http://a/ HTTP/1.1",
+            "POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1",
+            "GET / HTTP/1.1\r\nHost: a\r\nhost: a",
+            "GET / HTTP/1.0\r\nHost: a\r\nHost: b")) {
+      assertThat(connect().send(head + "\r\n\r\n").head().status()).as(head).isEqualTo(400);
+    }
   }
 
   @Test
@@ -241,7 +260,8 @@ class HttpListenerTest {
     RawClient waiting = connect().get("/hold");
     Exchange slow = held.take();
 
-    for (String part : List.of("GET /", "GET / HTTP/1.1\r\nA: b\r\n", post("/", 2) + "a")) {
+    for (String part :
+        List.of("GET /", "GET / HTTP/1.1\r\nHost: localhost\r\nA: b\r\n", post("/", 2) + "a")) {
       assertThat(connect().send(part).isDisconnected()).isTrue();
     }
 

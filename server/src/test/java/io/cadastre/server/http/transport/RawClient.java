@@ -35,7 +35,7 @@ public final class RawClient implements AutoCloseable {
   }
 
   public RawClient get(String target) throws IOException {
-    return send("GET " + target + " HTTP/1.1\r\nCadastre-User: admin\r\n\r\n");
+    return send("GET " + target + " HTTP/1.1\r\nHost: localhost\r\nCadastre-User: admin\r\n\r\n");
   }
 
   public void shutdownOutput() throws IOException {

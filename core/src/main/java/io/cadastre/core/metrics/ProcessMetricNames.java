@@ -29,11 +29,16 @@ public interface ProcessMetricNames {
           .gauge("cadastre.process.start.seconds")
           .unit("seconds")
           .help("Start of the process, in Unix time.");
+  MetricName PROCESS_CPU_MILLIS =
+      PROCESS
+          .counter("cadastre.process.cpu.millis")
+          .unit("milliseconds")
+          .help("CPU time that the process has used; 0 if unknown.");
   MetricName PROCESS_CPU_SECONDS =
       PROCESS
           .gauge("cadastre.process.cpu.seconds")
           .unit("seconds")
-          .help("CPU time that the process has used; -1 if unknown.");
+          .help("CPU time that the process has used, as a gauge; -1 if unknown.");
   MetricName PROCESS_RESIDENT_BYTES =
       PROCESS
           .gauge("cadastre.process.resident.bytes")
@@ -48,11 +53,16 @@ public interface ProcessMetricNames {
       PROCESS.gauge("cadastre.jvm.heap.used.bytes").unit("bytes").help("Heap in use.");
   MetricName JVM_HEAP_MAX_BYTES =
       PROCESS.gauge("cadastre.jvm.heap.max.bytes").unit("bytes").help("Maximum size of the heap.");
+  MetricName JVM_GC_MILLIS =
+      PROCESS
+          .counter("cadastre.jvm.gc.millis")
+          .unit("milliseconds")
+          .help("Total time spent in garbage collection.");
   MetricName JVM_GC_SECONDS =
       PROCESS
           .gauge("cadastre.jvm.gc.seconds")
           .unit("seconds")
-          .help("Total time spent in garbage collection.");
+          .help("Total time spent in garbage collection, as a gauge.");
   MetricName JVM_THREADS =
       PROCESS.gauge("cadastre.jvm.threads").unit("threads").help("Live threads.");
   MetricName DISK_FREE_BYTES =

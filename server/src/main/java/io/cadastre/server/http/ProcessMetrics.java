@@ -10,14 +10,15 @@ import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 
-/** Gauges of the process itself: CPU, memory, files, threads. */
+/** Metrics of the process itself: CPU, memory, files, threads. */
 public final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
 
   private ProcessMetrics() {}
 
-  /** Adds them all; what the platform does not tell reads -1. */
+  /** Registers all of them. If the platform lacks a value, its gauge is -1 and its counter 0. */
   public static void register(Metrics metrics) {
     metrics.counter(MetricNames.SERIES_DROPPED);
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
@@ -28,15 +29,18 @@ public final class ProcessMetrics {
     metrics.gauge(MetricNames.PROCESS_RESIDENT_BYTES, ProcessMetrics::residentBytes);
     metrics.gauge(MetricNames.JVM_HEAP_USED_BYTES, () -> memory.getHeapMemoryUsage().getUsed());
     metrics.gauge(MetricNames.JVM_HEAP_MAX_BYTES, () -> memory.getHeapMemoryUsage().getMax());
-    metrics.gauge(
-        MetricNames.JVM_GC_SECONDS,
-        () -> collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum() / 1e3);
+    LongSupplier gcMillis =
+        () -> collectors.stream().mapToLong(one -> Math.max(0, one.getCollectionTime())).sum();
+    metrics.count(MetricNames.JVM_GC_MILLIS, gcMillis);
+    metrics.gauge(MetricNames.JVM_GC_SECONDS, () -> gcMillis.getAsLong() / 1e3);
     metrics.gauge(
         MetricNames.JVM_THREADS, () -> ManagementFactory.getThreadMXBean().getThreadCount());
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+      metrics.count(MetricNames.PROCESS_CPU_MILLIS, () -> unix.getProcessCpuTime() / 1_000_000);
       metrics.gauge(MetricNames.PROCESS_CPU_SECONDS, () -> unix.getProcessCpuTime() / 1e9);
       metrics.gauge(MetricNames.PROCESS_OPEN_FILES, unix::getOpenFileDescriptorCount);
     } else {
+      metrics.count(MetricNames.PROCESS_CPU_MILLIS, () -> 0);
       metrics.gauge(MetricNames.PROCESS_CPU_SECONDS, () -> -1);
       metrics.gauge(MetricNames.PROCESS_OPEN_FILES, () -> -1);
     }

@@ -91,6 +91,15 @@ class PrometheusTextTest {
   }
 
   @Test
+  void cpuAndGarbageCollectionTimesAreCounters() {
+    ProcessMetrics.register(metrics);
+
+    assertThat(PrometheusText.of(metrics))
+        .containsPattern("counter\ncadastre_process_cpu_millis_total [1-9]\\d*\n")
+        .containsPattern("counter\ncadastre_jvm_gc_millis_total \\d+\n");
+  }
+
+  @Test
   void theProcessIsMeasuredAndEveryLineIsWellFormed() {
     ProcessMetrics.register(metrics);
     metrics.counter(MetricNames.CALL_ERRORS, "a\"\\\n", "X").inc(2);

@@ -81,6 +81,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # On Linux 6.12 and later, an older JVM may report the node's memory instead of the limit (JDK-8349988).
+            - name: CADASTRE_MASTER_MEMORY
+              valueFrom:
+                resourceFieldRef:
+                  resource: limits.memory
             # On the persistent volume, so that the audit log survives the pod. Rotation limits the logs to about 2 GiB.
             - name: CADASTRE_LOGS_DIR
               value: /var/lib/cadastre/logs

@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(HadoopMaster.class)
 class OutsideChangesTest {
-  /** Two commits of each format: Delta, Hudi 0.x, Hudi 1.x, Iceberg, and Spark's file sink. */
+  /**
+   * Two commits of each format: Delta, Hudi 0.x, Hudi 1.x, Iceberg, Paimon, and Spark's file sink.
+   */
   private static final String COMMITS =
       """
       _delta_log, 00000000000000000000.json, 00000000000000000001.json
@@ -39,6 +41,8 @@ class OutsideChangesTest {
       .hoodie/metadata/files, .files-0000-0_001.log.1_0-0-0, .files-0000-0_002.log.1_0-0-0
       metadata, v1.metadata.json, v2.metadata.json
       metadata, 00000-5a1c.metadata.json, 00001-77be.metadata.json
+      snapshot, snapshot-1, snapshot-2
+      schema, schema-0, schema-1
       _spark_metadata, 0, 1
       """;
 
@@ -138,7 +142,9 @@ class OutsideChangesTest {
         ".hoodie/hoodie.properties",
         "_spark_metadata",
         "metadata/version-hint.text",
-        "metadata/v1.gz.metadata.json"
+        "metadata/v1.gz.metadata.json",
+        "schema/schema-0",
+        "snapshot/snapshot-1"
       })
   void aLogThatWasAbsentIsFound(String log) throws IOException {
     FileSystem files = files();
@@ -150,15 +156,24 @@ class OutsideChangesTest {
     assertThat(files.exists(path("t/" + log))).isTrue();
   }
 
-  @Test
-  void icebergsVersionHintHasItsCurrentLength() throws IOException {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "metadata/version-hint.text",
+        "snapshot/LATEST",
+        "snapshot/EARLIEST",
+        "branch/branch-b/snapshot/LATEST",
+        "tag/tag-daily",
+        "consumer/consumer-job"
+      })
+  void aFileThatIsRewrittenHasItsCurrentLength(String name) throws IOException {
     FileSystem files = files();
-    writeInStore("t/metadata/version-hint.text");
-    assertThat(files.getFileStatus(path("t/metadata/version-hint.text")).getLen()).isEqualTo(5);
+    writeInStore("t/" + name);
+    assertThat(files.getFileStatus(path("t/" + name)).getLen()).isEqualTo(5);
 
-    Files.writeString(inStore("t/metadata/version-hint.text"), "10");
+    Files.writeString(inStore("t/" + name), "10");
 
-    assertThat(files.getFileStatus(path("t/metadata/version-hint.text")).getLen()).isEqualTo(2);
+    assertThat(files.getFileStatus(path("t/" + name)).getLen()).isEqualTo(2);
   }
 
   @Test
@@ -182,7 +197,8 @@ class OutsideChangesTest {
   void knownDataFilesAndTheNeighborsOfOtherMetadataStayCached() throws IOException {
     FileSystem files = files();
     writeInStore("lake/t/_delta_log/0.json", "lake/t/a", "lake/metadata/notes", "lake/plain/a");
-    assertThat(filesBelow(files, "lake")).hasSize(4);
+    writeInStore("lake/schema/schema-1.sql", "lake/snapshot/snapshot-2024-01-01");
+    assertThat(filesBelow(files, "lake")).hasSize(6);
 
     Files.delete(inStore("lake/t/a"));
     writeInStore("lake/plain/b");

@@ -38,8 +38,8 @@ public final class DirectoryFacts {
     final long readIndex;
     // Null until first needed. Threads that race store equal values.
     volatile DirectoryState state;
-    volatile Long logDirectory;
-    volatile Boolean holdsIcebergFiles;
+    volatile long[] logDirectories;
+    volatile Boolean holdsLogFiles;
 
     Entry(long id, long readIndex) {
       this.id = id;
@@ -73,22 +73,25 @@ public final class DirectoryFacts {
     return entry.state;
   }
 
-  /** Which entry of a directory holds a table's log. Every caller must pass the same reader. */
-  public long logDirectory(AppliedView view, long id, Reader<Long> reader) {
+  /**
+   * Which entries of a directory may hold a table's log. Every caller must pass the same reader,
+   * and must not modify the result.
+   */
+  public long[] logDirectories(AppliedView view, long id, Reader<long[]> reader) {
     Entry entry = entry(id, view.stateIndex());
-    if (isMiss(entry.logDirectory)) {
-      entry.logDirectory = reader.read(view, id);
+    if (isMiss(entry.logDirectories)) {
+      entry.logDirectories = reader.read(view, id);
     }
-    return entry.logDirectory;
+    return entry.logDirectories;
   }
 
-  /** Whether a directory holds Iceberg's metadata. Every caller must pass the same reader. */
-  public boolean holdsIcebergFiles(AppliedView view, long id, Reader<Boolean> reader) {
+  /** Whether a directory holds files of a table's log. Every caller must pass the same reader. */
+  public boolean holdsLogFiles(AppliedView view, long id, Reader<Boolean> reader) {
     Entry entry = entry(id, view.stateIndex());
-    if (isMiss(entry.holdsIcebergFiles)) {
-      entry.holdsIcebergFiles = reader.read(view, id);
+    if (isMiss(entry.holdsLogFiles)) {
+      entry.holdsLogFiles = reader.read(view, id);
     }
-    return entry.holdsIcebergFiles;
+    return entry.holdsLogFiles;
   }
 
   private boolean isMiss(Object fact) {

@@ -91,7 +91,8 @@ class DirectoryFactsTest {
         if (!facts.state(view, id).equals(DirectoryState.read(view, id))) {
           wrong.add("state of " + id + " at " + view.stateIndex());
         }
-        if (facts.logDirectory(view, id, DirectoryFactsTest::entries) != entries(view, id)) {
+        long[] cached = facts.logDirectories(view, id, (at, of) -> new long[] {entries(at, of)});
+        if (cached[0] != entries(view, id)) {
           wrong.add("entries of " + id + " at " + view.stateIndex());
         }
         compareRows(cache.files(), view, id, wrong);

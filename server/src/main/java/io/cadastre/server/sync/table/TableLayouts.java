@@ -7,6 +7,8 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.cache.DirectoryFacts;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -19,22 +21,41 @@ final class TableLayouts {
   private static final Set<String> LOG_DIRECTORIES =
       Set.of("_delta_log", ".hoodie", "_spark_metadata");
 
-  /** A common name, so only the files in it show that it is Iceberg's. */
-  private static final String ICEBERG_DIRECTORY = "metadata";
+  /** Of Iceberg and Paimon. These names are common, so only the files in them show a log. */
+  private static final List<String> POSSIBLE_LOGS = List.of("metadata", "schema", "snapshot");
 
-  /** The files that say which version is current. Manifests have unique names and never change. */
-  private static final Pattern ICEBERG_VERSION =
-      Pattern.compile("version-hint\\.text|\\.metadata\\.json");
+  private static final String ICEBERG_VERSION = "version-hint\\.text|\\.metadata\\.json";
 
-  /** Versions, manifests, manifest lists, and the checksum files that Hadoop puts beside them. */
-  private static final Pattern ICEBERG_FILE =
-      Pattern.compile(ICEBERG_VERSION.pattern() + "|-m\\d+\\.avro|snap-\\d+-.*\\.avro");
+  /**
+   * The files that say which versions exist or are in use, by the name of their directory. They can
+   * be rewritten, unlike manifests, which have unique names. All but the first are Paimon's.
+   */
+  private static final Map<String, Pattern> VERSION_FILES =
+      Map.of(
+          "metadata", Pattern.compile(ICEBERG_VERSION),
+          "schema", Pattern.compile("^schema-\\d+$"),
+          "snapshot", Pattern.compile("^(snapshot-\\d+|LATEST|EARLIEST)$"),
+          "tag", Pattern.compile("^tag-"),
+          "consumer", Pattern.compile("^consumer-"));
 
-  /** Statistics files may sort before the first file that is recognized. */
-  private static final int MAX_ICEBERG_FILES_CHECKED = 32;
+  /**
+   * Iceberg's versions, manifests and manifest lists, Paimon's schemas and snapshots, and the
+   * checksum files that Hadoop puts beside them.
+   */
+  private static final Pattern LOG_FILE =
+      Pattern.compile(
+          ICEBERG_VERSION
+              + "|-m\\d+\\.avro|snap-\\d+-.*\\.avro"
+              + "|^\\.?(schema|snapshot)-\\d+(\\.crc)?$");
 
-  private static final long NO_LOG = -1;
-  private static final long NAMED_LOG = -2;
+  /** Statistics and temporary files may sort before the first file that is recognized. */
+  private static final int MAX_FILES_CHECKED = 32;
+
+  /** In place of a directory's id: the name alone shows a log. */
+  private static final long NAMED_LOG = -1;
+
+  /** Shared, because most cached directories have no log. */
+  private static final long[] NO_LOGS = {};
 
   private TableLayouts() {}
 
@@ -45,13 +66,13 @@ final class TableLayouts {
         return true;
       }
     }
-    return path.depth() > 1
-        && path.component(path.depth() - 2).equals(ICEBERG_DIRECTORY)
-        && ICEBERG_VERSION.matcher(path.name()).find();
+    Pattern versions =
+        path.depth() > 1 ? VERSION_FILES.get(path.component(path.depth() - 2)) : null;
+    return versions != null && versions.matcher(path.name()).find();
   }
 
-  static boolean mayBeIcebergLog(NamespacePath path) {
-    return !path.isRoot() && path.name().equals(ICEBERG_DIRECTORY);
+  static boolean mayBeLog(NamespacePath path) {
+    return !path.isRoot() && POSSIBLE_LOGS.contains(path.name());
   }
 
   /** Whether a file in a table is written once. Hudi appends to its hidden log files. */
@@ -61,26 +82,34 @@ final class TableLayouts {
 
   /** Whether the namespace knows a log in this directory. */
   static boolean isTable(AppliedView view, DirectoryFacts facts, long directoryId) {
-    long log = facts.logDirectory(view, directoryId, TableLayouts::findLog);
-    return log == NAMED_LOG
-        || (log != NO_LOG && facts.holdsIcebergFiles(view, log, TableLayouts::holdsIcebergFile));
-  }
-
-  /** NAMED_LOG, NO_LOG, or the id of the subdirectory that may be Iceberg's. */
-  private static long findLog(AppliedView view, long directoryId) {
-    for (String name : LOG_DIRECTORIES) {
-      if (isDirectory(child(view, directoryId, name))) {
-        return NAMED_LOG;
+    for (long log : facts.logDirectories(view, directoryId, TableLayouts::findLogs)) {
+      if (log == NAMED_LOG || facts.holdsLogFiles(view, log, TableLayouts::holdsLogFile)) {
+        return true;
       }
     }
-    byte[] metadata = child(view, directoryId, ICEBERG_DIRECTORY);
-    return isDirectory(metadata) ? InodeRow.id(metadata) : NO_LOG;
+    return false;
   }
 
-  private static boolean holdsIcebergFile(AppliedView view, long directoryId) {
+  /** NAMED_LOG, or the ids of the subdirectories that may be logs. */
+  private static long[] findLogs(AppliedView view, long directoryId) {
+    for (String name : LOG_DIRECTORIES) {
+      if (isDirectory(child(view, directoryId, name))) {
+        return new long[] {NAMED_LOG};
+      }
+    }
+    long[] ids =
+        POSSIBLE_LOGS.stream()
+            .map(name -> child(view, directoryId, name))
+            .filter(TableLayouts::isDirectory)
+            .mapToLong(InodeRow::id)
+            .toArray();
+    return ids.length == 0 ? NO_LOGS : ids;
+  }
+
+  private static boolean holdsLogFile(AppliedView view, long directoryId) {
     try (RowCursor files = view.children(directoryId)) {
-      for (int i = 0; i < MAX_ICEBERG_FILES_CHECKED && files.valid(); i++) {
-        if (ICEBERG_FILE.matcher(KeyLayout.nameOf(files.key())).find()) {
+      for (int i = 0; i < MAX_FILES_CHECKED && files.valid(); i++) {
+        if (LOG_FILE.matcher(KeyLayout.nameOf(files.key())).find()) {
           return true;
         }
         files.next();

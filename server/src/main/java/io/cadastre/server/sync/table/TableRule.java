@@ -35,7 +35,7 @@ public final class TableRule {
     boolean due =
         asked.getFreshTables()
             && (TableLayouts.isInLog(path)
-                || (!recursive && TableLayouts.mayBeIcebergLog(path))
+                || (!recursive && TableLayouts.mayBeLog(path))
                 || (target != null && isMutablePartOfTable(view, mountPoint, target)));
     return due ? asked.toBuilder().setIntervalMillis(0).build() : asked;
   }

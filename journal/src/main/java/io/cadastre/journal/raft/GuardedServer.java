@@ -31,6 +31,7 @@ import org.apache.ratis.util.ProtoUtils;
  *       log.
  *   <li>Requests and replies carry peer states, and a rolled-back member neither votes nor takes
  *       over leadership ({@link PeerExchange}).
+ *   <li>A reader can ask whether it was removed ({@link ReaderRemoval}).
  * </ul>
  *
  * <p>Any number of threads.
@@ -103,6 +104,9 @@ final class GuardedServer implements InvocationHandler {
 
   private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
+    if (ReaderRemoval.isProbe(request)) {
+      return ReaderRemoval.reply(request, division);
+    }
     String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
     return peers.mayVote(candidate, PeerStates.of(request), division)
         ? votes.answer(request, server.requestVote(request), division)

@@ -64,6 +64,7 @@ public final class RaftJournal implements JournalMember {
   private final AtomicLong appliedBytes = new AtomicLong();
   private final SnapshotTrigger trigger;
   private final VoterConnections connections;
+  private final ReaderRemoval removal;
   private final Handover handover;
   private final PeerExchange peers;
   private final LogHold hold;
@@ -152,6 +153,7 @@ public final class RaftJournal implements JournalMember {
       this.server = factory.build(first, stateMachine, parameters());
       this.requests = new RaftRequests(server, groupId, selfId);
       this.connections = new VoterConnections(server, groupId, this::membership);
+      this.removal = new ReaderRemoval(peers::isLeaderSilent, fatal);
       this.handover = new Handover(server, groupId, lease);
       built = true;
     } catch (MetadataException e) {
@@ -230,6 +232,7 @@ public final class RaftJournal implements JournalMember {
     }
     trigger.start();
     connections.start();
+    removal.start(division);
     peers.start(() -> store.backlog().isHigh());
     EarlyElection.ifSoleVoter(division, membership());
   }
@@ -319,8 +322,11 @@ public final class RaftJournal implements JournalMember {
     if (division == null || division.getInfo().getCurrentRole() != RaftPeerRole.FOLLOWER) {
       return false;
     }
-    return membership().all().stream()
-        .anyMatch(member -> !member.voter() && member.raftId().equals(selfId.toString()));
+    // A removed reader may still be among the previous readers. No restart gives it that role.
+    RaftConfiguration configuration = division.getRaftConf();
+    return configuration.getPeer(selfId, RaftPeerRole.FOLLOWER) == null
+        && configuration.getCurrentPeers(RaftPeerRole.LISTENER).stream()
+            .anyMatch(reader -> reader.getId().equals(selfId));
   }
 
   @Override
@@ -507,6 +513,7 @@ public final class RaftJournal implements JournalMember {
   public void close() {
     trigger.close();
     connections.close();
+    removal.close();
     stateMachine.closing();
     try {
       server.close();

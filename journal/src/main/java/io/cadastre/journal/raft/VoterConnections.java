@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
@@ -71,7 +72,12 @@ final class VoterConnections implements AutoCloseable {
     try {
       // While nobody leads, term 0 may not be over, and who stands for election connects itself.
       if (server.getDivision(group).getInfo().getLeaderId() != null) {
-        server.getServerRpc().requestVote(question(RaftPeerId.valueOf(raftId)));
+        RequestVoteRequestProto request =
+            voteInTermZero(
+                RaftGroupMemberId.valueOf(server.getId(), group),
+                RaftPeerId.valueOf(raftId),
+                TermIndexProto.getDefaultInstance());
+        server.getServerRpc().requestVote(request);
         connected.add(raftId);
       }
     } catch (IOException | RuntimeException e) {
@@ -79,15 +85,16 @@ final class VoterConnections implements AutoCloseable {
     }
   }
 
-  private RequestVoteRequestProto question(RaftPeerId voter) {
+  static RequestVoteRequestProto voteInTermZero(
+      RaftGroupMemberId self, RaftPeerId voter, TermIndexProto lastEntry) {
     return RequestVoteRequestProto.newBuilder()
         .setServerRequest(
             RaftRpcRequestProto.newBuilder()
-                .setRequestorId(server.getId().toByteString())
+                .setRequestorId(self.getPeerId().toByteString())
                 .setReplyId(voter.toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(self.getGroupId())))
         .setCandidateTerm(0)
-        .setCandidateLastEntry(TermIndexProto.getDefaultInstance())
+        .setCandidateLastEntry(lastEntry)
         .build();
   }
 

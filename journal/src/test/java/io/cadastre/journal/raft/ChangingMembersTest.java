@@ -39,6 +39,49 @@ class ChangingMembersTest {
     change(cluster, voters);
   }
 
+  /** Restarts the new member, as a master does: Ratis assigns a reader's role only at startup. */
+  private static Membership.Member addReader(TestCluster cluster, String name) {
+    Membership.Member joining = cluster.join(name);
+    Membership.Member reader = new Membership.Member(joining.raftId(), joining.place(), false);
+    List<Membership.Member> all = new ArrayList<>(cluster.leader().journal.membership().all());
+    all.add(reader);
+    change(cluster, all);
+    cluster.writeMany("with-" + name, 1);
+    cluster.converge();
+    cluster.stop(name);
+    return cluster.join(reader);
+  }
+
+  /** One test for all cases, because a reader waits ten seconds for a silent leader. */
+  @Test
+  void aRemovedReaderHaltsAndOneThatIsOnlyUnreachableDoesNot() {
+    try (TestCluster cluster = TestCluster.growing(directory).startAll()) {
+      addReader(cluster, "running");
+      Membership.Member down = addReader(cluster, "down");
+      Membership.Member restarted = addReader(cluster, "restarted");
+      Membership.Member kept = addReader(cluster, "kept");
+      cluster.stop("down");
+      cluster.stop("kept");
+      // On another port it reaches the leader, but the leader does not reach it.
+      cluster.join(cluster.place("kept", kept.raftId()));
+
+      change(cluster, List.of(voters(cluster).get(0), kept));
+      cluster.stop("restarted");
+      cluster.join(restarted);
+      cluster.join(down);
+
+      assertThat(cluster.node("restarted").journal.hasLostItsVote()).isFalse();
+      for (String name : List.of("running", "down", "restarted")) {
+        List<String> halts = cluster.node(name).fatal;
+        await(name).atMost(TestCluster.PATIENCE).until(() -> !halts.isEmpty());
+        assertThat(halts).singleElement().asString().contains("was removed from the cluster");
+        cluster.stop(name);
+      }
+      // It has been without a leader for longer than those that were started after it.
+      assertThat(cluster.node("kept").fatal).isEmpty();
+    }
+  }
+
   @Test
   void aRemovedReaderIsAddedAgainOnAnotherPort() {
     try (TestCluster cluster = TestCluster.growing(directory).startAll()) {

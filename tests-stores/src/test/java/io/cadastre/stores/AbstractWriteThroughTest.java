@@ -75,11 +75,6 @@ abstract class AbstractWriteThroughTest {
   /** The store to try; asked once, and closed at the end. */
   abstract ReadableStore open(Path directory);
 
-  /** Whether what is moved with its directory is found to be the same by its fingerprint. */
-  boolean keepsFingerprints() {
-    return true;
-  }
-
   @BeforeAll
   void start(@TempDir Path directory) {
     store = open(directory.resolve("store"));
@@ -359,11 +354,6 @@ abstract class AbstractWriteThroughTest {
     client.rename(path("from/first"), path("from/second"), false);
     client.rename(path("from"), path("to"), false);
     storeHas("to d", "to/second f3");
-    if (!keepsFingerprints()) {
-      assertThat(deleting("to", RECURSIVE)).isEqualTo(ErrorCode.OUT_OF_SYNC);
-      storeHas("to d", "to/second f3");
-      assertThat(load().getUpdated()).isEqualTo(1);
-    }
     assertThat(status("to/second").getId()).isEqualTo(id);
     hasXattr("to/second");
     client.delete(path("to"), RECURSIVE);

@@ -2,11 +2,16 @@ package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.cadastre.client.AttributeChanges;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.ufs.s3.BucketMode;
+import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.StoredObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class S3CopiesTest extends AbstractMountedBucketTest {
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
   private static final String KEY = ENCRYPTION + "-aws-kms-key-id";
+
+  @Test
+  void aRenameWithoutStepsInvalidatesItsCopies() {
+    master.withFormatLevel(4);
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    start("attempt/a");
+
+    client.rename("/m/attempt", "/m/task", false);
+    client.rename("/m/task/a", "/m/a", false);
+
+    assertThat(files()).containsExactly("a");
+  }
 
   @Test
   void theFilesOfARenamedDirectoryCanBeRenamedAndDeleted() {
@@ -26,6 +43,21 @@ class S3CopiesTest extends AbstractMountedBucketTest {
     deleteTree("/m/task");
 
     assertThat(files()).containsExactly("a");
+  }
+
+  /** Their updates do not fit into one journal operation. */
+  @Test
+  void aRenamedDirectoryWithVeryLargeRowsCanBeDeleted() {
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    start(IntStream.range(0, 140).mapToObj(i -> "d/" + i).toArray(String[]::new));
+    AttributeChanges large =
+        AttributeChanges.NONE.xattr("a", ByteString.copyFrom(new byte[8 << 10]));
+    files().forEach(key -> client.setAttributes("/m/" + key, large));
+
+    client.rename("/m/d", "/m/e", false);
+    deleteTree("/m/e");
+
+    assertThat(files()).isEmpty();
   }
 
   @ParameterizedTest
@@ -140,5 +172,27 @@ class S3CopiesTest extends AbstractMountedBucketTest {
 
     assertThat(files()).containsExactly("g");
     assertThat(bucket.openUploads()).isEmpty();
+  }
+
+  @Test
+  void anEndpointThatIgnoresNewMetadataRenamesAndAdmitsAFailedUndo() {
+    options.remove("s3.conditions");
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    s3.between(
+        (request, store) -> {
+          Map<String, String> headers = new HashMap<>(request.headers());
+          headers.remove("x-amz-metadata-directive");
+          return bucket.answer(
+              new MemoryBucket.Request(
+                  request.method(), request.key(), request.query(), headers, request.body()));
+        });
+    start("d/a", "d/z");
+
+    client.rename("/m/d", "/m/e", false);
+    bucket.archive("e/z");
+
+    assertThat(failure(() -> client.rename("/m/e", "/m/f", false)).code())
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(files()).containsExactly("e/a", "e/z", "f/a");
   }
 }

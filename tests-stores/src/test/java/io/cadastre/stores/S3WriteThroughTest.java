@@ -8,12 +8,4 @@ class S3WriteThroughTest extends AbstractWriteThroughTest {
   ReadableStore open(Path directory) {
     return new S3StoreFixture(directory);
   }
-
-  /**
-   * A copy in parts has an etag of another kind, which the next copy in one piece does not have.
-   */
-  @Override
-  boolean keepsFingerprints() {
-    return false;
-  }
 }

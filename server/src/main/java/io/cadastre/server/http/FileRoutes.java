@@ -199,7 +199,11 @@ final class FileRoutes {
                     Field.Type.FLAG,
                     "Only in an object store: creates or replaces the entry from the current"
                         + " object. Not allowed with `id` or `size`."),
-                optional("mode", Field.Type.MODE, "With `overwrite`: the mode of the new entry.")),
+                optional(
+                    "mode",
+                    Field.Type.MODE,
+                    "With `overwrite`: the mode of the new entry. Without it, a replaced file"
+                        + " keeps its owner, group and mode.")),
             new ChangeResource(calls, FileChanges::complete, FileChanges::made))
         .returns(FileSchemas.WRITTEN)
         .example(

@@ -74,8 +74,8 @@ public final class StepRunner {
       end(failed.records(), "", failed.error());
     } else if (outcome instanceof Steps.Pause pause) {
       pause(pause.reason());
-    } else {
-      save(steps.progress());
+    } else if (outcome instanceof Steps.Continue next) {
+      save(next.records(), steps.progress());
     }
   }
 
@@ -85,7 +85,7 @@ public final class StepRunner {
     unsettled.again(stepped.text());
   }
 
-  private void save(IntentProgress progress) {
+  private void save(List<JournalRecord> records, IntentProgress progress) {
     OpenIntent intent = stepped.intent();
     UpdateIntent update =
         UpdateIntent.newBuilder()
@@ -94,7 +94,12 @@ public final class StepRunner {
             .setProgress(progress)
             .build();
     journal
-        .append(leadership, PlannedOperation.newBuilder().addRecords(Records.of(update)).build())
+        .append(
+            leadership,
+            PlannedOperation.newBuilder()
+                .addAllRecords(records)
+                .addRecords(Records.of(update))
+                .build())
         .whenComplete(
             (index, failure) -> {
               if (failure != null) {

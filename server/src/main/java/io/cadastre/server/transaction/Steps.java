@@ -14,8 +14,16 @@ public interface Steps {
   /** What follows a step. */
   sealed interface Outcome {}
 
-  /** The next step can follow. */
-  record Continue() implements Outcome {}
+  /**
+   * The next step can follow.
+   *
+   * @param records are journaled with the progress
+   */
+  record Continue(List<JournalRecord> records) implements Outcome {
+    public Continue() {
+      this(List.of());
+    }
+  }
 
   /** The next step follows after a pause. */
   record Pause(String reason) implements Outcome {}

@@ -7,58 +7,69 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.server.transaction.StoreCall;
+import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
- * Collects the updates of the files whose copies have new fingerprints, to be journaled with the
- * rename of their directory. Used by one thread at a time.
+ * Lists the destination of a directory rename page by page, and plans updates for the files whose
+ * copies have new fingerprints. Their rows are still below the locked source. A new leader can
+ * start again from the first page. Used by one thread at a time.
  */
 final class CopyFingerprints {
-  /** Leaves the other half of a journal operation to the rename itself. */
+  /** Leaves room in the journal operation for one more row and the step's position. */
   private static final int MAX_BYTES = JournalWriter.MAX_OPERATION_BYTES / 2;
 
-  private final List<JournalRecord> updates = new ArrayList<>();
-  private long bytes;
+  private String lastKey;
+  private boolean finished;
 
-  /**
-   * @param copies by path relative to the directory
-   */
-  void add(StoreCall call, long directoryId, Map<String, UfsStatus> copies) {
-    SubtreeRows rows = new SubtreeRows(directoryId);
-    try (AppliedView view = call.view()) {
-      copies.forEach(
-          (path, copy) -> {
-            if (isComplete()) {
-              rows.find(view, path).ifPresent(entry -> add(entry, copy));
-            }
-          });
+  boolean isFinished() {
+    return finished;
+  }
+
+  /** Returns the updates for the next page, or for as much of it as fits into the journal. */
+  List<JournalRecord> next(FencedStore store, OpenIntent rename) {
+    UfsFlatListing.Page page = nextPage(store, rename.getStorePaths(1));
+    SubtreeRows rows = new SubtreeRows(RenameLook.id(rename));
+    List<JournalRecord> updates = new ArrayList<>();
+    long bytes = 0;
+    try (AppliedView view = store.call().view()) {
+      for (UfsFlatListing.Entry copy : page.entries()) {
+        if (bytes > MAX_BYTES) {
+          return updates;
+        }
+        SubtreeRows.Entry known = rows.find(view, copy.path()).orElse(null);
+        if (known != null && hasNewFingerprint(InodeRow.body(known.row()), copy.status())) {
+          byte[] row = StoreRows.row(known.row(), copy.status(), false);
+          JournalRecord update =
+              Records.update(known.parentId(), known.name(), InodeRow.id(row), row);
+          updates.add(update);
+          bytes += update.getSerializedSize();
+        }
+        lastKey = copy.key();
+      }
     }
-  }
-
-  private void add(SubtreeRows.Entry entry, UfsStatus copy) {
-    InodeBody body = InodeRow.body(entry.row());
-    if (body.getKind() == InodeKind.FILE && !body.getIncomplete()) {
-      JournalRecord update =
-          Records.update(
-              entry.parentId(),
-              entry.name(),
-              body.getId(),
-              StoreRows.row(entry.row(), copy, false));
-      updates.add(update);
-      bytes += update.getSerializedSize();
-    }
-  }
-
-  /** False if there were too many updates; the rename must then invalidate its destination. */
-  boolean isComplete() {
-    return bytes < MAX_BYTES;
-  }
-
-  List<JournalRecord> updates() {
+    finished = page.last();
     return updates;
+  }
+
+  private UfsFlatListing.Page nextPage(FencedStore store, String directory) {
+    try (UfsFlatListing listing =
+        store.raw().listFlat(directory, lastKey, null, store.deadline())) {
+      UfsFlatListing.Page page;
+      do {
+        page = listing.next(store.deadline());
+      } while (page.entries().isEmpty() && !page.last());
+      return page;
+    }
+  }
+
+  private static boolean hasNewFingerprint(InodeBody known, UfsStatus copy) {
+    return copy.isFile()
+        && known.getKind() == InodeKind.FILE
+        && !known.getIncomplete()
+        && !known.getFingerprint().equals(copy.fingerprint());
   }
 }

@@ -85,7 +85,7 @@ final class DeleteSteps extends SubtreeSteps {
   }
 
   private Outcome deleted(FencedStore store) {
-    return done(store.call(), effect(Map.of(), false), progress.getKept() > 0);
+    return done(store.call(), effect(Map.of(), false));
   }
 
   private Outcome stopAt(FencedStore store, String difference) {

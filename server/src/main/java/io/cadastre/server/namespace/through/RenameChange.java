@@ -8,6 +8,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
@@ -15,6 +16,7 @@ import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.IntentKind;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
@@ -137,7 +139,14 @@ final class RenameChange implements StoreChange {
                   to.relativePath(),
                   expected,
                   StoreState.fingerprint(state(replaced)));
-      return effect(Map.of(body.getId(), moved), store.raw().supportsOwnership());
+      Effect effect = effect(Map.of(body.getId(), moved), store.raw().supportsOwnership());
+      if (!moved.isDirectory() || !store.raw().supportsRenameInSteps()) {
+        return effect;
+      }
+      // Only a rename in steps records the fingerprints of the copies.
+      try (AppliedView view = call.view()) {
+        return effect.and(List.of(Invalidations.ofDirectory(view, body.getId())));
+      }
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT && body.getIncomplete() && isAbsent(store, from)) {
         if (isAbsent(store, to)) {

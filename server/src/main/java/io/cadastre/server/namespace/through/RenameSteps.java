@@ -10,7 +10,6 @@ import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,8 +43,7 @@ final class RenameSteps extends SubtreeSteps {
     return switch (progress.getPhase()) {
       case CHECKING -> check(store);
       case COPYING -> copy(store);
-      case DELETING ->
-          step(store, Action.DELETE_ORIGINALS, null).finished() ? moved(store) : new Continue();
+      case DELETING -> deleteOriginals(store);
       case UNDOING ->
           step(store, Action.DELETE_COPIES, null).finished() ? undone(store) : new Continue();
       case UNRECOGNIZED -> giveUp(store.call(), "its phase is unknown to this release");
@@ -73,9 +71,7 @@ final class RenameSteps extends SubtreeSteps {
   }
 
   private Outcome copy(FencedStore store) {
-    UfsStep.Result result = step(store, Action.COPY, null);
-    fingerprints.add(store.call(), RenameLook.id(intent()), result.changedCopies());
-    if (result.finished()) {
+    if (step(store, Action.COPY, null).finished()) {
       if (progress.getEntries() == 0) {
         return giveUp(store.call(), "another program has deleted the source");
       }
@@ -83,6 +79,22 @@ final class RenameSteps extends SubtreeSteps {
       enter(Phase.DELETING);
     }
     return new Continue();
+  }
+
+  private Outcome deleteOriginals(FencedStore store) {
+    boolean noneDeleted = progress.getEntries() == 0;
+    if (noneDeleted
+        && !fingerprints.isFinished()
+        && !isFile()
+        && store.raw().supportsFlatListing()) {
+      List<JournalRecord> updates = fingerprints.next(store, intent());
+      if (!updates.isEmpty() || !fingerprints.isFinished()) {
+        // Waiting clients see this count as progress.
+        progress.setComparedAgain(progress.getComparedAgain() + 1);
+        return new Continue(updates);
+      }
+    }
+    return step(store, Action.DELETE_ORIGINALS, null).finished() ? moved(store) : new Continue();
   }
 
   private Outcome moved(FencedStore store) {
@@ -94,10 +106,9 @@ final class RenameSteps extends SubtreeSteps {
       }
       statuses = Map.of(RenameLook.id(intent()), copy.get());
     }
-    List<JournalRecord> effect = new ArrayList<>(fingerprints.updates());
-    effect.addAll(effect(statuses, store.raw().supportsOwnership()));
+    List<JournalRecord> effect = effect(statuses, store.raw().supportsOwnership());
     if (progress.getKept() == 0) {
-      return done(store.call(), effect, !fingerprints.isComplete());
+      return done(store.call(), effect);
     }
     String notice =
         "Objects that changed during the rename remain at "

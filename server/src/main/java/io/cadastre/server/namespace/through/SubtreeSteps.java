@@ -312,14 +312,10 @@ abstract class SubtreeSteps implements Steps {
     return StoreRows.refreshed(intent().getEffect().getRecordsList(), statuses, owners);
   }
 
-  /**
-   * Ends a change that the store has made.
-   *
-   * @param differs whether the store is known to differ from the effect
-   */
-  final Outcome done(StoreCall call, List<JournalRecord> effect, boolean differs) {
+  /** Ends a change that the store has made. */
+  final Outcome done(StoreCall call, List<JournalRecord> effect) {
     List<JournalRecord> records = new ArrayList<>(effect);
-    if (differs || isLengthy() || stepped.isInherited()) {
+    if (isLengthy() || stepped.isInherited() || progress.getKept() > 0) {
       try (AppliedView view = call.view()) {
         records.addAll(Invalidations.afterSteps(view, effect));
       }

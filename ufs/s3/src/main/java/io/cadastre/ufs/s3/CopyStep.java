@@ -4,15 +4,12 @@ import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.spi.UfsPath;
-import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -34,7 +31,7 @@ final class CopyStep {
   private final ObjectRange from;
   private final ObjectRange to;
 
-  /** The originals whose copies this step has made without a stamp. */
+  /** The originals whose copies this step has made, and that may have no stamp. */
   private final Set<ObjectStatus> unstamped = ConcurrentHashMap.newKeySet();
 
   CopyStep(
@@ -141,7 +138,7 @@ final class CopyStep {
     try {
       ObjectHeaders headers = copier.headers(copy, deadline);
       copier.copyWhole(copy, headers, deadline);
-      if (!headers.hasStamp()) {
+      if (!headers.hasStamp() || !bucket.options().stampsHold()) {
         unstamped.add(copy.source());
       }
     } catch (UfsException e) {
@@ -225,7 +222,6 @@ final class CopyStep {
   private UfsStep.Result verified(ObjectRange.Page page, List<ObjectStatus> copied, long bytes) {
     Map<String, ObjectStatus> copies =
         copied.isEmpty() ? Map.of() : to.find(copied.stream().map(from::name).toList(), deadline);
-    Map<String, UfsStatus> changed = new TreeMap<>();
     StepPosition next = at.withUpload(null);
     for (ObjectStatus object : copied) {
       String name = from.name(object);
@@ -234,13 +230,12 @@ final class CopyStep {
         throw new UfsException(
             Kind.REFUSED, "The copy of " + object.key() + " is missing or has changed");
       }
-      if (!object.hasContentOf(copy) && !object.isMarker()) {
-        changed.put(name, copy.toFile(UfsPath.name(name)));
-        next = unstamped.contains(object) ? next.withCopied(object) : next;
+      if (unstamped.contains(object) && !object.hasContentOf(copy)) {
+        next = next.withCopied(object);
       }
       next = next.withAfter(name);
     }
     boolean finished = page.last() && copied.size() == page.objects().size();
-    return new UfsStep.Result(finished, next.text(), copied.size(), bytes, 0, changed);
+    return new UfsStep.Result(finished, next.text(), copied.size(), bytes, 0);
   }
 }

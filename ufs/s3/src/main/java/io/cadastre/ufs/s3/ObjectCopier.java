@@ -138,21 +138,14 @@ final class ObjectCopier {
   /** Starts a multipart copy. Returns empty if the caller must use {@link #copyWhole} instead. */
   Optional<Upload> begin(
       Copy copy, ObjectHeaders headers, BooleanSupplier proceed, StoreDeadline deadline) {
-    return partCopies.use(
-        () -> withTags(copy, headers, deadline).map(all -> begin(copy, all, proceed, deadline)),
+    // For a large object, the few requests of another try do not matter.
+    EndpointFeature feature =
+        copy.source().size() > MultipartCopier.PART_BYTES ? new EndpointFeature(true) : partCopies;
+    return feature.use(
+        () ->
+            withTags(copy, headers, deadline)
+                .map(all -> multipart.begin(copy, all, proceed, deadline)),
         Optional::empty);
-  }
-
-  private Upload begin(
-      Copy copy, Map<String, String> headers, BooleanSupplier proceed, StoreDeadline deadline) {
-    try {
-      return multipart.begin(copy, headers, proceed, deadline);
-    } catch (UfsException e) {
-      // AWS has multipart copies, so the invalid argument is an attribute of this one object.
-      throw bucket.options().aws() && S3Errors.isInvalidArgument(e)
-          ? new UfsException(Kind.REFUSED, e.getMessage(), e)
-          : e;
-    }
   }
 
   /** The headers of an upload; empty if only CopyObject can keep the source's attributes. */

@@ -145,7 +145,8 @@ final class ObjectMover {
       throw failure;
     }
     if (there != null && !there.status().hasContentOf(copy.replaced())) {
-      throw there.mayBeUnstampedCopyOf(copy.source())
+      throw there.stamp().value().isEmpty()
+              && there.mayBeUnstampedCopyOf(copy.source(), bucket.options())
           ? failure.afterChange(failure.getMessage())
           : new UfsException(
               Kind.EXISTS,

@@ -330,4 +330,9 @@ record S3Options(
   boolean conditionsHold() {
     return conditions == Conditions.ON || (conditions == Conditions.AUTO && aws());
   }
+
+  /** Whether CopyObject certainly stores a stamp. An unknown endpoint may ignore new metadata. */
+  boolean stampsHold() {
+    return aws() || conditionsHold();
+  }
 }

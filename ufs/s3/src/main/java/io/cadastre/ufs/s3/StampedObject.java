@@ -31,11 +31,9 @@ record StampedObject(ObjectStatus status, HeadObjectResponse head) {
     return stamp().provesCopy(original, status);
   }
 
-  /**
-   * Whether a rename could have made this object, although its metadata has no room for a stamp.
-   */
-  boolean mayBeUnstampedCopyOf(ObjectStatus original) {
+  /** Whether a rename could have made this object without leaving its stamp. */
+  boolean mayBeUnstampedCopyOf(ObjectStatus original, S3Options options) {
     return original.size() == status.size()
-        && !ObjectHeaders.of(head, RequestStamp.next()).hasStamp();
+        && (!options.stampsHold() || !ObjectHeaders.of(head, RequestStamp.next()).hasStamp());
   }
 }

@@ -112,7 +112,8 @@ final class TreeMover implements AutoCloseable {
           : Verdict.KEEP;
     }
     boolean mayBeOurs =
-        at.isOfEarlierRelease() || (original != null && now.mayBeUnstampedCopyOf(original));
+        at.isOfEarlierRelease()
+            || (original != null && now.mayBeUnstampedCopyOf(original, bucket.options()));
     return mayBeOurs ? Verdict.KEEP : Verdict.FOREIGN;
   }
 

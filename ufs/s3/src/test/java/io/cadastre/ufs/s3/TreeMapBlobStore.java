@@ -45,6 +45,7 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListBucketsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MetadataDirective;
 import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
 import software.amazon.awssdk.services.s3.model.Part;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -326,8 +327,17 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
     awaitTurn();
     StoredObject source = object(request.sourceBucket(), request.sourceKey());
     check(request.sourceBucket(), request.sourceKey(), request.copySourceIfMatch(), null);
-    check(request.destinationBucket(), request.destinationKey(), null, request.ifNoneMatch());
-    StoredObject copy = StoredObject.of(source.bytes(), source.metadata());
+    check(
+        request.destinationBucket(),
+        request.destinationKey(),
+        request.ifMatch(),
+        request.ifNoneMatch());
+    StoredObject copy =
+        StoredObject.of(
+            source.bytes(),
+            request.metadataDirective() == MetadataDirective.REPLACE
+                ? request.metadata()
+                : source.metadata());
     bucket(request.destinationBucket()).put(request.destinationKey(), copy);
     return SdkResponses.copyResponse(copy.etag(), copy.modified());
   }

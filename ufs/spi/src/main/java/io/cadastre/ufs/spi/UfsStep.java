@@ -1,6 +1,5 @@
 package io.cadastre.ufs.spi;
 
-import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
@@ -78,20 +77,8 @@ public record UfsStep(
    * @param entries how many entries it copied or deleted
    * @param bytes how many bytes it copied
    * @param kept how many entries it did not delete, because it could not prove that this was safe
-   * @param changedCopies the copied files that have another fingerprint than their originals, by
-   *     their paths relative to the destination
    */
-  public record Result(
-      boolean finished,
-      String position,
-      long entries,
-      long bytes,
-      long kept,
-      Map<String, UfsStatus> changedCopies) {
-    public Result(boolean finished, String position, long entries, long bytes, long kept) {
-      this(finished, position, entries, bytes, kept, Map.of());
-    }
-  }
+  public record Result(boolean finished, String position, long entries, long bytes, long kept) {}
 
   /** The name of the whole change in metrics. */
   public String operation() {

@@ -162,4 +162,12 @@ class SecurityCommandsTest {
     assertThat(certificate("m3").getIssuerX500Principal())
         .isEqualTo(certificate("m1").getIssuerX500Principal());
   }
+
+  @Test
+  void initKeepsTheCertificateOfACaWhoseKeyIsElsewhere() throws Exception {
+    Path trusted = Files.writeString(Files.createDirectory(tls()).resolve("ca.pem"), "theirs");
+
+    assertThat(run("security", "init", tls().toString(), MEMBERS).exit()).isEqualTo(4);
+    assertThat(trusted).hasContent("theirs");
+  }
 }

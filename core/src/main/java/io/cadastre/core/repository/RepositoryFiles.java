@@ -40,6 +40,15 @@ public interface RepositoryFiles extends AutoCloseable {
    */
   boolean create(String file, byte[] content) throws IOException;
 
+  /**
+   * Replaces a file that is known to be damaged. By default this takes two steps, and a failure can
+   * leave the file missing instead of damaged.
+   */
+  default void repair(String file, byte[] content) throws IOException {
+    delete(file);
+    create(file, content);
+  }
+
   /** Removes a file if it is there; an empty directory, too, where there are such. */
   void delete(String file) throws IOException;
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -59,6 +60,12 @@ public final class CertificateDirectory {
           directory
               + " already contains a CA, which is never overwritten; run `cadastre security renew`"
               + " to issue new certificates with it");
+    }
+    if (Files.exists(file(directory, AUTHORITY))) {
+      throw new MetadataException(
+          ErrorCode.ALREADY_EXISTS,
+          file(directory, AUTHORITY)
+              + " already exists, and is never overwritten; move it away, or choose another directory");
     }
     return writing(
         directory,
@@ -274,7 +281,8 @@ public final class CertificateDirectory {
     Files.createFile(
         temporary,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(temporary, content);
+    // A power cut after the rename must not leave an empty file in place of a key.
+    Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(
         temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }

@@ -58,8 +58,12 @@ final class BackupFolder {
   private static Optional<RepositoryFiles.Entry> manifestFile(
       RepositoryFiles files, String folder, String id) throws IOException {
     return files.list(Backup.directory(folder, id)).stream()
-        .filter(file -> !file.isDirectory() && MANIFEST.matcher(file.name()).matches())
+        .filter(BackupFolder::isManifest)
         .findFirst();
+  }
+
+  static boolean isManifest(RepositoryFiles.Entry file) {
+    return !file.isDirectory() && MANIFEST.matcher(file.name()).matches();
   }
 
   /** Ids of the backups that have a manifest, the oldest first. */

@@ -47,7 +47,7 @@ final class ChunkFiles {
           List<RepositoryFiles.Entry> entries = files.list(directory);
           synchronized (turn) {
             for (RepositoryFiles.Entry entry : entries) {
-              if (!entry.isDirectory() && (format == 1 || Manifest.isHash(entry.name()))) {
+              if (!entry.isDirectory() && Manifest.isHash(entry.name())) {
                 visitor.accept(directory + "/" + entry.name(), entry);
               }
             }

@@ -60,12 +60,12 @@ final class ChunkUploader {
     } else if (files.create(file, content)) {
       requireSame(file, content);
       return Outcome.NEW;
-    } else if (ChunkFiles.size(files, file).orElse(-1) == content.length && isSame(file, content)) {
-      // Another backup has just written it.
+    }
+    // Another backup may just have written or repaired it, and one bad read does not prove damage.
+    if (ChunkFiles.size(files, file).orElse(-1) == content.length && isSame(file, content)) {
       return Outcome.REUSED;
     }
-    files.delete(file);
-    files.create(file, content);
+    files.repair(file, content);
     requireSame(file, content);
     return Outcome.REPAIRED;
   }

@@ -11,6 +11,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,14 +101,26 @@ public final class DirectoryFiles implements RepositoryFiles {
     if (Files.exists(path)) {
       return false;
     }
+    return write(path, content, false);
+  }
+
+  @Override
+  public void repair(String file, byte[] content) throws IOException {
+    write(root.resolve(file), content, true);
+  }
+
+  private boolean write(Path path, byte[] content, boolean replaces) throws IOException {
     requireRoot();
     makeDirectories(path.getParent());
-    // A link, as a rename would replace what somebody else has made meanwhile.
     Path unfinished = path.resolveSibling(UNFINISHED + UUID.randomUUID());
     try {
       Files.write(unfinished, content);
       DirectoryTree.sync(unfinished);
-      put(unfinished, path);
+      if (replaces) {
+        Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+      } else {
+        put(unfinished, path);
+      }
     } catch (FileAlreadyExistsException e) {
       return false;
     } finally {
@@ -117,6 +130,7 @@ public final class DirectoryFiles implements RepositoryFiles {
     return true;
   }
 
+  /** Uses a link, because a rename would replace what another process has created meanwhile. */
   private static void put(Path unfinished, Path path) throws IOException {
     try {
       Files.createLink(path, unfinished);

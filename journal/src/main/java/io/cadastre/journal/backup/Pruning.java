@@ -206,7 +206,9 @@ public record Pruning(
       for (Backup backup : backups) {
         String directory = Backup.directory(backup.folder(), backup.id());
         for (RepositoryFiles.Entry file : files.list(directory)) {
-          files.delete(directory + "/" + file.name());
+          if (BackupFolder.isManifest(file)) {
+            files.delete(directory + "/" + file.name());
+          }
         }
         files.delete(directory);
       }

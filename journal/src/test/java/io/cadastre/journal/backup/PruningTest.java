@@ -68,13 +68,14 @@ class PruningTest {
   /** It may belong to a backup that is being written. */
   @Test
   void aYoungChunkStays() throws IOException {
-    Path chunk = directory.resolve("backups/" + CLUSTER + "/chunks/new");
+    String id = "f".repeat(64);
+    Path chunk = directory.resolve("backups/" + CLUSTER + "/chunks/" + id);
     Files.writeString(chunk, "x");
     Files.setLastModifiedTime(chunk, FileTime.fromMillis(inDays(29)));
     assertThat(Pruning.of(repository, KEEP, inDays(30)).chunks())
-        .noneMatch(file -> file.endsWith("new"));
+        .noneMatch(file -> file.endsWith(id));
     assertThat(Pruning.of(repository, KEEP, inDays(40)).chunks())
-        .anyMatch(file -> file.endsWith("new"));
+        .anyMatch(file -> file.endsWith(id));
   }
 
   @Test
@@ -84,5 +85,17 @@ class PruningTest {
         TestFiles.one(directory.resolve("backups/" + CLUSTER + "/backups/" + ids.get(4)), "", "");
     Files.writeString(manifest, "{}");
     assertThat(Pruning.of(repository, KEEP, inDays(30)).chunks()).isEmpty();
+  }
+
+  @Test
+  void filesOfOtherProgramsStay() throws IOException {
+    Path folder = directory.resolve("backups/" + CLUSTER);
+    Path sums = Files.writeString(folder.resolve("chunks/SHA256SUMS"), "x");
+    Path notes = Files.writeString(folder.resolve("backups/" + ids.get(0) + "/notes.txt"), "x");
+
+    Pruning.of(repository, KEEP, inDays(30)).run(repository);
+
+    assertThat(List.of(sums, notes)).allMatch(Files::exists);
+    assertThat(ids()).isEqualTo(ids.subList(2, 5));
   }
 }

@@ -161,6 +161,12 @@ public final class Repositories implements AutoCloseable {
     }
 
     @Override
+    public void repair(String file, byte[] content) throws IOException {
+      take(content.length);
+      files.repair(file, content);
+    }
+
+    @Override
     public String place(String file) {
       return files.place(file);
     }

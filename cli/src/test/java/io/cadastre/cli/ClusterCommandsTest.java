@@ -169,7 +169,7 @@ final class ClusterCommandsTest {
     answer(CallResponse.newBuilder().setCount(CountResult.newBuilder().setBytes(1_536)));
 
     assertThat(cli.run("fs", "du", "-h", "/a").lines())
-        .containsExactly("1.5 K          /a/d", "7              /a/f");
+        .containsExactly("1.5K           /a/d", "7              /a/f");
     assertThat(cli.run("fs", "du", "-s", "/a").lines()).containsExactly("1536           /a");
     assertThat(cli.run("fs", "count", "/a").out())
         .isEqualTo("           0            0               1536 /a\n");

@@ -36,6 +36,13 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
   /** Called once all are done. */
   protected void finish() {}
 
+  /** Prints a failure that does not stop the command. The first one decides the exit code. */
+  protected final void report(RuntimeException failure) {
+    output().flush();
+    FailureReport.print(context(), spec().qualifiedName(), this, failure);
+    first = first == ExitCodes.OK ? FailureReport.exitOf(failure) : first;
+  }
+
   /** Whether there is more than one. */
   protected final boolean several() {
     return number > 1;
@@ -72,8 +79,7 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
         if (!several() || !ofThisOne) {
           throw e;
         }
-        output().flush();
-        FailureReport.print(context(), spec().qualifiedName(), this, explained(client, e));
+        report(explained(client, e));
       }
       first = first == ExitCodes.OK ? exit : first;
     }

@@ -5,6 +5,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.Answer;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Locale;
@@ -34,7 +35,7 @@ final class CountCommand extends EachPathCommand {
     total
         .setDirectories(total.getDirectories() + count.getDirectories())
         .setFiles(total.getFiles() + count.getFiles())
-        .setBytes(total.getBytes() + count.getBytes());
+        .setBytes(ByteSums.add(total.getBytes(), count.getBytes()));
     print(count, path.toString());
     return ExitCodes.OK;
   }

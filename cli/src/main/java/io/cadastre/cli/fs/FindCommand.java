@@ -8,9 +8,12 @@ import io.cadastre.cli.format.ListingFormat.Entry;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.StatusText;
 import io.cadastre.cli.format.TimeText;
+import io.cadastre.client.Answer;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
@@ -43,8 +46,18 @@ final class FindCommand extends EachPathCommand {
   @Option(
       names = {"--maxdepth", "-maxdepth"},
       paramLabel = "N",
-      description = "Maximum depth; 1 means the direct children of the path.")
-  private int depth = Integer.MAX_VALUE;
+      description =
+          "Maximum depth; 0 is the path itself, and 1 its direct children. Deeper entries are"
+              + " not read.")
+  private int maxDepth = TreeWalk.UNLIMITED;
+
+  @Option(
+      names = {"--mindepth", "-mindepth"},
+      paramLabel = "N",
+      description =
+          "Minimum depth. By default, the starting directory is left out unless --maxdepth is 0;"
+              + " pass 0 to include it, as find(1) does.")
+  private Integer minDepth;
 
   @Option(
       names = {"--type", "-type"},
@@ -123,8 +136,11 @@ final class FindCommand extends EachPathCommand {
         ageTests.stream()
             .map(text -> FindRange.ofAge(text, now))
             .reduce(newer == null ? FindRange.ALL : FindRange.atLeast(since(now)), FindRange::and);
-    if (depth < 1) {
-      throw MetadataException.invalid("--maxdepth", "expected 1 or more");
+    if (maxDepth < 0) {
+      throw MetadataException.invalid("--maxdepth", "got " + maxDepth + "; expected 0 or more");
+    }
+    if (minDepth != null && minDepth < 0) {
+      throw MetadataException.invalid("--mindepth", "got " + minDepth + "; expected 0 or more");
     }
     anyCase = nameInAnyCase == null ? null : checked(nameInAnyCase);
   }
@@ -151,21 +167,30 @@ final class FindCommand extends EachPathCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
-    int deepest = depth == Integer.MAX_VALUE ? depth : path.depth() + depth;
-    ListOptions options =
-        ListOptions.DEFAULT
-            .withRead(read.options(address().configuration()))
-            .withRecursive(depth > 1);
-    new Listing(client, path, new Staleness(output()))
-        .forEachPage(
-            times.min() == Long.MIN_VALUE ? options : options.withSkipOlderThanMillis(times.min()),
-            entries -> {
-              entries.stream()
-                  .filter(entry -> depthOf(entry) <= deepest && matches(entry))
-                  .forEach(this::print);
-              output().flush();
-            });
+    ListOptions options = ListOptions.DEFAULT.withRead(read.options(address().configuration()));
+    if (times.min() != Long.MIN_VALUE) {
+      options = options.withSkipOlderThanMillis(times.min());
+    }
+    Staleness staleness = new Staleness(output());
+    if (maxDepth == 0 || (minDepth != null && minDepth == 0)) {
+      Answer<FileStatus> start = client.getStatus(path.toString(), options.read());
+      staleness.look(start.served());
+      printMatches(path, List.of(new Entry(start.value(), path.toString())));
+      if (maxDepth == 0 || start.value().getKind() != InodeKind.DIRECTORY) {
+        return ExitCodes.OK;
+      }
+    }
+    new TreeWalk(client, options, staleness, entries -> printMatches(path, entries), this::report)
+        .walk(path, maxDepth);
     return ExitCodes.OK;
+  }
+
+  private void printMatches(NamespacePath start, List<Entry> entries) {
+    entries.stream()
+        .filter(entry -> minDepth == null || depthOf(entry) - start.depth() >= minDepth)
+        .filter(this::matches)
+        .forEach(this::print);
+    output().flush();
   }
 
   private static Glob checked(String glob) {
@@ -177,7 +202,7 @@ final class FindCommand extends EachPathCommand {
   }
 
   private static int depthOf(Entry entry) {
-    return (int) entry.path().chars().filter(c -> c == '/').count();
+    return entry.path().equals("/") ? 0 : (int) entry.path().chars().filter(c -> c == '/').count();
   }
 
   private boolean matches(Entry entry) {

@@ -15,6 +15,7 @@ import io.cadastre.core.path.NamespacePath;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -88,7 +89,7 @@ final class LsCommand extends EachPathCommand {
         themselves.add(entry);
       }
     } else {
-      list(client, path, ListOptions.DEFAULT.withRead(options).withRecursive(recursive));
+      list(client, path, ListOptions.DEFAULT.withRead(options));
     }
     return ExitCodes.OK;
   }
@@ -102,15 +103,24 @@ final class LsCommand extends EachPathCommand {
   }
 
   private void list(MetadataClient client, NamespacePath path, ListOptions options) {
-    Listing listing = new Listing(client, path, new Staleness(output()));
     Optional<Comparator<Entry>> order = sorted.order();
     if (order.isEmpty()) {
-      listing.forEachPage(options.withLimit(limit), this::print);
+      forEachPage(client, path, options.withLimit(limit), this::print);
       return;
     }
     SortedListing first = new SortedListing(order.get(), limit);
-    listing.forEachPage(options, first::add);
+    forEachPage(client, path, options, first::add);
     print(first.entries());
+  }
+
+  private void forEachPage(
+      MetadataClient client, NamespacePath path, ListOptions options, Consumer<List<Entry>> pages) {
+    Staleness staleness = new Staleness(output());
+    if (recursive && options.limit() == 0) {
+      new TreeWalk(client, options, staleness, pages, this::report).walk(path, TreeWalk.UNLIMITED);
+    } else {
+      new Listing(client, path, staleness).forEachPage(options.withRecursive(recursive), pages);
+    }
   }
 
   private void print(List<Entry> entries) {

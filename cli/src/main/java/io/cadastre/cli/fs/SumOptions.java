@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 
 /** How `count` and `du` show what they have added up. */
 final class SumOptions {
-  @Option(names = "-h", description = "Print human-readable sizes, such as 1.5 K or 20 G.")
+  @Option(names = "-h", description = "Print human-readable sizes, in powers of 1,024.")
   private boolean human;
 
   @Option(names = "-v", description = "Print a header line.")

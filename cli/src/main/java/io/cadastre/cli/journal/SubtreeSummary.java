@@ -5,6 +5,7 @@ import io.cadastre.cli.format.SizeText;
 import io.cadastre.core.api.proto.RestoreSource;
 import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.api.proto.RestoredMount;
+import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.Json;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ final class SubtreeSummary {
       directories++;
     } else {
       files++;
-      bytes += restored.getBody().getSize();
+      bytes = ByteSums.add(bytes, restored.getBody().getSize());
     }
     policies += restored.getPoliciesCount();
     if (restored.hasMount()) {

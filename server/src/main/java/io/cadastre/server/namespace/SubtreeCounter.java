@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -108,7 +109,7 @@ final class SubtreeCounter {
   private static CountResult.Builder add(CountResult.Builder sum, CountResult part) {
     return sum.setFiles(sum.getFiles() + part.getFiles())
         .setDirectories(sum.getDirectories() + part.getDirectories())
-        .setBytes(sum.getBytes() + part.getBytes())
+        .setBytes(ByteSums.add(sum.getBytes(), part.getBytes()))
         .setUnreadable(sum.getUnreadable() + part.getUnreadable());
   }
 

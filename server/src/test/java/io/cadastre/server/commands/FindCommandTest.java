@@ -42,6 +42,10 @@ final class FindCommandTest extends CommandsAgainstMaster {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "-maxdepth 0",
+        "-maxdepth 1",
+        "-maxdepth 2",
+        "-maxdepth 3 -mtime -3",
         "-size 0",
         "-size -0",
         "-size 1",
@@ -68,7 +72,24 @@ final class FindCommandTest extends CommandsAgainstMaster {
         "-mtime +365 -size +1G"
       })
   void agreesWithFind(String tests) throws Exception {
-    List<String> words = new ArrayList<>(List.of("find", ".", "-type", "f"));
+    assertAgrees("-type f " + tests);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-maxdepth 0",
+        "-mindepth 0",
+        "-mindepth 0 -maxdepth 2",
+        "-mindepth 2",
+        "-mindepth 2 -maxdepth 1"
+      })
+  void depthsAgreeWithFind(String tests) throws Exception {
+    assertAgrees(tests);
+  }
+
+  private void assertAgrees(String tests) throws Exception {
+    List<String> words = new ArrayList<>(List.of("find", "."));
     words.addAll(List.of(tests.split(" ")));
     Process find = new ProcessBuilder(words).directory(store.toFile()).start();
     Stream<String> expected = new String(find.getInputStream().readAllBytes(), UTF_8).lines();

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.listing;
 
 import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.journal.apply.AppliedView;
@@ -42,7 +43,7 @@ public record ReadableTotals(AppliedView view, Caller caller) {
                 CountResult.newBuilder()
                     .setFiles(totals.files())
                     .setDirectories(totals.directories() + 1)
-                    .setBytes(totals.bytes())
+                    .setBytes(ByteSums.ofUnsigned(totals.bytes()))
                     .build());
   }
 

@@ -55,4 +55,47 @@ class S3SubtreeRestoreTest {
       shell.run("fs", "diff", "-R", "/m").succeeds();
     }
   }
+
+  @Test
+  void recoveredObjectsThatWereListedGetTheirOwnersAndModesBack(@TempDir Path directory) {
+    try (S3StoreFixture store = new S3StoreFixture(directory.resolve("secrets"));
+        TestMaster master = TestMaster.in(directory.resolve("m")).withInMemoryJournal().start()) {
+      store.write("keep", 1);
+      store.mkdirs("d/marked");
+      store.write("d/f", 1);
+      master
+          .client()
+          .mount(
+              "/m",
+              store.uri(),
+              MountOptions.DEFAULT.withProperties(store.options()).withWritable(true));
+      Shell shell = new Shell(directory, master.address());
+      shell.run("fs", "chown", "alice", "/m/d", "/m/d/f", "/m/d/marked").succeeds();
+      shell.run("fs", "chmod", "700", "/m/d", "/m/d/f", "/m/d/marked").succeeds();
+      String backups = directory.resolve("backups").toString();
+      shell.run("journal", "backup", backups).succeeds();
+      shell.run("fs", "rm", "-R", "/m/d").succeeds();
+      store.mkdirs("d/marked");
+      store.write("d/f", 1);
+      shell.run("fs", "load-metadata", "-R", "-F", "/m").succeeds();
+      // Work in a loaded directory, and beside a loaded file, changes neither of them.
+      shell.run("fs", "mkdir", "/m/d/new").succeeds();
+
+      shell
+          .run(
+              "journal",
+              "restore",
+              "--from=" + backups,
+              "--path=/m/d",
+              "--into=/m/d",
+              "--work-dir=" + directory,
+              "--yes")
+          .succeeds();
+
+      assertThat(shell.run("fs", "ls", "-d", "/m/d", "/m/d/f", "/m/d/marked").out().lines())
+          .hasSize(3)
+          .allMatch(line -> line.matches(".rwx------ +\\S+ alice .*"));
+      shell.run("fs", "diff", "-R", "/m").succeeds();
+    }
+  }
 }

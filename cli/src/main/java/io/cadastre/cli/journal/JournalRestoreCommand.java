@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "A clone sends no requests to its stores until you run `fs update-mount" + " --activate`.",
       "Prints the command to run on the other masters.",
       "With --path and --into, restore one subtree into the running cluster instead, to undo a"
-          + " delete or an unmount. Requires a superuser, never changes existing entries or a"
+          + " delete or an unmount. Requires a superuser, never changes users' later work or a"
           + " store, and can be resumed. Lists the entries that it could not restore, and then"
           + " exits with 7."
     })

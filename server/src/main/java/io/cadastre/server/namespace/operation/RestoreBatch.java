@@ -135,7 +135,9 @@ final class RestoreBatch {
       return RestoreOutcome.RESTORED;
     }
     if (existing != null) {
-      return keep(view, path, entry, existing);
+      return store
+          .flatMap(probe -> restoreAttributes(view, parent, path, entry, existing, probe))
+          .orElseGet(() -> keep(view, path, entry, existing));
     }
     if (store.isEmpty()) {
       create(view, parent, path, entry);
@@ -146,6 +148,36 @@ final class RestoreBatch {
     StoreProbe.Finding finding = store.get().check(path, entry);
     finding.entry().ifPresent(found -> create(view, parent, path, found));
     return finding.outcome();
+  }
+
+  /** Empty unless the existing entry is a {@link ReloadedEntry} that the store still has. */
+  private Optional<RestoreOutcome> restoreAttributes(
+      AppliedView view,
+      Parent parent,
+      NamespacePath path,
+      RestoredEntry entry,
+      byte[] existing,
+      StoreProbe store) {
+    InodeBody body = InodeRow.body(existing);
+    ReloadedEntry reloaded = new ReloadedEntry(existing);
+    if (entry.hasMount()
+        || view.mounts().isMountPoint(path)
+        || body.getKind() != entry.getBody().getKind()
+        || !reloaded.succeeds(entry.getBody(), view, parent.id())) {
+      return Optional.empty();
+    }
+    StoreProbe.Finding finding = store.checkExisting(path, entry, body);
+    if (finding.entry().isEmpty()) {
+      return Optional.empty();
+    }
+    records.add(
+        Records.update(
+            parent.id(), path.name(), body.getId(), reloaded.with(finding.entry().get())));
+    if (isDirectory(entry)) {
+      parentsByDepth.put(entry.getDepth(), Parent.existing(path, body.getId()));
+    }
+    restorePolicies(view, path, entry);
+    return Optional.of(finding.outcome());
   }
 
   private RestoreOutcome keep(
@@ -180,6 +212,10 @@ final class RestoreBatch {
     if (isDirectory(entry)) {
       parentsByDepth.put(entry.getDepth(), new Parent(path, body.getId(), true, null));
     }
+    restorePolicies(view, path, entry);
+  }
+
+  private void restorePolicies(AppliedView view, NamespacePath path, RestoredEntry entry) {
     for (PathPolicy policy : entry.getPoliciesList()) {
       NamespacePath at = NamespacePath.of(policy.getPath()).moved(NamespacePath.ROOT, path);
       if (view.policies().on(at).isEmpty()) {

@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
@@ -30,7 +31,7 @@ import java.util.Optional;
  * after its step therefore stays deleted.
  *
  * <p>A request holds consecutive children of one directory, with their descendants. Exclusive locks
- * on those children cover everything that the step creates.
+ * on those children cover everything that the step creates or changes.
  */
 public final class RestoreEntriesOperation implements Operation {
   private final RestoreEntries request;
@@ -129,7 +130,8 @@ public final class RestoreEntriesOperation implements Operation {
             ? Optional.empty()
             : context.view().mounts().resolve(parent.path()).map(MountResolution::mount);
     if (mount.isPresent() && !(mount.get().inactive() && request.getSkipStoreCheck())) {
-      return new Plan.ThroughStore(new Checked(batch, mount.get()));
+      InodeBody mountPoint = context.resolve(mount.get().path()).body();
+      return new Plan.ThroughStore(new Checked(batch, mount.get(), mountPoint));
     }
     for (int i = 0; i < request.getEntriesCount() && !batch.isClosed(); i++) {
       batch.add(context.view(), request.getEntries(i), Optional.empty());
@@ -165,10 +167,12 @@ public final class RestoreEntriesOperation implements Operation {
 
     private final RestoreBatch batch;
     private final MountPoint mount;
+    private final InodeBody mountPoint;
 
-    Checked(RestoreBatch batch, MountPoint mount) {
+    Checked(RestoreBatch batch, MountPoint mount, InodeBody mountPoint) {
       this.batch = batch;
       this.mount = mount;
+      this.mountPoint = mountPoint;
     }
 
     @Override
@@ -188,7 +192,8 @@ public final class RestoreEntriesOperation implements Operation {
 
     @Override
     public Effect execute(StoreCall call) {
-      try (StoreProbe store = new StoreProbe(stores, mount, call.callerDeadlineNanos());
+      try (StoreProbe store =
+              new StoreProbe(stores, mount, mountPoint, call.callerDeadlineNanos());
           AppliedView view = call.view()) {
         long end = System.nanoTime() + BUDGET_NANOS;
         for (RestoredEntry entry : request.getEntriesList()) {

@@ -39,6 +39,7 @@ final class StoreProbe implements AutoCloseable {
 
   private final MountedFileSystems stores;
   private final MountPoint mount;
+  private final InodeBody mountPoint;
   private final long callerDeadlineNanos;
 
   /** The last page of the current directory and of each ancestor, by store path. */
@@ -55,9 +56,11 @@ final class StoreProbe implements AutoCloseable {
     }
   }
 
-  StoreProbe(MountedFileSystems stores, MountPoint mount, long callerDeadlineNanos) {
+  StoreProbe(
+      MountedFileSystems stores, MountPoint mount, InodeBody mountPoint, long callerDeadlineNanos) {
     this.stores = stores;
     this.mount = mount;
+    this.mountPoint = mountPoint;
     this.callerDeadlineNanos = callerDeadlineNanos;
   }
 
@@ -67,7 +70,30 @@ final class StoreProbe implements AutoCloseable {
    * @throws MetadataException if the store fails, which says nothing about the entry
    */
   Finding check(NamespacePath path, RestoredEntry entry) {
+    return finding(find(path.relativeTo(mount.path())), entry);
+  }
+
+  /**
+   * As {@link #check}, for a name that exists. Finds no entry if the existing one has an owner,
+   * group or mode that no sync would have given it.
+   */
+  Finding checkExisting(NamespacePath path, RestoredEntry entry, InodeBody existing) {
     StoreLookup lookup = find(path.relativeTo(mount.path()));
+    if (lookup instanceof StoreLookup.Present present
+        && !hasLoadedOwnership(existing, present.status())) {
+      return new Finding(RestoreOutcome.NAME_TAKEN, Optional.empty());
+    }
+    return finding(lookup, entry);
+  }
+
+  private boolean hasLoadedOwnership(InodeBody body, UfsStatus status) {
+    return store.supportsOwnership()
+        || (body.getOwner().equals(mountPoint.getOwner())
+            && body.getGroup().equals(mountPoint.getGroup())
+            && body.getMode() == status.mode());
+  }
+
+  private Finding finding(StoreLookup lookup, RestoredEntry entry) {
     if (lookup instanceof StoreLookup.Unknown unknown) {
       if (UNREADABLE.contains(unknown.cause().kind())) {
         return new Finding(RestoreOutcome.UNREADABLE_IN_STORE, Optional.empty());

@@ -114,5 +114,10 @@ export function command(text) {
 
 /** A path as an argument of a shell. */
 export function quoted(path) {
+  if (/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(path)) {
+    // Invisible characters do not survive being shown and copied.
+    const bytes = String.fromCharCode(...new TextEncoder().encode(path));
+    return `$'${bytes.replace(/[^ -~]|['\\]/g, (byte) => `\\${byte.charCodeAt(0).toString(8).padStart(3, '0')}`)}'`;
+  }
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** `fs cat` and `fs cp`: what they ask the master, and where the bytes go. */
 final class CopyCommandsTest {
@@ -294,6 +295,26 @@ final class CopyCommandsTest {
   void cpRemovesItsCopyAfterARefusedRename() throws IOException {
     assertThat(replaceWithFailingRename(ErrorCode.PERMISSION_DENIED).exit()).isEqualTo(3);
     assertThat(asked()).endsWith(CallRequest.OpCase.DELETE);
+    assertThat(calls)
+        .last()
+        .matches(call -> call.getDelete().getInodeId() == ID, "of its own inode");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"OPERATION_ID_EXPIRED", "PARTIAL", "INTERNAL"})
+  void cpKeepsItsCopyIfTheRenameMayHaveChangedSomething(ErrorCode code) throws IOException {
+    assertThat(replaceWithFailingRename(code).err()).contains("cadastre fs mv");
+    assertThat(asked()).doesNotContain(CallRequest.OpCase.DELETE);
+  }
+
+  @Test
+  void cpDoesNotReplaceAPipeOrDevice() throws Exception {
+    Files.writeString(stored, "bytes");
+    Path pipe = home.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+    assertThat(cli.run("fs", "get", "-f", "/m/f", pipe.toString()).err()).contains("fs cat");
+    assertThat(Files.isRegularFile(pipe)).isFalse();
   }
 
   @Test

@@ -51,6 +51,9 @@ class ArchitectureTest {
 
   @ArchTest static final ArchRule SECRET = onlyImports("io.cadastre.core.secret");
 
+  @ArchTest
+  static final ArchRule SHELL = onlyImports("io.cadastre.core.shell", "io.cadastre.core.json");
+
   @ArchTest static final ArchRule TOKEN = onlyImports("io.cadastre.core.token");
 
   @ArchTest

@@ -162,8 +162,13 @@ public final class Output {
    */
   public synchronized void warn(String text) {
     if (warned.add(text)) {
-      note(jsonWarnings ? Json.object().put("warning", text).toString() : "Warning: " + text);
+      warnEachTime(text);
     }
+  }
+
+  /** Warns without remembering the text, for warnings whose number grows with the namespace. */
+  public synchronized void warnEachTime(String text) {
+    note(jsonWarnings ? Json.object().put("warning", text).toString() : "Warning: " + text);
   }
 
   /** A remark that is printed only the first time. */

@@ -3,6 +3,7 @@ package io.cadastre.cli.base;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.shell.ShellWords;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
 
@@ -14,8 +15,8 @@ import java.text.Normalizer.Form;
 final class UnicodeVariants {
   private static final String NOT_FOUND = MetadataException.notFound("").getMessage();
 
-  /** Matches a letter with combining marks, or any other character beyond ASCII. */
-  private static final String FORMED = "(?:.\\p{M}+|[^\\x00-\\x7f])+";
+  /** Matches a letter with combining marks, other characters beyond ASCII, and pattern syntax. */
+  private static final String FORMED = "(?:.\\p{M}+|[^\\x00-\\x7f]|[\\[\\]\\\\])+";
 
   private final MetadataClient client;
 
@@ -40,8 +41,9 @@ final class UnicodeVariants {
                     + ". A path with the same characters exists in another Unicode normalization form"
                     + " ("
                     + form
-                    + "). To find it, run: "
-                    + pattern,
+                    + "). To find it, run `cadastre fs ls -d "
+                    + ShellWords.quote(pattern)
+                    + "`",
                 failure);
         failure.context().forEach(said::with);
         return said;

@@ -8,6 +8,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.StoreFiles;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -48,10 +49,11 @@ final class CatCommand extends EachPathCommand {
               String.format(
                   Locale.ROOT,
                   "%s: %,d bytes in the store, but %,d in the namespace; run `cadastre fs"
-                      + " load-metadata -F` to sync it",
+                      + " load-metadata -F %s` to sync it",
                   path,
                   bytes,
-                  status.getSize()));
+                  status.getSize(),
+                  ShellWords.quote(path)));
     }
     return ExitCodes.OK;
   }

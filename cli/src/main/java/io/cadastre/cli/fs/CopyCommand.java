@@ -134,7 +134,7 @@ abstract class CopyCommand extends RepeatedCommand<CopyEnd> {
     try {
       return force
           ? new Replacement(copy).inNamespace(client, from, path, parents)
-          : copy.toStore(client, from, path, parents);
+          : copy.toStore(client, from, path, parents).bytes();
     } catch (MetadataException e) {
       if (e.code() == ErrorCode.NOT_FOUND && Files.isDirectory(Path.of(path.parent().toString()))) {
         throw new MetadataException(

@@ -11,6 +11,7 @@ import io.cadastre.client.StoreFiles;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -53,12 +54,13 @@ final class FileCopy {
     }
   }
 
+  /** A complete copy in the namespace. */
+  record Stored(long inodeId, long bytes) {}
+
   /**
-   * Returns the number of bytes.
-   *
-   * @param parents whether missing directories above are made, too
+   * @param parents whether to create missing parent directories
    */
-  long toStore(MetadataClient client, FileChannel from, NamespacePath path, boolean parents) {
+  Stored toStore(MetadataClient client, FileChannel from, NamespacePath path, boolean parents) {
     long inodeId;
     long bytes;
     try (Unfinished begun = new Unfinished()) {
@@ -70,7 +72,7 @@ final class FileCopy {
       begun.keep();
     }
     complete(client, path, inodeId);
-    return bytes;
+    return new Stored(inodeId, bytes);
   }
 
   private void complete(MetadataClient client, NamespacePath path, long inodeId) {
@@ -84,7 +86,7 @@ final class FileCopy {
               + " complete --id "
               + inodeId
               + " "
-              + path);
+              + ShellWords.quote(path));
       throw e;
     }
   }
@@ -98,7 +100,9 @@ final class FileCopy {
       output.note(
           path
               + " remains as an incomplete file until it expires or you remove it with"
-              + " `cadastre fs rm`: "
+              + " `cadastre fs rm --cadastre-only --literal "
+              + ShellWords.quote(path)
+              + "`: "
               + e.getMessage());
     }
   }

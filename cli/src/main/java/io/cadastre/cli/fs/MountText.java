@@ -1,7 +1,6 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.format.ListingFormat;
-import io.cadastre.cli.format.ShellWords;
 import io.cadastre.core.api.proto.EffectiveProperties;
 import io.cadastre.core.api.proto.EffectiveProperty;
 import io.cadastre.core.api.proto.MountEntry;
@@ -9,6 +8,7 @@ import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.config.ConfigKey;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import io.cadastre.cli.base.CliContext;
 import io.cadastre.cli.base.Output;
 import io.cadastre.cli.base.PastSubtree;
 import io.cadastre.cli.format.ListingFormat;
-import io.cadastre.cli.format.ShellWords;
 import io.cadastre.cli.format.SizeText;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
@@ -14,6 +14,7 @@ import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +102,8 @@ final class RestoreReport {
         "It is restored as "
             + options.into
             + ", including entries that were deleted or renamed on purpose since then. Existing"
-            + " entries are not changed.");
+            + " entries are not changed, unless a sync has loaded them again and nobody has changed"
+            + " them since.");
     if (summary.hasStores()) {
       note(
           "No store is changed. Mounts come back inactive. "
@@ -147,7 +149,7 @@ final class RestoreReport {
           || outcome == RestoreOutcome.UNCHECKED) {
         continue;
       }
-      String path = below(options.into, entries.get(i).path());
+      String path = destination(entries.get(i));
       output.clearProgress();
       if (json) {
         output.json(
@@ -159,6 +161,32 @@ final class RestoreReport {
     }
     output.flush();
     progress(position);
+  }
+
+  String destination(PastSubtree.Entry entry) {
+    return below(options.into, entry.path());
+  }
+
+  /** Warns if an existing directory has another owner, group or mode than the backup. */
+  void keptDirectory(PastSubtree.Entry entry, FileStatus existing) {
+    String before = ownership(entry.status().get());
+    String now = ownership(existing);
+    if (!now.equals(before)) {
+      warn(destination(entry) + " keeps " + now + "; the backup has " + before);
+    }
+  }
+
+  void notCompared(PastSubtree.Entry entry, String reason) {
+    warn("cannot compare " + destination(entry) + " with the backup: " + reason);
+  }
+
+  private static String ownership(FileStatus status) {
+    return String.format(
+        Locale.ROOT, "%s:%s %04o", status.getOwner(), status.getGroup(), status.getMode());
+  }
+
+  private void warn(String text) {
+    output.warnEachTime(ListingFormat.printable(text));
   }
 
   private void progress(long position) {
@@ -217,7 +245,7 @@ final class RestoreReport {
     count(counts.getFailed(), "Not restored, for the other reasons listed");
     if (!activations.isEmpty()) {
       output.line("To activate the restored mounts, run:");
-      activations.forEach(command -> output.line("  " + output.name(command)));
+      activations.forEach(command -> output.line("  " + command));
     }
   }
 
@@ -244,7 +272,7 @@ final class RestoreReport {
                 commands.add(
                     "cadastre fs update-mount --activate "
                         + (writable ? "--writable " : "")
-                        + ShellWords.join(List.of(mount.getPath())));
+                        + ShellWords.quote(mount.getPath()));
               }
             });
     return commands;

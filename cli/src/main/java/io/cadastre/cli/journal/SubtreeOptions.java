@@ -2,8 +2,8 @@ package io.cadastre.cli.journal;
 
 import io.cadastre.cli.base.CliEnvironment;
 import io.cadastre.cli.base.CliFailure;
-import io.cadastre.cli.format.ShellWords;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class SubtreeOptions {
       paramLabel = "PATH",
       description =
           "The path that --path gets; it may be the same. Its parent must exist. An existing"
-              + " directory is merged into, and existing entries are never changed.")
+              + " directory is merged into, and what users have created or set since stays.")
   NamespacePath into;
 
   @Option(

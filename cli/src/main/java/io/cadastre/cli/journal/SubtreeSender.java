@@ -1,17 +1,25 @@
 package io.cadastre.cli.journal;
 
 import io.cadastre.cli.base.PastSubtree;
+import io.cadastre.client.Answer;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Operation;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.FrameLimits;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadTask;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.RestoreEntries;
 import io.cadastre.core.api.proto.RestoreOutcome;
 import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.RestoredEntry;
+import io.cadastre.core.inode.proto.InodeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 
 /**
  * Sends the remaining entries of a restore, one request at a time. The client repeats a request
@@ -20,6 +28,9 @@ import java.util.Optional;
 final class SubtreeSender {
   /** A request's records must fit into one journaled operation of 1 MB. */
   private static final int MAX_REQUEST_BYTES = 256 << 10;
+
+  private static final ReadOptions LOADED =
+      ReadOptions.DEFAULT.withLoadType(LoadType.NEVER).withSyncIntervalMillis(-1);
 
   private final MetadataClient client;
   private final LoadTask task;
@@ -51,8 +62,31 @@ final class SubtreeSender {
             client.call(Operation.restoreEntries(next(walk, position))).value().getOutcomesList();
         List<PastSubtree.Entry> processed = pending.subList(0, outcomes.size());
         position += outcomes.size();
+        compareKeptDirectories(processed, outcomes);
         report.processed(processed, outcomes, position);
         processed.clear();
+      }
+    }
+  }
+
+  /** A directory that stays as it is may expose the restored entries to more users than before. */
+  private void compareKeptDirectories(
+      List<PastSubtree.Entry> entries, List<RestoreOutcome> outcomes) {
+    List<PastSubtree.Entry> kept =
+        IntStream.range(0, entries.size())
+            .filter(i -> outcomes.get(i) == RestoreOutcome.KEPT)
+            .mapToObj(entries::get)
+            .filter(entry -> entry.restored().getBody().getKind() == InodeKind.DIRECTORY)
+            .toList();
+    List<CompletableFuture<Answer<FileStatus>>> statuses =
+        kept.stream()
+            .map(entry -> client.async().getStatus(report.destination(entry), LOADED))
+            .toList();
+    for (int i = 0; i < kept.size(); i++) {
+      try {
+        report.keptDirectory(kept.get(i), statuses.get(i).join().value());
+      } catch (CompletionException e) {
+        report.notCompared(kept.get(i), e.getCause().getMessage());
       }
     }
   }

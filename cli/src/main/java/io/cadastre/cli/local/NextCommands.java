@@ -8,6 +8,7 @@ import io.cadastre.cli.base.GlobalOptions;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.shell.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class NextCommands {
                     + ", instead of "
                     + other.path()
                     + ". To switch back, run: cadastre local start --dir "
-                    + other.path()));
+                    + ShellWords.quote(other.path())));
     return lines;
   }
 }

@@ -4,10 +4,10 @@ import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.BackupTools.Report;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.format.ListingFormat;
-import io.cadastre.cli.format.ShellWords;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.backup.Progress;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.tools.PathEvent;
@@ -36,8 +36,16 @@ final class HistoryReports implements PathHistory.Listener {
   private long events;
   private long gaps;
 
-  /** Of the path itself; null if there was none. */
+  /** Of the path or of a child; null if there was none. */
   private PathEvent lastDelete;
+
+  /** The value of --before-index that undoes the last delete and its series. */
+  private long restoreIndex;
+
+  private long firstDeleteIndex = Long.MAX_VALUE;
+
+  /** Whether a sync created the entry at the path, and nothing has changed it since. */
+  private boolean isAsLoaded;
 
   /** Where the path went; empty unless that rename is its last event. */
   private String renamedTo = "";
@@ -68,11 +76,12 @@ final class HistoryReports implements PathHistory.Listener {
   @Override
   public void event(PathEvent event) {
     Change change = event.change();
-    if (change.path().equals(path.toString())) {
-      // A mount replaces only an empty directory, and an unmount brings that back.
-      if (change.kind() == Kind.DELETED && event.cause() != Cause.MOUNT) {
-        lastDelete = event;
-      }
+    // A mount replaces only an empty directory, and an unmount brings that back.
+    if (change.kind() == Kind.DELETED && event.cause() != Cause.MOUNT) {
+      deleted(event);
+    }
+    if (!isOfChild(event)) {
+      isAsLoaded = change.kind() == Kind.CREATED && event.cause() == Cause.SYNC;
       renamedTo = change.kind() == Kind.RENAMED_AWAY ? change.otherPath() : "";
     }
     List<String> lines = new ArrayList<>();
@@ -102,6 +111,23 @@ final class HistoryReports implements PathHistory.Listener {
             .put("details", change.details()));
   }
 
+  private void deleted(PathEvent event) {
+    boolean wasEmptied = wasEmpty(event) && lastDelete != null && isOfChild(lastDelete);
+    if (!wasEmptied) {
+      restoreIndex = event.seriesIndex();
+    }
+    firstDeleteIndex = Math.min(firstDeleteIndex, event.index());
+    lastDelete = event;
+  }
+
+  private boolean isOfChild(PathEvent event) {
+    return !event.change().path().equals(path.toString());
+  }
+
+  private static boolean wasEmpty(PathEvent event) {
+    return event.change().details().contains(PathHistory.EMPTY_DIRECTORY);
+  }
+
   private static String row(Object... cells) {
     return String.format(Locale.ROOT, ROW, cells).stripTrailing();
   }
@@ -119,7 +145,7 @@ final class HistoryReports implements PathHistory.Listener {
   private String details(PathEvent event) {
     Change change = event.change();
     List<String> parts = new ArrayList<>(change.details());
-    if (!change.path().equals(path.toString())) {
+    if (isOfChild(event)) {
       parts.add("entry " + change.path());
     }
     if (!change.otherPath().isEmpty()) {
@@ -211,9 +237,11 @@ final class HistoryReports implements PathHistory.Listener {
   private List<String> restoreAdvice(PathHistory.Summary summary, Json json) {
     Change change = lastDelete.change();
     NamespacePath top = change.ancestor().isEmpty() ? path : NamespacePath.of(change.ancestor());
-    // A restore merges into a directory, but it never overwrites a file.
-    boolean isDirectory = change.details().stream().anyMatch(kind -> kind.endsWith("directory"));
-    boolean isTaken = exists(summary) && top.equals(path) && !isDirectory;
+    // A restore merges into a directory, but it never overwrites a user's file.
+    boolean isDirectory =
+        isOfChild(lastDelete)
+            || change.details().stream().anyMatch(kind -> kind.endsWith("directory"));
+    boolean isTaken = exists(summary) && top.equals(path) && !isDirectory && !isAsLoaded;
     String command =
         command(
             "restore",
@@ -221,19 +249,26 @@ final class HistoryReports implements PathHistory.Listener {
                 "--path",
                 top.toString(),
                 "--before-index",
-                Long.toString(lastDelete.beforeIndex()),
+                Long.toString(restoreIndex),
                 "--into",
                 top + (isTaken ? ".restored" : "")));
-    json.put("beforeIndex", lastDelete.beforeIndex()).put("restoreCommand", command);
+    json.put("beforeIndex", restoreIndex).put("restoreCommand", command);
     List<String> lines = new ArrayList<>();
-    if (change.details().contains(PathHistory.EMPTY_DIRECTORY) && !history.withChildren()) {
+    if (wasEmpty(lastDelete) && !history.withChildren()) {
       lines.add(
           "The directory was empty when it was deleted; --children shows when its entries went.");
     }
     if (summary.existingDepth() < top.depth() - 1) {
       lines.add(top.parent() + " no longer exists; create or restore it first.");
     }
-    lines.add("To restore " + top + " as it was before the last delete:");
+    if (firstDeleteIndex < restoreIndex) {
+      lines.add("Earlier deletes are not undone; pass --until TIME to get the command for them.");
+    }
+    String deletes =
+        restoreIndex < lastDelete.beforeIndex()
+            ? "the deletes from index " + restoreIndex + " to " + lastDelete.index()
+            : "the last delete";
+    lines.add("To restore " + top + " as it was before " + deletes + ":");
     lines.add("  " + command);
     return lines;
   }

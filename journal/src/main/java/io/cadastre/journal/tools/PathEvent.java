@@ -8,11 +8,25 @@ import java.util.List;
  * @param index the state index at which it took effect, as in the audit log
  * @param beforeIndex the state index at which it began. A change of a writable mount begins with
  *     its intent, before the store is touched; otherwise this equals {@code index}.
+ * @param seriesIndex of a delete of a child or of an empty directory, the state index at which its
+ *     {@link DeleteSeries} began; otherwise {@code beforeIndex}
  * @param millis cluster time at {@code index}
  * @param user who made the call; empty if there was no call
  */
 public record PathEvent(
-    long index, long beforeIndex, long millis, Cause cause, String user, Change change) {
+    long index,
+    long beforeIndex,
+    long seriesIndex,
+    long millis,
+    Cause cause,
+    String user,
+    Change change) {
+  /** An event that is not part of a series. */
+  public PathEvent(
+      long index, long beforeIndex, long millis, Cause cause, String user, Change change) {
+    this(index, beforeIndex, beforeIndex, millis, cause, user, change);
+  }
+
   /** What happened to the path. */
   public enum Kind {
     CREATED,

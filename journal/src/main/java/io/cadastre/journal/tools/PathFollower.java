@@ -36,6 +36,7 @@ final class PathFollower {
   private final WatchedTree tree;
   private final Consumer<PathEvent> events;
   private final Map<IntentId, Opened> intents = new LinkedHashMap<>();
+  private final DeleteSeries series = new DeleteSeries();
 
   // Of the current operation.
   private final List<Change> changes = new ArrayList<>();
@@ -73,20 +74,34 @@ final class PathFollower {
   void apply(PlannedOperation operation, long index, long millis) {
     changes.clear();
     closed = null;
+    long directoryId = inodeId();
     for (JournalRecord record : operation.getRecordsList()) {
       apply(record, index);
     }
     if (changes.isEmpty()) {
       addIndirectChanges(operation);
     }
-    if (!changes.isEmpty()) {
-      String user =
-          (closed == null ? operation : closed.intent().getEffect()).getAnswer().getUser();
-      long begun = closed == null ? index : closed.index();
-      Cause cause = cause(operation, user);
-      changes.forEach(
-          change -> events.accept(new PathEvent(index, begun, millis, cause, user, change)));
+    String user = (closed == null ? operation : closed.intent().getEffect()).getAnswer().getUser();
+    long begun = closed == null ? index : closed.index();
+    DeleteSeries.Span span =
+        new DeleteSeries.Span(
+            user, begun, closed == null ? millis : closed.intent().getOpenedMillis(), millis);
+    operation.getRecordsList().forEach(record -> series.apply(record, span));
+    if (changes.isEmpty()) {
+      return;
     }
+    Cause cause = cause(operation, user);
+    for (Change change : changes) {
+      long first =
+          canContinueSeries(change) ? series.extended(directoryId, span).beginIndex() : begun;
+      events.accept(new PathEvent(index, begun, first, millis, cause, user, change));
+    }
+  }
+
+  private boolean canContinueSeries(Change change) {
+    return change.kind() == Kind.DELETED
+        && (!change.path().equals(path.toString())
+            || change.details().contains(PathHistory.EMPTY_DIRECTORY));
   }
 
   /** The deletes and renames of the path that have begun and not ended. */

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** `journal history` on the archive of a running master, and the audit lines that it leads to. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -116,7 +118,7 @@ class JournalHistoryTest {
   /** Runs the command at the end of the output. */
   private void paste(Said history) {
     String command = history.out().substring(history.out().lastIndexOf("  cadastre ")).strip();
-    shell.run((command.substring("cadastre ".length()) + " --yes").split(" ")).succeeds();
+    shell.run(PastedCommand.arguments(command + " --yes")).succeeds();
   }
 
   private void awaitAudit(String pattern) {
@@ -230,5 +232,48 @@ class JournalHistoryTest {
     Said unknown = run("/never");
     assertThat(unknown.exit()).isEqualTo(1);
     assertThat(unknown.out()).contains("No events were found", "The archive ends at");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/sales\u200f", "/line\nbreak", "/it's\t1\\n $HOME!é", "/it's *"})
+  void thePrintedCommandRestoresAnyName(String path) {
+    shell.run("fs", "mkdir", path).succeeds();
+    shell.run("fs", "rmdir", path).succeeds();
+
+    paste(history(path));
+
+    assertThat(master.client().exists(path).value()).isTrue();
+  }
+
+  @Test
+  void thePrintedCommandUndoesADeleteByPattern() {
+    fs("mkdir /p", "touch /p/old", "rm /p/old", "mkdir -p /p/a/x /p/b", "rm -R /p/*");
+
+    Said said = history("/p", "--children");
+    assertThat(said.out()).contains("journal restore", "Earlier deletes are not undone");
+    paste(said);
+
+    assertThat(shell.run("fs", "find", "/p").out()).isEqualTo("/p/a\n/p/a/x\n/p/b\n");
+  }
+
+  @Test
+  void thePrintedCommandUndoesADeleteFileByFile() {
+    fs("mkdir -p /q/a/b", "touch /q/a/b/f /q/g", "rm /q/a/b/f /q/g /q/a/b /q/a /q");
+
+    paste(history("/q"));
+
+    fs("stat /q/a/b/f /q/g");
+  }
+
+  @Test
+  void aFileThatASyncLoadedAgainIsRestoredInPlace() throws IOException {
+    Path store = Files.createDirectory(directory.resolve("reloaded"));
+    Files.writeString(store.resolve("f"), "1");
+    fs("mount --writable /r " + store, "xattr set /r/f user.k v", "rm --cadastre-only /r/f");
+    fs("ls --sync-interval 0 /r");
+
+    paste(history("/r/f"));
+
+    fs("xattr get /r/f user.k");
   }
 }

@@ -527,4 +527,94 @@ class SubtreeRestoreTest {
 
     assertThat(admin.exists("/t").value()).isFalse();
   }
+
+  /** Backs up a private directory of alice in a bucket, deletes it, and recovers its objects. */
+  private void deleteAndRecover(String... names) {
+    store.setDirectories(false).setOwnership(false);
+    store.write("keep", 1);
+    Stream.of(names).forEach(name -> store.write("d/" + name, 1));
+    mountAndLoad("/m");
+    AttributeChanges changes =
+        AttributeChanges.NONE
+            .owner("alice")
+            .group("sales")
+            .mode(0700)
+            .xattr("user.k", ByteString.EMPTY);
+    listing("/m/d").keySet().forEach(path -> admin.setAttributes("/m/d" + path, changes));
+    admin.setPolicy("/m/d", Map.of(INTERVAL, "1h"));
+    backUp();
+    admin.delete("/m/d", RECURSIVE);
+    Stream.of(names).forEach(name -> store.write("d/" + name, 1));
+  }
+
+  private void sync() {
+    shell.run("fs", "load-metadata", "-R", "-F", "/m").succeeds();
+  }
+
+  private String attributes(String path) {
+    FileStatus status = status(path);
+    return "%s:%s %o %d"
+        .formatted(status.getOwner(), status.getGroup(), status.getMode(), status.getXattrsCount());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void recoveredObjectsGetTheirAttributesWhetherOrNotASyncLoadedThem(boolean synced) {
+    deleteAndRecover("f", "sub/g");
+    if (synced) {
+      sync();
+    }
+    long changes = storeChanges();
+
+    restore("/m/d", "/m/d").succeeds();
+    sync();
+
+    assertThat(Stream.of("/m/d", "/m/d/f", "/m/d/sub", "/m/d/sub/g").map(this::attributes))
+        .containsOnly("alice:sales 700 1");
+    assertThat(admin.listPolicies("/m/d").value().getPoliciesCount()).isOne();
+    assertThat(storeChanges()).isEqualTo(changes);
+    assertThat(restore("/m/d", "/m/d", "--again").succeeds().out()).contains("left unchanged: 4");
+  }
+
+  @Test
+  void whatAUserMadeOrSetAfterTheSyncStaysAndIsReported() {
+    deleteAndRecover("a/chmod", "a/confirmed", "a/loaded", "b/made/f", "b/written", "opened/f");
+    store.remove("d/b/made");
+    sync();
+    shell.run("fs", "chmod", "640", "/m/d/a/chmod").succeeds();
+    // The next calls leave the owner and mode that a sync would give.
+    shell.run("fs", "chmod", "644", "/m/d/a/confirmed").succeeds();
+    shell.run("fs", "chmod", "755", "/m/d/opened").succeeds();
+    admin.createDirectory("/m/d/b/made");
+    admin.delete("/m/d/b/written", RECURSIVE);
+    admin.createFile("/m/d/b/written");
+    store.write("d/b/written", 1);
+    shell.run("fs", "complete", "/m/d/b/written").succeeds();
+    List<String> theirs =
+        List.of("/m/d/a/chmod", "/m/d/a/confirmed", "/m/d/b/made", "/m/d/b/written", "/m/d/opened");
+    List<String> before = theirs.stream().map(this::attributes).toList();
+
+    Said said = restore("/m/d", "/m/d");
+
+    assertThat(theirs.stream().map(this::attributes)).isEqualTo(before);
+    assertThat(Stream.of("/m/d/a/loaded", "/m/d/b", "/m/d/opened/f").map(this::attributes))
+        .containsOnly("alice:sales 700 1");
+    assertThat(said.out()).contains("name taken: /m/d/a/chmod", "name taken: /m/d/b/written");
+    said.refuses(7, "/m/d/opened keeps ", "0755; the backup has alice:sales 0700");
+  }
+
+  @Test
+  void aStoreThatHoldsOwnersDecidesThemAlsoForLoadedEntries() {
+    store.write("f", 1);
+    mountAndLoad("/m");
+    admin.setAttributes("/m/f", AttributeChanges.NONE.xattr("user.k", ByteString.EMPTY));
+    backUp();
+    admin.unmount("/m");
+    store.attributes("f", "bob", "staff", 0640);
+    mountAndLoad("/m");
+
+    restore("/m", "/m").succeeds();
+
+    assertThat(attributes("/m/f")).isEqualTo("bob:staff 640 1");
+  }
 }

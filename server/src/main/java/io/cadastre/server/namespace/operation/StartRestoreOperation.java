@@ -8,6 +8,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
@@ -101,7 +102,7 @@ public final class StartRestoreOperation implements Operation {
           "An unfinished restore into "
               + path
               + " has a different source. Resume it with --path "
-              + other.getPath()
+              + ShellWords.quote(other.getPath())
               + " --to-index "
               + other.getStateIndex()
               + ", or cancel it with `cadastre fs sync-cancel "

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
@@ -251,7 +252,7 @@ public final class DeleteCollector implements AutoCloseable {
             + entries
             + " of the known entries, more than the mass-delete guard allows; check the store, then"
             + " run `cadastre fs load-metadata -R -F --override-guard "
-            + mount.path()
+            + ShellWords.quote(mount.path())
             + "` to delete them from the namespace";
     context.progress().condition("GUARDED: " + reason);
     journalGuard(reason);

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.write;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -67,7 +68,7 @@ public enum EmptyRoot {
     return "The store's root is empty, but the namespace has entries for it, so nothing was deleted."
         + " If the store was emptied on purpose, run `cadastre fs load-metadata -R -F"
         + " --override-guard "
-        + root
+        + ShellWords.quote(root)
         + "`";
   }
 }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -245,6 +246,21 @@ final class CopyCommandsTest {
       assertThat(cp.waitFor(60, TimeUnit.SECONDS)).isTrue();
     } finally {
       cp.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aReplacedFileStaysPrivate() throws IOException {
+    Path old = Files.writeString(home.resolve("f"), "old");
+    Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rw-------"));
+
+    assertThat(cli.run("fs", "cp", "-f", "file:" + local("bytes"), "/m/f").exit()).isZero();
+    assertThat(cli.run("fs", "get", "-f", "/m/f", old.toString()).exit()).isZero();
+
+    for (Path copy : List.of(stored, old)) {
+      assertThat(copy).hasContent("bytes");
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(copy)))
+          .isEqualTo("rw-------");
     }
   }
 

@@ -21,8 +21,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Makes one file from the bytes of another: on this machine, or in the namespace and its store.
@@ -38,11 +40,26 @@ final class FileCopy {
   private final String source;
 
   /**
+   * The name of the file in the same directory that the copy will replace; null if there is none.
+   */
+  private final String replaced;
+
+  /**
    * @param source as the user calls it
    */
   FileCopy(Output output, String source) {
+    this(output, source, null);
+  }
+
+  private FileCopy(Output output, String source, String replaced) {
     this.output = output;
     this.source = source;
+    this.replaced = replaced;
+  }
+
+  /** Returns a copy that gets the mode of its sibling with this name, as cp(1) keeps it. */
+  FileCopy replacing(String name) {
+    return new FileCopy(output, source, name);
   }
 
   /** Returns the number of bytes. */
@@ -113,6 +130,14 @@ final class FileCopy {
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       Object created = fileKey(file);
       begun.add(() -> remove(file, created));
+      if (replaced != null && Files.isRegularFile(file.resolveSibling(replaced))) {
+        Set<PosixFilePermission> mode =
+            Files.getPosixFilePermissions(file.resolveSibling(replaced));
+        // Some file systems show one mode for all files, and refuse chmod.
+        if (!mode.equals(Files.getPosixFilePermissions(file))) {
+          Files.setPosixFilePermissions(file, mode);
+        }
+      }
       long done = copy(from, to);
       to.force(true);
       return done;

@@ -42,7 +42,7 @@ final class Replacement {
               + " is a device, pipe or socket, which -f would remove; redirect `fs cat` to it instead");
     }
     Path beside = file.resolveSibling(arriving);
-    long bytes = copy.toThisMachine(from, beside);
+    long bytes = copy.replacing(file.getFileName().toString()).toThisMachine(from, beside);
     try {
       Files.move(beside, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
       return bytes;
@@ -55,7 +55,7 @@ final class Replacement {
   /** Returns the number of bytes. */
   long inNamespace(MetadataClient client, FileChannel from, NamespacePath path, boolean parents) {
     NamespacePath beside = path.parent().child(arriving);
-    FileCopy.Stored stored = copy.toStore(client, from, beside, parents);
+    FileCopy.Stored stored = copy.replacing(path.name()).toStore(client, from, beside, parents);
     try {
       client.rename(beside.toString(), path.toString(), true);
       return stored.bytes();

@@ -17,6 +17,7 @@ SILENCE_SECONDS = 3.0
 _CONNECT_SECONDS = 5.0  # Also for each step of the TLS handshake, if another master can take over.
 _MAX_IDLE_SECONDS = 60
 _MAX_IDLE_CONNECTIONS = 256
+_USER_AGENT = {"User-Agent": "cadastre-fsspec"}  # Some firewalls refuse a request without one.
 _REQUEST_TIMEOUT = 408  # What some proxies send before they close an idle connection.
 
 
@@ -54,7 +55,7 @@ class Endpoint:
         def exchange(http: HTTPConnection) -> HTTPResponse:
             try:
                 http.sock.settimeout(timeout)
-                http.request("GET" if body is None else "POST", self._prefix + target, body, headers)
+                http.request("GET" if body is None else "POST", self._prefix + target, body, _USER_AGENT | headers)
                 if works:
                     _await_response(http.sock, timeout, works)
                 return http.getresponse()

@@ -12,10 +12,11 @@ from pathlib import Path
 from typing import Any, Callable, Iterator, Optional, TypeVar
 from urllib import parse
 
-from .endpoint import Endpoint, NotSent, tls_context
+from .endpoint import NotSent, tls_context
 from .epochs import Epochs, Skipped
 from .errors import ERRORS, RETRIES, CutOff, Interrupted, NoAnswer, Refusal
 from .process import this_process
+from .redirects import BadRedirect, RedirectedEndpoint
 from .routing import Routing
 
 T = TypeVar("T")
@@ -27,6 +28,8 @@ _SLACK_SECONDS = 5
 _MAX_LIMITED_ATTEMPTS = 3
 _REPORTS_PER_TIMEOUT = 4
 _LEADER_HEADER = "Cadastre-Leader"
+_ADDRESS = re.compile(r"(?i)https?://(\[[^]]+]|[^][:/@?#\s]+)(:(?P<port>\d+))?(/\S*)?")
+_MAX_PORT = 65535
 
 
 class Masters:
@@ -40,16 +43,17 @@ class Masters:
             raise ValueError("masters: expected the HTTP ports of the masters, as host:port,host:port. "
                              "Pass this option, or set the environment variable FSSPEC_CADASTRE_MASTERS")
         for url in self._urls:
-            if not re.fullmatch(r"(?i)https?://(\[[^]]+]|[^:/\s]+)(:\d+)?(/\S*)?", url):
+            address = _ADDRESS.fullmatch(url)
+            if not address or address["port"] and not 0 < int(address["port"]) <= _MAX_PORT:
                 raise ValueError(f"masters: expected host:port of a master's HTTP port, got {url!r}")
-        if token and not all(re.match(r"https:|http://(localhost|127[.\d]+|\[::1]):", master) for master in self._urls):
+        if token and not all(re.match(r"(?i)https:|http://(localhost|127[.\d]+|\[::1]):", master) for master in self._urls):
             raise ValueError("token: a token is sent to another machine only over HTTPS. Set tls_ca")
         self._token = token
         self._user = user
         self._timeout = timeout
         if tls_ca:
             tls_context(tls_ca)  # Reports a wrong file even if no master uses TLS.
-        self._endpoints = {url: Endpoint(url, tls_ca) for url in self._urls}
+        self._endpoints = {url: RedirectedEndpoint(url, tls_ca) for url in self._urls}
         self._routing = Routing(self._urls)
         self._epochs = Epochs(self._urls, self._probe)
 
@@ -66,12 +70,12 @@ class Masters:
 
     def _identity(self) -> dict[str, str]:
         if not self._token:
-            return {"Cadastre-User": self._user or getpass.getuser()}
+            return {"Cadastre-User": header_value("user", str(self._user or getpass.getuser()))}
         kind, _, place = self._token.partition(":")
         if kind not in ("file", "env"):
             raise ValueError("token: expected file:PATH or env:NAME, and not the token itself")
         words = (Path(place).read_text("utf-8-sig") if kind == "file" else os.environ.get(place, "")).split()
-        if len(words) != 1:
+        if len(words) != 1 or not words[0].isascii():
             raise ValueError(f"token: expected a token and nothing else in {self._token}")
         return {"Authorization": "Bearer " + words[0]}
 
@@ -107,6 +111,10 @@ class Masters:
                 # Only an error about the path may fail a read as OSError, because fsspec takes that for "absent".
                 if refusal.outcome == "failed" if data else refusal.code in ERRORS:
                     raise refusal.exception() from None
+            except BadRedirect as redirect:
+                sent = True
+                self._lost(master)
+                refusal = Refusal("", str(redirect), "elsewhere" if len(self._urls) > 1 else "never", "unknown")
             except CutOff as cut:
                 refusal = cut.refusal._replace(text=f"no complete response: {cut.refusal.text}")
             except (HTTPException, OSError, ValueError) as failure:
@@ -134,7 +142,7 @@ class Masters:
         works = (lambda: self._works(master)) if len(self._urls) > 1 else None  # A single master has no substitute.
         with self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works) as response:
             self._epochs.saw(master, response.headers)
-            succeeded = response.status == 200
+            succeeded = 200 <= response.status < 300  # A proxy may turn 200 into 203.
             # A master that has just made a change is the best guess while the leader is unknown.
             self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
             if succeeded:
@@ -164,6 +172,13 @@ class Masters:
         except (HTTPException, OSError):
             self._routing.failed(master)
             raise
+
+
+def header_value(option: str, text: str) -> str:
+    """Masters read headers as UTF-8, and http.client writes them as Latin-1."""
+    if re.search(r"[\x00-\x1f\x7f\ud800-\udfff]", text):
+        raise ValueError(f"{option}: expected text without control characters, got {text!r}")
+    return text.encode().decode("latin-1")
 
 
 class _Refused(Exception):

@@ -45,8 +45,8 @@ class Server(ThreadingHTTPServer):
                 super().setup()
 
             def do_GET(self) -> None:
-                self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                request = SimpleNamespace(method=self.command, target=self.path, headers=self.headers)
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                request = SimpleNamespace(method=self.command, target=self.path, headers=self.headers, body=body)
                 server.requests.append(request)
                 answer = respond(request)
                 self.wfile.write(answer.removesuffix(HANG_UP))
@@ -244,6 +244,45 @@ def test_a_master_that_has_failed_is_avoided_and_then_tried_by_one_request(monke
     assert route.order(change=True)[-1] == leader
     route.served(leader)
     assert route.order(change=True)[0] == leader
+
+
+def redirect(location: str, status: int = 307) -> bytes:
+    return response(b"moved", status, f"Location: {location}\r\n")
+
+
+@pytest.mark.parametrize("status", [301, 302, 303, 307, 308])
+def test_reads_and_changes_follow_a_redirect(serve: Serve, status: int) -> None:
+    master = serve(usual)
+    front = serve(lambda request: redirect(f"http://{master.address}{request.target}", status))
+    fs = CadastreFileSystem(front.address, user="alice", timeout=0)
+    assert fs.find("/t") == ["/t/a", "/t/b"] and not fs.exists("/absent")
+    fs.rm_file("/t")
+    sent, arrived = front.requests[-1], master.requests[-1]
+    assert (arrived.method, arrived.body) == (("GET", b"") if status == 303 else ("POST", sent.body))
+    assert (arrived.headers["Operation-Id"], arrived.headers["Cadastre-User"]) == (sent.headers["Operation-Id"], "alice")
+    assert len(front.connections) == len(master.connections) == 1
+
+
+def test_a_token_follows_a_redirect_only_within_its_origin(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("TOKEN", "secret")
+    other = serve(lambda request: redirect(f"http://{front.address}/back"))
+    hops = [redirect("/relative"), redirect(f"http://{other.address}/"), response(error("UNAUTHENTICATED"), 401)]
+    front: Server = serve(lambda request: hops.pop(0))
+    with pytest.raises(NoAnswer, match="another origin.*option masters"):
+        CadastreFileSystem(front.address, token="env:TOKEN").info("/t")
+    assert [request.headers["Authorization"] for request in front.requests + other.requests] == ["Bearer secret"] * 2 + [None] * 2
+
+
+@pytest.mark.parametrize("location, reason", [
+    ("/loop", "more than 10 redirects"), ("file:///x", "not a valid HTTP URL"), ("http://127.0.0.1:x/", "not a valid HTTP URL")])
+def test_a_redirect_that_leads_nowhere_is_not_retried(serve: Serve, location: str, reason: str) -> None:
+    with pytest.raises(NoAnswer, match=reason):
+        CadastreFileSystem(serve(lambda request: redirect(location)).address, timeout=3600).exists("/t")
+
+
+def test_a_proxy_may_require_a_user_agent_and_respond_with_203(serve: Serve) -> None:
+    proxy = serve(lambda request: response(files("/t"), 203 if request.headers["User-Agent"] else 403))
+    assert CadastreFileSystem(proxy.address, timeout=0).exists("/t")
 
 
 def test_a_listing_resumes_after_its_last_entry(serve: Serve) -> None:

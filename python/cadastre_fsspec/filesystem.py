@@ -3,23 +3,28 @@
 import hashlib
 import io
 import os
-import shutil
 from contextlib import suppress
 from datetime import datetime, timezone
+from glob import has_magic
 from operator import itemgetter
 from typing import Any, Optional, Union
 
 from fsspec import AbstractFileSystem
 from fsspec.callbacks import NoOpCallback
+from fsspec.compression import compr
 from fsspec.core import get_compression
+from fsspec.implementations.local import LocalFileSystem
 
+from .copying import Copier
+from .links import check_target, follow_links, refuse_linked_directory
 from .masters import Masters
 from .moving import Mover, plan_moves
 from .namespace import NAME_FIELDS, Entry, Namespace
-from .newfile import NewFile, NewTextFile
-from .paths import PathLike, Paths, expand, is_pattern, normalize, topmost
-from .reading import Reader, is_absent, readable
-from .stores import Drivers, StoreFile, is_object, store_uri
+from .newfile import NewCompressedFile, NewFile, NewTextFile
+from .paths import PathLike, Paths, normalize, topmost
+from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern, pair_literally
+from .reading import Reader, is_absent
+from .stores import Drivers, StoreFile
 from .writing import Writer, is_listed
 
 
@@ -46,6 +51,7 @@ class CadastreFileSystem(AbstractFileSystem):
         drivers = Drivers(store_options or {})
         self._reader = Reader(self._namespace, drivers)
         self._writer = Writer(self._namespace, drivers)
+        self._copier = Copier(self._namespace, self._reader, self._writer)
 
     @classmethod
     def _strip_protocol(cls, path: Any) -> Any:
@@ -57,11 +63,11 @@ class CadastreFileSystem(AbstractFileSystem):
         entry = self._namespace.status(normalize(path))
         if is_absent(entry):
             raise FileNotFoundError(f"{entry['name']} does not exist yet: its writer has not closed it")
-        return entry
+        return follow_links(self._namespace, [entry])[0]
 
     def _type(self, path: PathLike) -> str:
         entry = self._namespace.lookup(normalize(path))
-        return str(entry["type"]) if entry and not is_absent(entry) else ""
+        return str(follow_links(self._namespace, [entry])[0]["type"]) if entry and not is_absent(entry) else ""
 
     def exists(self, path: PathLike, **kwargs: Any) -> bool:
         return bool(self._type(path))
@@ -79,14 +85,22 @@ class CadastreFileSystem(AbstractFileSystem):
         """Changes with this file, and not with the rest of the namespace as `info` does."""
         entry = self.info(path)
         version = [entry.get(field) for field in ("name", "id", "size", "modifiedMillis", "fingerprint")]
+        if entry.get("islink"):
+            version.append(entry["mtime"])
         return hashlib.sha256(repr(version).encode()).hexdigest()
 
     def checksum(self, path: PathLike) -> int:
         return int(self.ukey(path), 16)
 
     def ls(self, path: PathLike, detail: bool = True, **kwargs: Any) -> list[Any]:
-        entries = self._namespace.children(normalize(path), fields="" if detail else NAME_FIELDS)
+        path = normalize(path)
+        entries = self._follow_links(path, self._namespace.children(path, fields="" if detail else NAME_FIELDS))
         return [entry if detail else entry["name"] for entry in entries if is_listed(entry)]
+
+    def _follow_links(self, path: str, listing: list[Entry]) -> list[Entry]:
+        if listing and listing[0]["name"] == path and listing[0]["type"] == "symlink":
+            refuse_linked_directory(self._namespace, path)
+        return follow_links(self._namespace, listing)
 
     def find(self, path: PathLike, maxdepth: Optional[int] = None, withdirs: bool = False, detail: bool = False,
              **kwargs: Any) -> Any:
@@ -100,18 +114,34 @@ class CadastreFileSystem(AbstractFileSystem):
         # fsspec's `glob` always asks `find` for details, and passes other options on to it.
         return super().glob(path, *args, **kwargs, _names_only=not kwargs.get("detail"))
 
+    def expand_path(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None, assume_literal: bool = False,
+                    **kwargs: Any) -> list[str]:
+        """Takes a name that exists literally, where fsspec would take it for a pattern."""
+        paths = {normalize(each) for each in ([path] if isinstance(path, (str, os.PathLike)) else path)}
+        names = {each for each in paths if (has_magic(each) if assume_literal else is_name_with_wildcards(self, each))}
+        found = names.union(*(self.find(name, maxdepth, withdirs=True) for name in names if recursive))
+        try:
+            return sorted(found.union(super().expand_path(list(paths - names), recursive, maxdepth, **kwargs)))
+        except FileNotFoundError:
+            if not found:
+                raise
+            return sorted(found)
+
     def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str) -> dict[str, Entry]:
         try:
             found = [self._namespace.status(path)] if withdirs else []
             if not found or found[0]["type"] == "directory":
                 found += self._below(path, maxdepth, fields)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError:
+            return {}
+        except NotADirectoryError:
+            refuse_linked_directory(self._namespace, path)
             return {}
         except OSError:
             if self._namespace.lookup(path):  # An invalid path is absent too.
                 raise
             return {}
-        return {entry["name"]: entry for entry in sorted(found, key=itemgetter("name"))
+        return {entry["name"]: entry for entry in sorted(self._follow_links(path, found), key=itemgetter("name"))
                 if is_listed(entry) and (withdirs or entry["type"] != "directory")}
 
     def _below(self, directory: str, maxdepth: Optional[int], fields: str) -> list[Entry]:
@@ -137,7 +167,10 @@ class CadastreFileSystem(AbstractFileSystem):
         path = normalize(pattern)
         found = self.glob(path, detail=True) if is_pattern(self, path) else self.find(self.info(path)["name"], detail=True)
         mounts = self._namespace.mounts()
-        return [StoreFile(name, store_uri(name, mounts), entry["size"])
+        for name, entry in found.items():
+            if entry.get("islink"):
+                check_target(name, mounts.uri(name))
+        return [StoreFile(name, mounts.uri(name), entry["size"])
                 for name, entry in sorted(found.items()) if entry["type"] == "file"]
 
     # Changes of names
@@ -164,20 +197,32 @@ class CadastreFileSystem(AbstractFileSystem):
         self._namespace.change("delete", path=entry["name"], id=entry["id"])
 
     def rm(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None) -> None:
+        """A missing path does not stop the others. In a list of a bucket's paths it is no error at all, as with s3fs."""
+        targets = expand_to_remove(self, path)
         if maxdepth is not None:
-            super().rm(path, recursive, maxdepth)
-            return
-        targets = {target for each in (path if isinstance(path, list) else [path]) for target in expand(self, normalize(each))}
-        for target in topmost(list(targets)) if recursive else sorted(targets, reverse=True):
-            self._namespace.change("delete", path=target, recursive=recursive)
+            # fsspec counts the depth of a pattern's matches in its own way, so it gets the patterns.
+            named = [normalize(each) for each in (path if isinstance(path, list) else [path])]
+            absent = [each for each in named if each in targets and not self.exists(each)]
+            present = [each for each in named if each not in absent]
+            targets = absent + (self.expand_path(list(present), recursive, maxdepth) if present else [])
+            recursive = False
+        missing = {}
+        for target in topmost(list(set(targets))) if recursive else sorted(set(targets), reverse=True):
+            try:
+                self._namespace.delete(target, recursive)
+            except (FileNotFoundError, NotADirectoryError) as error:
+                missing[target] = error
+        if missing and not (isinstance(path, list) and all(map(self._namespace.mounts().is_in_bucket, missing))):
+            raise missing[min(missing)]
 
     def mv(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None, overwrite: bool = True,
            **kwargs: Any) -> None:
         """Moves to where `copy` would copy. With `overwrite=False` an existing destination raises FileExistsError."""
         if maxdepth is not None and maxdepth < 1:
             raise ValueError("maxdepth must be at least 1")
-        mover = Mover(self._namespace, lambda source, destination: self._copy(source, destination, overwrite, {}), overwrite)
-        for source, destination in plan_moves(self, path1, path2, recursive):
+        # The arguments of S3's API, such as SSEKMSKeyId, apply to the copies of a move between mounts.
+        mover = Mover(self._namespace, self._copier, overwrite, {name: kwargs[name] for name in kwargs if name[0].isupper()})
+        for source, destination in plan_moves(self, self._namespace.mounts(), path1, path2, recursive):
             mover.move(source, destination, maxdepth if recursive else None)
 
     # Bytes
@@ -185,13 +230,16 @@ class CadastreFileSystem(AbstractFileSystem):
     def open(self, path: PathLike, mode: str = "rb", block_size: Optional[int] = None, cache_options: Optional[Entry] = None,
              compression: Optional[str] = None, **kwargs: Any) -> Any:
         # Wrong arguments must fail first. Once a file is open, its finalizer would publish it, empty, over the old one.
-        get_compression(normalize(path), compression)
+        compression = get_compression(normalize(path), compression)
         if "b" not in mode:
             io.TextIOWrapper(io.BytesIO(), kwargs.get("encoding"), kwargs.get("errors"), kwargs.get("newline")).close()
-        if mode.replace("t", "") in ("w", "x") and compression is None:
+        if mode.strip("tb") not in ("w", "x"):
+            return super().open(path, mode, block_size, cache_options, compression, **kwargs)
+        if "b" not in mode:
             text = {name: kwargs.pop(name, None) for name in ("encoding", "errors", "newline")}
-            return NewTextFile(super().open(path, mode.replace("t", "") + "b", block_size, cache_options, **kwargs), **text)
-        return super().open(path, mode, block_size, cache_options, compression, **kwargs)
+            return NewTextFile(self.open(path, mode.strip("t") + "b", block_size, cache_options, compression, **kwargs), **text)
+        file = super().open(path, mode, block_size, cache_options, **kwargs)
+        return NewCompressedFile(file, compr[compression](file, mode="w")) if compression else file
 
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
@@ -228,23 +276,27 @@ class CadastreFileSystem(AbstractFileSystem):
             while data := source.read(self.blocksize):
                 callback.relative_update(file.write(data))
 
-    def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
-        self._copy(normalize(path1), normalize(path2), True, kwargs, autocommit=not self._intrans)
+    def get(self, rpath: Paths, lpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
+            **kwargs: Any) -> None:
+        rpath, lpath = pair_literally(self, rpath, lpath, LocalFileSystem().isdir, recursive, maxdepth)
+        super().get(rpath, lpath, recursive, callback or NoOpCallback(), **_depth(maxdepth), **kwargs)
 
-    def _copy(self, source: str, destination: str, overwrite: bool, options: dict[str, Any], autocommit: bool = True) -> None:
-        """The store itself copies from one object to another. Other bytes pass through this process."""
-        entry = self._namespace.status(source)
+    def copy(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None,
+             on_error: Optional[str] = None, **kwargs: Any) -> None:
+        path1, path2 = pair_literally(self, path1, path2, self.isdir, recursive, maxdepth)
+        super().copy(path1, path2, recursive, on_error=on_error, **_depth(maxdepth), **kwargs)
+
+    def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
+        entry = self._namespace.status(normalize(path1))
         if entry["type"] == "directory":
-            self.makedirs(destination, exist_ok=True)
-        elif source == destination:
-            raise shutil.SameFileError(f"{source} cannot be copied to itself")
-        elif (overwrite and autocommit and is_object(readable(entry)["storeUri"])
-              and is_object(store_uri(destination, self._namespace.mounts()))):
-            self._writer.upload(destination, lambda uri: self._reader.copy_object(entry, uri, options))
+            self.makedirs(path2, exist_ok=True)
         else:
-            mode = "wb" if overwrite else "xb"
-            with self._reader.open(entry, {}) as old, self.open(destination, mode, autocommit=autocommit, **options) as new:
-                shutil.copyfileobj(old, new, self.blocksize)
+            self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
+
+
+def _depth(maxdepth: Optional[int]) -> dict[str, int]:
+    """Old versions of fsspec do not know this argument."""
+    return {} if maxdepth is None else {"maxdepth": maxdepth}
 
 
 def _flag(option: str, value: Union[bool, str]) -> bool:

@@ -1,55 +1,71 @@
 """fsspec's `mv`, by renames in the cluster. Only a move between mounts copies bytes."""
 
-import os
 import posixpath
 from pathlib import PurePosixPath
-from typing import Callable, Optional
+from typing import Any, Callable, Optional
 
 from fsspec import AbstractFileSystem
 
+from .attributes import inherit_attributes, mode_of
+from .copying import Copier, same_file
 from .errors import code_of
+from .mounts import Mounts
 from .namespace import Entry, Namespace
-from .paths import Paths, expand, is_below, is_pattern, normalize, topmost
+from .paths import Paths, exact_destination, is_below, normalize, topmost
+from .patterns import expand_to_remove, is_pattern, is_pattern_to_remove
 from .reading import check_complete
 from .writing import is_listed
 
 
-def plan_moves(fs: AbstractFileSystem, sources: Paths, destination: Paths, recursive: bool) -> list[tuple[str, str]]:
+def plan_moves(fs: AbstractFileSystem, mounts: Mounts, sources: Paths, destination: Paths,
+               recursive: bool) -> list[tuple[str, str]]:
     """The source and the exact destination of each move, in order. Refuses moves that would overwrite one of the sources."""
     moves = list(dict.fromkeys(_pair(fs, sources, destination, recursive)))
-    later_sources: dict[str, str] = {}  # By their own paths and those of their ancestors.
+    _check_overlaps(fs, moves, lambda path: path)
+    _check_overlaps(fs, moves, mounts.place)
+    return moves
+
+
+def _check_overlaps(fs: AbstractFileSystem, moves: list[tuple[str, str]], locate: Callable[[str], str]) -> None:
+    later_sources: dict[str, str] = {}  # By their own locations and those of their ancestors.
     later_targets: dict[str, str] = {}
     for source, target in reversed(moves):
-        if target in later_targets:
-            raise ValueError(f"mv: both {source} and {later_targets[target]} would move to {target}. Nothing was moved")
+        old, new = locate(source), locate(target)
+        if old == new and source != target:
+            raise same_file(source, target)
+        if is_below(new, old) and fs.isdir(source):
+            raise OSError(f"mv: cannot move {source} to {target}, which is inside it. Nothing was moved")
+        if new in later_targets:
+            raise ValueError(f"mv: both {source} and {later_targets[new]} would move to {target}. Nothing was moved")
         # If /a/d merges into /a, its child /a/d/d lands on /a/d itself.
-        nested = source + source.removeprefix(target.rstrip("/"))
-        if target in later_sources or is_below(source, target) and fs.exists(nested):
-            raise ValueError(f"mv: moving {source} to {target} could overwrite {later_sources.get(target, source)} before it has "
+        if new in later_sources or is_below(old, new) and fs.exists(source + old.removeprefix(new.rstrip("/"))):
+            raise ValueError(f"mv: moving {source} to {target} could overwrite {later_sources.get(new, source)} before it has "
                              "moved. Nothing was moved; move it to a temporary name first")
-        later_targets[target] = source
-        later_sources |= {str(path): source for path in (source, *PurePosixPath(source).parents)}
-    return moves
+        later_targets[new] = source
+        later_sources |= {str(path): source for path in (old, *PurePosixPath(old).parents)}
 
 
 def _pair(fs: AbstractFileSystem, sources: Paths, destination: Paths, recursive: bool) -> list[tuple[str, str]]:
     """Follows the rules of fsspec's `copy`."""
     if isinstance(destination, list):
-        sources = sources if isinstance(sources, list) else [*expand(fs, normalize(sources))]
+        sources = sources if isinstance(sources, list) else [*_expand(fs, sources)]
         if len(sources) != len(destination):
             raise ValueError(f"mv: got {len(sources)} sources and {len(destination)} destinations")
         return [(normalize(source), normalize(target)) for source, target in zip(sources, destination)]
     target = normalize(destination)
     if isinstance(sources, list):
-        return [(source, posixpath.join(target, posixpath.basename(source)))
-                for each in sources for source in expand(fs, normalize(each))]
+        return [(source, posixpath.join(target, posixpath.basename(source))) for source in _expand(fs, sources)]
     source = normalize(sources)
-    if is_pattern(fs, source):
+    if is_pattern_to_remove(fs, source):
         return _plan_pattern(fs, source, target, recursive)
-    only_contents = os.fspath(sources).endswith("/") and fs.isdir(source)
-    if source != target and not only_contents and (os.fspath(destination).endswith("/") or fs.isdir(target)):
-        target = posixpath.join(target, posixpath.basename(source))
-    return [(source, target)]
+    return [(source, target if source == target else normalize(exact_destination(fs, sources, destination, fs.isdir)))]
+
+
+def _expand(fs: AbstractFileSystem, sources: Paths) -> list[str]:
+    paths = expand_to_remove(fs, sources)
+    if unmatched := [path for path in paths if is_pattern(fs, path)]:
+        raise FileNotFoundError(f"Nothing matches {unmatched[0]}")
+    return paths
 
 
 def _plan_pattern(fs: AbstractFileSystem, pattern: str, directory: str, recursive: bool) -> list[tuple[str, str]]:
@@ -66,9 +82,10 @@ def _plan_pattern(fs: AbstractFileSystem, pattern: str, directory: str, recursiv
 class Mover:
     """Moves files and directory trees to exact destinations."""
 
-    def __init__(self, namespace: Namespace, copy_file: Callable[[str, str], None], overwrite: bool) -> None:
+    def __init__(self, namespace: Namespace, copier: Copier, overwrite: bool, options: dict[str, Any]) -> None:
         self._namespace = namespace
-        self._copy_file = copy_file
+        self._copier = copier
+        self._options = options
         self._overwrite = overwrite
 
     def move(self, source: str, destination: str, maxdepth: Optional[int] = None) -> None:
@@ -78,12 +95,13 @@ class Mover:
         if source == destination:
             return
         if maxdepth is not None and entry["type"] == "directory":
-            self._move_children(source, destination, maxdepth)
+            self._move_children(entry, destination, maxdepth)
         else:
             try:
                 self._rename(source, destination)
             except OSError as error:
-                if code_of(error) not in ("NOT_EMPTY", "CROSS_MOUNT"):
+                onto_mount_point = code_of(error) == "MOUNT_INSIDE" and not self._namespace.mounts().has_mount_point(source)
+                if code_of(error) not in ("NOT_EMPTY", "CROSS_MOUNT") and not onto_mount_point:
                     raise
                 self._move_in_steps(entry, destination)
 
@@ -101,18 +119,20 @@ class Mover:
         if not self._overwrite and self._namespace.kind(destination):
             raise FileExistsError(f"File exists: {destination}")
         if entry["type"] == "directory":
-            self._move_children(source, destination, None)
+            self._move_children(entry, destination, None)
         else:
-            self._copy_file(source, destination)
-            self._namespace.change("delete", path=source, id=entry["id"])
+            self._copier.move(source, destination, self._overwrite, self._options)
 
-    def _move_children(self, source: str, destination: str, maxdepth: Optional[int]) -> None:
+    def _move_children(self, directory: Entry, destination: str, maxdepth: Optional[int]) -> None:
         if maxdepth == 0:
             return
-        self._namespace.change("mkdir", path=destination, parents=True)
-        for child in self._namespace.children(source):
-            if is_listed(child):
-                target = posixpath.join(destination, posixpath.basename(child["name"]))
-                self.move(child["name"], target, maxdepth and maxdepth - 1)
+        source = directory["name"]
+        children = self._namespace.children(source)
+        # A private directory is private from the start, but its owner must be able to fill it.
+        created = self._namespace.change("mkdir", path=destination, parents=True, mode=f"{mode_of(directory) | 0o700:04o}")
+        for child in filter(is_listed, children):
+            self.move(child["name"], posixpath.join(destination, posixpath.basename(child["name"])), maxdepth and maxdepth - 1)
+        if created["changed"]:
+            inherit_attributes(self._namespace, destination, directory)
         if maxdepth is None or not self._namespace.children(source):
-            self._namespace.change("delete", path=source)
+            self._namespace.change("delete", path=source, id=directory["id"])

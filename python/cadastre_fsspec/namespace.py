@@ -6,7 +6,8 @@ from typing import Any, Optional
 
 from .errors import Interrupted, NoAnswer, code_of
 from .listing import Listing
-from .masters import Masters
+from .masters import Masters, header_value
+from .mounts import Mounts
 
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
@@ -22,7 +23,8 @@ class Namespace:
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
         self._list_headers = self._read_headers | ({"Accept-Encoding": "gzip"} if list_gzip else {})
-        self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": sync_interval} if sync_interval else {})
+        interval = header_value("sync_interval", sync_interval.strip())
+        self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
 
     def status(self, path: str) -> Entry:
         return _entry(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
@@ -48,10 +50,10 @@ class Namespace:
         with suppress(OSError, NoAnswer):
             self.refresh(path)
 
-    def lookup(self, path: str) -> Optional[Entry]:
+    def lookup(self, path: str, fresh: bool = False) -> Optional[Entry]:
         """The status, or None if nothing is at this path."""
         try:
-            return self.status(path)
+            return self.refresh(path) if fresh else self.status(path)
         except OSError as error:
             if code_of(error) in _ABSENT:
                 return None
@@ -72,9 +74,18 @@ class Namespace:
                 self._masters.get("list", query | listing.resume_query(), headers, listing.read)
         return [_entry(entry) for entry in listing.entries]
 
-    def mounts(self) -> dict[str, str]:
-        """The store URI of each mount point."""
-        return {mount["path"]: mount["storeUri"] for mount in self._masters.get("mounts", {}, {}, json.load)["mounts"]}
+    def mounts(self) -> Mounts:
+        return Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"])
+
+    def delete(self, path: str, recursive: bool) -> None:
+        """The cluster refuses to delete files that it has not loaded. A count loads the directories that were never listed."""
+        try:
+            self.change("delete", path=path, recursive=recursive)
+        except OSError as error:
+            if not recursive or code_of(error) != "OUT_OF_SYNC":
+                raise
+            self.total_bytes(path)
+            self.change("delete", path=path, recursive=True)
 
     def change(self, route: str, **body: Any) -> Entry:
         done: Entry = self._masters.post(route, body, self._change_headers)

@@ -1,9 +1,8 @@
-"""Paths, URLs and globs of the namespace."""
+"""Paths and URLs of the namespace."""
 
 import os
 import posixpath
-from glob import has_magic
-from typing import Union
+from typing import Callable, Union
 
 from fsspec import AbstractFileSystem
 
@@ -29,13 +28,10 @@ def topmost(paths: list[str]) -> list[str]:
     return tops
 
 
-def is_pattern(fs: AbstractFileSystem, path: str) -> bool:
-    """A name that exists is taken literally, also if it has `*`, `?` or `[`."""
-    return has_magic(path) and not fs.exists(path)
-
-
-def expand(fs: AbstractFileSystem, path: str) -> list[str]:
-    matches: list[str] = fs.glob(path) if is_pattern(fs, path) else [path]
-    if not matches:
-        raise FileNotFoundError(f"Nothing matches {path}")
-    return matches
+def exact_destination(fs: AbstractFileSystem, source: PathLike, destination: PathLike, is_directory: Callable[[str], bool]) -> str:
+    """The new path of one file or directory, by the rules of fsspec's `copy`."""
+    target = os.fspath(destination)
+    only_contents = os.fspath(source).endswith("/") and fs.isdir(source)
+    if not only_contents and (target.endswith("/") or is_directory(target)):
+        return posixpath.join(target, posixpath.basename(normalize(source)))
+    return target

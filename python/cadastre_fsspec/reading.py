@@ -4,11 +4,12 @@ import os
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, Optional, TypeVar, Union
 
+from .links import check_target
 from .namespace import Entry, Namespace
 from .stores import Drivers, is_object, outside_mounts
 
 T = TypeVar("T")
-# A replacing rename leaves the store without the file for a moment. Each further attempt needs another such rename.
+# Masters of earlier releases delete a file before they rename another over it. Each further attempt needs another such rename.
 _MAX_ATTEMPTS = 10
 _MAX_CONCURRENT_RANGES = 16
 
@@ -33,23 +34,23 @@ class Reader:
             opened = driver.open(path, "rb", **options)
             size = getattr(opened, "size", None)
             etag = opened.details.get("ETag", "").strip('"') if _etag(file) else ""
-            if isinstance(size, int) and size != file["size"] or not etag.startswith(_etag(file)):
+            if isinstance(size, int) and _is_stale(file, size) or not etag.startswith(_etag(file)):
                 self._namespace.try_refresh(file["name"])
             return opened
 
-        return self._in_store(entry, attempt)
+        return self.in_store(entry, attempt)
 
     def read(self, entry: Entry, start: Optional[int], end: Optional[int], options: dict[str, Any]) -> bytes:
         """Fetches exactly one range. Negative offsets count from the end."""
 
         def whole(driver: Any, path: str, file: Entry) -> bytes:
             data: bytes = driver.cat_file(path, **options)
-            if len(data) != file["size"]:
+            if _is_stale(file, len(data)):
                 self._namespace.try_refresh(file["name"])
             return data
 
         if start is None and end is None:
-            return self._in_store(entry, whole)
+            return self.in_store(entry, whole)
         return self._read_range(entry, self._size_in_store(entry, options), start, end, options)
 
     def read_ranges(self, ranges: list[tuple[str, Optional[int], Optional[int]]], return_errors: bool,
@@ -88,15 +89,15 @@ class Reader:
         if not is_object(entry["storeUri"]):
             options = options | {"cache_type": "none"}
         options = options | {"start": first, "end": stop}
-        return self._in_store(entry, lambda driver, path, file: bytes(driver.cat_file(path, **options)))
+        return self.in_store(entry, lambda driver, path, file: bytes(driver.cat_file(path, **options)))
 
     def copy_object(self, entry: Entry, uri: str, options: dict[str, Any]) -> None:
         def copy(driver: Any, path: str, file: Entry) -> None:
             driver.cp_file(path, uri, **options)
 
-        self._in_store(entry, copy)
+        self.in_store(entry, copy)
 
-    def _in_store(self, entry: Entry, attempt: Callable[[Any, str, Entry], T]) -> T:
+    def in_store(self, entry: Entry, attempt: Callable[[Any, str, Entry], T]) -> T:
         """Runs `attempt` with the driver, its path and the entry. Repeats it if the store lacks a file that still exists."""
         for _ in range(_MAX_ATTEMPTS - 1):
             try:
@@ -115,12 +116,19 @@ def check_complete(entry: Entry) -> None:
 
 def readable(entry: Entry) -> Entry:
     path = entry["name"]
-    if entry["type"] != "file":
-        raise (IsADirectoryError if entry["type"] == "directory" else OSError)(f"{path} is a {entry['type']}, not a file")
+    if entry["type"] == "directory":
+        raise IsADirectoryError(f"{path} is a directory, not a file")
     check_complete(entry)
     if not entry.get("storeUri"):
         raise outside_mounts(path)
+    if entry["type"] == "symlink":
+        check_target(path, entry["storeUri"])
     return entry
+
+
+def _is_stale(file: Entry, size_in_store: int) -> bool:
+    """The cluster does not know the size of a link's target."""
+    return bool(file["type"] == "file" and file["size"] != size_in_store)
 
 
 def _etag(file: Entry) -> str:

@@ -4,8 +4,6 @@ from typing import Any, NamedTuple
 
 from fsspec import get_filesystem_class
 
-from .paths import is_below
-
 
 class StoreFile(NamedTuple):
     """A file: its path in the namespace, the URI of its bytes (not percent-encoded), and its size in bytes."""
@@ -39,13 +37,9 @@ def is_object(uri: str) -> bool:
     return uri.startswith(("s3://", "s3a://"))
 
 
-def store_uri(path: str, mounts: dict[str, str]) -> str:
-    """The URI of a file's bytes, given the store URI of each mount point."""
-    above = [mount for mount in mounts if is_below(path, mount)]
-    if not above:
-        raise outside_mounts(path)
-    mount = max(above, key=len)
-    return mounts[mount].removesuffix("/") + path[len(mount.rstrip("/")):]
+def local_path(uri: str) -> str:
+    """Empty unless the store is a local file system."""
+    return uri.removeprefix("file://") if uri.startswith("file://") else ""
 
 
 def outside_mounts(path: str) -> OSError:

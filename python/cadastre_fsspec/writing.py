@@ -6,16 +6,19 @@ drivers cannot create a file exclusively, so a slow writer would overwrite the f
 Only the cluster deletes in a store: it checks the inode id under its lock, so no writer removes the file of another.
 """
 
+import os
 import posixpath
 import re
 import shutil
 import uuid
 from contextlib import suppress
-from typing import Any, Callable
+from typing import Any, Callable, Optional
 
+from .attributes import inherit_attributes, mode_of
 from .errors import NoAnswer, code_of
 from .namespace import Entry, Namespace
-from .stores import Drivers, is_object, outside_mounts, store_uri
+from .objects import mount_encryption, with_encryption
+from .stores import Drivers, is_object, local_path, outside_mounts
 
 _TEMPORARY = re.compile(r".*/\.cadastre-[0-9a-f-]{36}\.tmp")
 _MAX_RENAME_ATTEMPTS = 5
@@ -26,10 +29,15 @@ def is_listed(entry: Entry) -> bool:
     return not entry["incomplete"] and not (entry["name"].endswith(".tmp") and _TEMPORARY.fullmatch(entry["name"]))
 
 
+def temporary_beside(path: str) -> str:
+    return posixpath.join(posixpath.dirname(path), f".cadastre-{uuid.uuid4()}.tmp")
+
+
 class Draft:
     """A file that the cluster has allowed, and whose bytes go to `uri`. `publish` makes it the file at `destination`."""
 
-    def __init__(self, namespace: Namespace, path: str, created: Entry, destination: str, exclusive: bool) -> None:
+    def __init__(self, namespace: Namespace, path: str, created: Entry, destination: str, exclusive: bool,
+                 original: Optional[Entry]) -> None:
         self._namespace = namespace
         self._path = path
         self._id = created["id"]  # 0 if the cluster has made no entry: an object that may replace another.
@@ -37,19 +45,37 @@ class Draft:
         self.destination = destination
         self.temporary = path != destination
         self.uri: str = created.get("storeUri", "")
+        self._original = original  # The file that is moved or replaced, whose mode and owner this one gets.
+        self._local_file: Optional[os.stat_result] = None
+
+    def opened(self) -> None:
+        """Call this before the first byte is written, so that a private local file is never readable by others."""
+        if path := local_path(self.uri):
+            self._local_file = os.lstat(path)
+            with suppress(OSError):  # Not every file system has modes, and there may be no old file.
+                if self._original:
+                    os.chmod(path, mode_of(self._original))
+                elif self.temporary:
+                    shutil.copymode(posixpath.join(posixpath.dirname(path), posixpath.basename(self.destination)), path)
 
     def publish(self) -> None:
         """Call this after the store has all bytes."""
         if not self.temporary and is_object(self.uri):
             self._record_object()
+            self._inherit()
             return
         try:
             self._namespace.change("complete", path=self._path, id=self._id)
+            self._inherit()
             if self.temporary:
                 self._rename()
         except OSError:
             self.withdraw(stored=True)
             raise
+
+    def _inherit(self) -> None:
+        if self._original:
+            inherit_attributes(self._namespace, self._path, self._original)
 
     def _record_object(self) -> None:
         """The object is already visible, so a refusal must not be reported as if nothing had changed."""
@@ -58,7 +84,7 @@ class Draft:
                 self._namespace.change("complete", path=self._path, id=self._id)
                 return
         try:
-            self._namespace.change("complete", path=self._path, overwrite=True)
+            self._namespace.change("complete", path=self._path, overwrite=True, **_initial_mode(self._original))
         except OSError as refusal:
             with suppress(OSError):
                 entry = self._namespace.refresh(self._path)
@@ -80,13 +106,28 @@ class Draft:
     def withdraw(self, stored: bool) -> None:
         """Removes the entry, and the store's file if this writer has made one. An entry that stays expires."""
         if self._id:
+            replaced = self._is_replaced()
             with suppress(OSError, NoAnswer):
-                self._namespace.change("delete", path=self._path, id=self._id, cadastreOnly=not stored)
+                self._namespace.change("delete", path=self._path, id=self._id, cadastreOnly=not stored or replaced)
+            if replaced:
+                self._namespace.try_refresh(self._path)
+
+    def _is_replaced(self) -> bool:
+        """Whether another program may have put its own file at this local path. The cluster cannot tell whose file it is."""
+        try:
+            return self._local_file is not None and not os.path.samestat(self._local_file, os.lstat(local_path(self.uri)))
+        except OSError:
+            return True
 
     def withdraw_after_failed_upload(self) -> None:
         """The object may exist nevertheless: this writer's, or the one that has made an exclusive upload fail."""
         self.withdraw(stored=False)
         self._namespace.try_refresh(self._path)
+
+
+def _initial_mode(original: Optional[Entry]) -> dict[str, str]:
+    """The owner needs write permission to complete a file."""
+    return {"mode": f"{mode_of(original) | 0o200:04o}"} if original else {}
 
 
 class Writer:
@@ -96,14 +137,15 @@ class Writer:
         self._namespace = namespace
         self._drivers = drivers
 
-    def open(self, path: str, exclusive: bool, autocommit: bool, options: dict[str, Any]) -> tuple[Draft, Any]:
+    def open(self, path: str, exclusive: bool, autocommit: bool, options: dict[str, Any],
+             original: Optional[Entry] = None) -> tuple[Draft, Any]:
         """Returns the draft and the driver's open file. Without `autocommit` nothing appears at `path` before `publish`."""
-        if not autocommit and not is_object(store_uri(path, self._namespace.mounts())):
+        if not autocommit and not is_object(self._namespace.mounts().uri(path)):
             if exclusive and self._namespace.kind(path):
                 raise FileExistsError(f"File exists: {path}")
-            return self._open_draft(self._draft_beside(path, exclusive), autocommit, options)
-        draft = self._draft(path, exclusive)
-        if draft.temporary or is_object(draft.uri) or draft.uri.startswith("file://"):
+            return self._open_draft(self._draft_beside(path, exclusive, original), autocommit, options)
+        draft = self._draft(path, exclusive, original)
+        if draft.temporary or is_object(draft.uri) or local_path(draft.uri):
             try:
                 return self._open_draft(draft, autocommit, options)
             except FileExistsError:
@@ -111,30 +153,31 @@ class Writer:
                     raise
         else:
             draft.withdraw(stored=False)
-        return self._open_draft(self._draft_beside(path, exclusive), autocommit, options)
+        return self._open_draft(self._draft_beside(path, exclusive, original), autocommit, options)
 
-    def _draft(self, path: str, exclusive: bool) -> Draft:
+    def _draft(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
         if exclusive:
-            return self._create(path, path, exclusive)
+            return self._create(path, path, exclusive, original)
         try:
             try:
-                return self._create(path, path, exclusive, overwrite=True)
+                return self._create(path, path, exclusive, original, overwrite=True)
             except OSError as error:
                 if code_of(error) != "INVALID_ARGUMENT":  # Masters of earlier releases do not know `overwrite`.
                     raise
-            return self._create(path, path, exclusive)
+            return self._create(path, path, exclusive, original)
         except FileExistsError:
-            there = self._namespace.refresh(path)
+            return self._draft_beside(path, exclusive, original)
+
+    def _draft_beside(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
+        there = self._namespace.refresh(path)
         if there and there["type"] == "directory":
             raise IsADirectoryError(f"{path} is a directory, not a file")
-        return self._draft_beside(path, exclusive)
+        replaced = there if there and there["type"] == "file" and not there["incomplete"] else None
+        return self._create(temporary_beside(path), path, exclusive, original or replaced)
 
-    def _draft_beside(self, path: str, exclusive: bool) -> Draft:
-        return self._create(posixpath.join(posixpath.dirname(path), f".cadastre-{uuid.uuid4()}.tmp"), path, exclusive)
-
-    def _create(self, path: str, destination: str, exclusive: bool, **more: bool) -> Draft:
-        created = self._namespace.change("create", path=path, parents=True, **more)
-        draft = Draft(self._namespace, path, created, destination, exclusive)
+    def _create(self, path: str, destination: str, exclusive: bool, original: Optional[Entry], **more: bool) -> Draft:
+        created = self._namespace.change("create", path=path, parents=True, **_initial_mode(original), **more)
+        draft = Draft(self._namespace, path, created, destination, exclusive, original)
         if not draft.uri:
             draft.withdraw(stored=False)
             raise outside_mounts(destination)
@@ -145,22 +188,23 @@ class Writer:
             driver, path = self._drivers.locate(draft.uri)
             # Not `open`, which would add the file to the driver's own transaction.
             options = options | {"autocommit": autocommit or not is_object(draft.uri)}
+            if is_object(draft.uri):
+                options = with_encryption(driver, options, mount_encryption(self._namespace.mounts().options(draft.destination)))
+            out = None
             if not draft.temporary and (draft.exclusive or not is_object(draft.uri)):
                 with suppress(NotImplementedError):  # Old versions of s3fs have no such mode.
-                    return draft, driver._open(path, "xb", **options)
-            out = driver._open(path, "wb", **options)
-            if draft.temporary and draft.uri.startswith("file://"):
-                # A private file stays private, as with the built-in `open`. There may be no old file.
-                with suppress(OSError):
-                    shutil.copymode(posixpath.join(posixpath.dirname(path), posixpath.basename(draft.destination)), path)
+                    out = driver._open(path, "xb", **options)
+            if out is None:
+                out = driver._open(path, "wb", **options)
+            draft.opened()
             return draft, out
         except BaseException:
             draft.withdraw(stored=False)
             raise
 
-    def upload(self, path: str, send: Callable[[str], None]) -> None:
+    def upload(self, path: str, send: Callable[[str], None], original: Optional[Entry]) -> None:
         """Replaces an object by a call that takes its URI."""
-        draft = self._draft(path, exclusive=False)
+        draft = self._draft(path, exclusive=False, original=original)
         try:
             send(draft.uri)
         except BaseException:

@@ -2,6 +2,8 @@
 
 CADASTRE_HTTP_MASTERS   the masters; /local and /bucket are writable mounts
 FSSPEC_S3_ENDPOINT_URL  the bucket's endpoint, with the credentials in AWS_*
+MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memory-again (as s3a) and /memory-alias (under another
+                        bucket name) all mount its prefix `root`
 """
 
 import os
@@ -39,7 +41,8 @@ def fs(options: dict[str, Any]) -> CadastreFileSystem:
 def new_place(fs: CadastreFileSystem, mount: str) -> Place:
     path = f"{mount}/{uuid.uuid4().hex}"
     fs.mkdir(path)
-    store, store_path = fsspec.core.url_to_fs(fs.info(path)["storeUri"], use_listings_cache=False)
+    store, store_path = fsspec.core.url_to_fs(fs.info(path)["storeUri"], use_listings_cache=False,
+                                              **fs.storage_options.get("store_options", {}).get("s3", {}))
     return Place(path, store, store_path)
 
 

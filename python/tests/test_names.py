@@ -1,7 +1,9 @@
 """Paths, attributes, listings, deletes and moves."""
 
 import errno
+import glob
 import pickle
+from contextlib import nullcontext
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -120,6 +122,51 @@ def test_rm_deletes_no_more_than_it_is_told(fs: CadastreFileSystem, local: Place
     assert list(files_in(fs, local)) == ["d/e/other", "d2/a", "keep"]
     fs.rm([local.path + "/d*", local.path + "/d/e"], recursive=True)
     assert fs.ls(local.path, detail=False) == [local.path + "/keep"]
+
+
+@pytest.mark.parametrize("remove", [
+    lambda fs, path: fs.rm(path), lambda fs, path: fs.rm(path, True, maxdepth=1), lambda fs, path: fs.mv(path, path[:-8] + "x")])
+def test_a_repeated_rm_or_mv_does_not_take_the_name_for_a_pattern(fs: CadastreFileSystem, local: Place, remove: Any) -> None:
+    fill(fs, local, "r[1].csv", "r1.csv")
+    remove(fs, local.path + "/r[1].csv")
+    with pytest.raises(FileNotFoundError):
+        remove(fs, local.path + "/r[1].csv")
+    assert set(files_in(fs, local)) - {"x"} == {"r1.csv"}
+
+
+@pytest.mark.parametrize("name", ["r[12]", "r*", "r?"])
+def test_rm_refuses_a_name_that_also_matches_other_files(fs: CadastreFileSystem, local: Place, name: str) -> None:
+    fill(fs, local, name, "r1")
+    with pytest.raises(ValueError, match="both a name and a pattern"):
+        fs.rm(within(local, name))
+    assert len(files_in(fs, local)) == 2
+    fs.rm(fs.find(local.path))
+    assert files_in(fs, local) == {}
+
+
+@pytest.mark.s3  # Debian's fsspec does not understand the escapes.
+def test_rm_takes_escaped_names_and_ranges(fs: CadastreFileSystem, bucket: Place) -> None:
+    fill(fs, bucket, "r[12]", "r*", "r1", "r3", "r4")
+    for pattern in (glob.escape("r[12]"), glob.escape("r*"), "r[3-4]"):
+        fs.rm(within(bucket, pattern))
+    assert list(files_in(fs, bucket)) == ["r1"]
+
+
+def test_cat_copy_and_get_take_an_existing_name_literally(fs: CadastreFileSystem, local: Place, tmp_path: Path) -> None:
+    fill(fs, local, "r[1]", "r1", "d[1]/a", "d1/a")
+    assert fs.cat(local.path + "/r[1]") == b"r[1]"
+    fs.get(local.path + "/r[1]", str(tmp_path / "got"))
+    assert (tmp_path / "got").read_text() == "r[1]"
+    fs.copy(local.path + "/r[1]", local.path + "/copy")
+    fs.copy(local.path + "/d[1]", local.path + "/d1", recursive=True)
+    assert {name: data for name, data in files_in(fs, local).items() if name != data} == {"copy": "r[1]", "d1/d[1]/a": "d[1]/a"}
+
+
+def test_rm_of_a_list_continues_after_a_missing_path(fs: CadastreFileSystem, place: Place) -> None:
+    fill(fs, place, "a", "keep", "z")
+    with pytest.raises(FileNotFoundError, match="missing") if "file" in place.store.protocol else nullcontext():
+        fs.rm(within(place, ["a", "missing", "none*", "z"]))
+    assert list(files_in(fs, place)) == ["keep"]
 
 
 @pytest.mark.parametrize("source, destination, more, moved", [

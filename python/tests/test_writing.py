@@ -1,6 +1,7 @@
 """Creating, replacing and copying files, beside other writers and readers."""
 
 import gc
+import gzip
 import os
 import subprocess
 import sys
@@ -8,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
@@ -56,6 +58,69 @@ def test_a_write_that_fails_changes_nothing(fs: CadastreFileSystem, place: Place
     fs.pipe_file(place.path + "/new", b"new", mode="create")
 
 
+@pytest.mark.parametrize("compression", [None, "gzip", "zip"])
+@pytest.mark.parametrize("mode, data", [("wb", b"half"), ("wt", "half")])
+def test_a_write_that_fails_inside_a_wrapper_changes_nothing(
+        fs: CadastreFileSystem, local: Place, mode: str, data: Any, compression: Any) -> None:
+    fill(fs, local, "old")
+    for opener, more in ((fs.open, {}), (fsspec.open, fs.storage_options)):
+        with pytest.raises(Failure), opener(f"cadastre://{local.path}/old", mode, compression=compression, **more) as file:
+            file.write(data)
+            raise Failure
+        del file
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def test_a_compressed_file_is_published_when_it_is_closed(fs: CadastreFileSystem, local: Place) -> None:
+    with fs.open(local.path + "/a.gz", "wt", compression="infer") as file:
+        file.write("text")
+    assert gzip.decompress(fs.cat_file(local.path + "/a.gz")) == b"text"
+
+
+def test_files_are_published_while_another_exception_is_handled(fs: CadastreFileSystem, local: Place) -> None:
+    log = fs.open(local.path + "/log", "wb")
+    try:
+        raise Failure
+    except Failure:
+        log.write(b"log")
+        log.close()
+        with fsspec.open(f"cadastre://{local.path}/report", "w", **fs.storage_options) as report:
+            report.write("report")
+    assert files_in(fs, local) == {"log": "log", "report": "report"}
+
+
+def test_a_file_that_is_never_closed_is_published_only_if_it_was_written(fs: CadastreFileSystem, place: Place) -> None:
+    fill(fs, place, "old")
+    fs.open(place.path + "/old", "wb")
+    fs.open(place.path + "/new", "wb").write(b"new")
+    assert files_in(fs, place) == {"old": "old", "new": "new"}
+
+
+@pytest.mark.engines
+def test_a_failed_write_of_pandas_keeps_the_old_file(fs: CadastreFileSystem, place: Place) -> None:
+    import pandas
+
+    fill(fs, place, "old")
+    failures: list[tuple[str, Any, dict[str, Any]]] = [
+        ("to_parquet", {}, {}), ("to_parquet", 1, {"compression": "x"}), ("to_parquet", 1, {"row_group_size": 0}),
+        ("to_parquet", "a", {"use_dictionary": False, "column_encoding": "DELTA_BINARY_PACKED"}),
+        ("to_csv", "ü", {"encoding": "ascii"}), ("to_pickle", lambda: 0, {})]
+    for method, value, more in failures:
+        write = getattr(pandas.DataFrame({"a": [value]}), method)
+        with pytest.raises(Exception):
+            write(f"cadastre://{place.path}/old", storage_options=fs.storage_options, **more)
+        gc.collect()
+        assert files_in(fs, place) == {"old": "old"}, (method, more)
+
+
+def test_a_writer_that_fails_leaves_the_file_of_another_program(fs: CadastreFileSystem, local: Place) -> None:
+    with pytest.raises(Failure), fs.open(local.path + "/a", "wb"):
+        Path(local.store_path, "theirs").write_text("theirs")
+        Path(local.store_path, "theirs").replace(Path(local.store_path, "a"))
+        raise Failure
+    assert files_in(fs, local) == {"a": "theirs"}
+
+
 @pytest.mark.parametrize("wrong", [
     {"encoding": "x"}, {"newline": "x"}, {"compression": "x"}, {"compression": "bz2", "encoding": "x"}])
 def test_a_wrong_argument_of_open_does_not_empty_the_file(fs: CadastreFileSystem, local: Place, wrong: dict[str, Any]) -> None:
@@ -72,6 +137,15 @@ def test_a_private_file_stays_private_when_it_is_replaced(fs: CadastreFileSystem
     fill(fs, local, "a")
     fs.pipe_file(local.path + "/a", b"secret")
     assert (fs.info(local.path + "/a")["mode"], stored.stat().st_mode & 0o777) == ("0600", 0o600)
+
+
+@pytest.mark.s3
+def test_a_private_object_stays_private_when_it_is_replaced(fs: CadastreFileSystem, bucket: Place) -> None:
+    fill(fs, bucket, "a", "b")
+    fs._namespace.change("attributes", path=bucket.path + "/a", mode="0600", owner="alice")
+    fs.pipe_file(bucket.path + "/a", b"secret")
+    fs.copy(bucket.path + "/b", bucket.path + "/a")
+    assert [fs.info(bucket.path + "/a")[field] for field in ("mode", "owner")] == ["0600", "alice"]
 
 
 @pytest.mark.s3

@@ -5,16 +5,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.client.MountOptions;
 import io.cadastre.server.testing.TestMaster;
-import io.cadastre.ufs.s3.S3Server;
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.MemoryS3;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,32 +23,53 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs python/tests against one master with a local mount and a bucket. */
+/** Runs python/tests against one master with a local mount and two buckets. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PythonTest {
-  private static final Path PROJECT = Path.of("../python").toAbsolutePath().normalize();
   private static final String DEBIAN_PYTHON = "/usr/bin/python3";
   private static final String ALL_MODULES = "fsspec.tests.abstract pip pytest s3fs setuptools";
 
   @TempDir static Path directory;
   private static S3StoreFixture bucket;
+  private static MemoryS3 memory;
   private static TestMaster master;
 
   @BeforeAll
   static void start() throws IOException {
     bucket = new S3StoreFixture(directory.resolve("secrets"));
     bucket.mkdirs("start");
-    master = TestMaster.in(directory.resolve("master")).withHttp().start();
+    master =
+        TestMaster.in(directory.resolve("master"))
+            .with("cadastre.master.http.hosts", hostsOfClientCases())
+            .withHttp()
+            .start();
     MountOptions writable = MountOptions.DEFAULT.withWritable(true);
     Path store = Files.createDirectory(directory.resolve("store"));
     master.client().mount("/local", "file://" + store, writable);
     master.client().mount("/bucket", bucket.uri(), writable.withProperties(bucket.options()));
+    memory = new MemoryS3(new MemoryBucket());
+    memory.bucket.write("root/start", new byte[0]);
+    MountOptions inMemory =
+        writable.withShared(true).withProperties(bucket.options(memory.endpoint()));
+    master.client().mount("/memory", "s3://memory/root", inMemory);
+    master.client().mount("/memory-again", "s3a://memory/root", inMemory);
+    master.client().mount("/memory-alias", "s3://alias/root", inMemory);
+  }
+
+  private static String hostsOfClientCases() throws IOException {
+    String cases = Files.readString(Path.of("../server/src/test/resources/client-cases.json"));
+    return Pattern.compile("\"host\": \"([^\"]+)\"")
+        .matcher(cases)
+        .results()
+        .map(host -> host.group(1))
+        .collect(Collectors.joining(","));
   }
 
   @AfterAll
   static void stop() {
     master.close();
     bucket.close();
+    memory.close();
   }
 
   @Test
@@ -61,12 +83,14 @@ class PythonTest {
   @Test
   void localFilesWorkWithTheFsspecOfDebian() throws Exception {
     assumeTrue(
-        has(DEBIAN_PYTHON, "fsspec pytest"),
+        PythonProcess.has(DEBIAN_PYTHON, "fsspec pytest"),
         "Missing tool: Debian's python3-fsspec or python3-pytest");
     pytest(
         DEBIAN_PYTHON,
         "-m",
         "not s3 and not engines",
+        "tests/test_links.py",
+        "tests/test_mounts.py",
         "tests/test_names.py",
         "tests/test_reading.py",
         "tests/test_writing.py");
@@ -81,58 +105,20 @@ class PythonTest {
     System.out.println(pytest(currentPython(), "-m", "engines", "-rP"));
   }
 
-  /** scripts/test-tools.sh looks for the same interpreter. */
   private static String currentPython() throws InterruptedException {
-    String python = Optional.ofNullable(System.getenv("CADASTRE_TEST_PYTHON")).orElse("python3");
-    assumeTrue(
-        has(python, ALL_MODULES),
-        "Missing tool: set CADASTRE_TEST_PYTHON to a Python that has these modules: "
-            + ALL_MODULES);
-    return python;
-  }
-
-  private static boolean has(String python, String modules) throws InterruptedException {
-    String check =
-        "import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1].split())))";
-    try {
-      return new ProcessBuilder(python, "-c", check, modules)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false;
-    }
+    return PythonProcess.interpreterWith(ALL_MODULES);
   }
 
   private static String pytest(String python, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(python, "-m", "pytest", "-q", "--tb=short"));
     command.add("--basetemp=" + directory.resolve("pytest"));
     command.addAll(List.of(arguments));
-    Path log = directory.resolve("pytest.log");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(PROJECT.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile());
-    Map<String, String> environment = builder.environment();
-    environment.keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("FSSPEC_"));
-    environment.put("CADASTRE_HTTP_MASTERS", "127.0.0.1:" + master.httpAddress().getPort());
-    environment.put("FSSPEC_S3_ENDPOINT_URL", bucket.server().endpoint().toString());
-    environment.put("AWS_ACCESS_KEY_ID", S3Server.KEY_ID);
-    environment.put("AWS_SECRET_ACCESS_KEY", S3Server.SECRET);
-    environment.put("AWS_DEFAULT_REGION", "us-east-1");
-    environment.put("AWS_EC2_METADATA_DISABLED", "true");
-    environment.put("JAVA", Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    environment.put("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1");
-    Process process = builder.start();
-    try {
-      int code = process.waitFor();
-      String output = Files.readString(log, StandardCharsets.UTF_8);
-      assertThat(code).as(output).isZero();
-      return output;
-    } finally {
-      process.destroyForcibly();
-    }
+    Map<String, String> endpoints =
+        Map.of(
+            "FSSPEC_S3_ENDPOINT_URL",
+            bucket.server().endpoint().toString(),
+            "MEMORY_S3_ENDPOINT",
+            memory.endpoint().toString());
+    return PythonProcess.run(command, master, endpoints, directory.resolve("pytest.log"));
   }
 }

@@ -1,0 +1,46 @@
+"""The mount table: where a path of the namespace is in its store."""
+
+from typing import Any
+
+from .paths import is_below
+from .stores import is_object, outside_mounts
+
+
+class Mounts:
+    """The mounts that the cluster has reported in one response."""
+
+    def __init__(self, mounts: list[dict[str, Any]]) -> None:
+        self._innermost_first = sorted(mounts, key=lambda mount: -len(mount["path"]))
+
+    def _resolve(self, path: str) -> tuple[dict[str, Any], str]:
+        """The mount, which is empty if there is none, and the rest of the path."""
+        for mount in self._innermost_first:
+            if path == mount["path"] or is_below(path, mount["path"]):
+                return mount, path.removeprefix(mount["path"].rstrip("/"))
+        return {}, path
+
+    def uri(self, path: str) -> str:
+        mount, rest = self._resolve(path)
+        if not mount:
+            raise outside_mounts(path)
+        return str(mount["storeUri"]).removesuffix("/") + rest
+
+    def is_in_bucket(self, path: str) -> bool:
+        return is_object(self._resolve(path)[0].get("storeUri", ""))
+
+    def has_mount_point(self, path: str) -> bool:
+        """Whether one is at or below this path."""
+        return any(path == mount["path"] or is_below(mount["path"], path) for mount in self._innermost_first)
+
+    def options(self, path: str) -> dict[str, str]:
+        return dict(self._resolve(path)[0].get("options", {}))
+
+    def place(self, path: str) -> str:
+        """A path-like name that is the same through every mount of a store, unless the store has an unknown second name."""
+        mount, rest = self._resolve(path)
+        if not mount:
+            return path
+        uri = mount["storeUri"]
+        # This client reaches all buckets through one endpoint, whatever endpoints the mounts name.
+        root = "s3:" + uri.partition("://")[2] if is_object(uri) else mount.get("storePlace", uri)
+        return "/".join(name for name in (root + rest).split("/") if name)

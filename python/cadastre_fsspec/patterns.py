@@ -1,0 +1,55 @@
+"""Decides whether a path with `*`, `?` or `[` is a name or a pattern."""
+
+import os
+import re
+from glob import has_magic
+from typing import Callable, Collection, Optional
+
+from fsspec import AbstractFileSystem
+
+from .paths import Paths, exact_destination, normalize
+
+_ONE_CHARACTER = re.compile(r"\[[^*?[\]!]]")  # Such as [1]. It does not match [*], which is how glob.escape writes a star.
+
+
+def is_pattern(fs: AbstractFileSystem, path: str) -> bool:
+    """A name that exists is taken literally."""
+    return has_magic(path) and not fs.exists(path)
+
+
+def is_name_with_wildcards(fs: AbstractFileSystem, path: str) -> bool:
+    return has_magic(path) and not is_pattern(fs, path)
+
+
+def is_pattern_to_remove(fs: AbstractFileSystem, path: str, also_removed: Collection[str] = ()) -> bool:
+    """For `rm` and `mv`. They make the name vanish, and a repeated call must not then match other files."""
+    if not has_magic(_ONE_CHARACTER.sub("", path)):
+        return False
+    if is_pattern(fs, path):
+        return True
+    try:
+        others = [match for match in fs.glob(path) if match != path and match not in also_removed]
+    except (ValueError, re.error):  # It is not a valid pattern.
+        return False
+    if others:
+        raise ValueError(f"{path} is both a name and a pattern that matches {others[0]}. Nothing was changed. "
+                         "For the name, use rm_file(path), rm(glob.escape(path)) or mv([path], [destination])")
+    return False
+
+
+def expand_to_remove(fs: AbstractFileSystem, paths: Paths) -> list[str]:
+    """Replaces each pattern with its matches. A pattern without matches stays, as a name that does not exist."""
+    named = dict.fromkeys(map(normalize, paths if isinstance(paths, list) else [paths]))
+    return [match for path in named for match in (is_pattern_to_remove(fs, path, named) and fs.glob(path) or [path])]
+
+
+def pair_literally(fs: AbstractFileSystem, source: Paths, destination: Paths, is_directory: Callable[[str], bool],
+                   recursive: bool, maxdepth: Optional[int]) -> tuple[Paths, Paths]:
+    """The arguments for fsspec's `copy` and `get`, which would choose the destinations of such a name as for a pattern."""
+    if not isinstance(source, (str, os.PathLike)) or not isinstance(destination, (str, os.PathLike)):
+        return source, destination
+    if not is_name_with_wildcards(fs, top := normalize(source)):
+        return source, destination
+    target = exact_destination(fs, source, destination, is_directory)
+    sources = [path for path in fs.expand_path(top, recursive, maxdepth) if recursive and maxdepth is None or not fs.isdir(path)]
+    return sources, [target + path.removeprefix(top) for path in sources]

@@ -1,0 +1,170 @@
+"""Moves and copies between mounts, which may show the same files."""
+
+import os
+import shutil
+import uuid
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any, Callable, Iterator
+
+import pytest
+
+from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.writing import Draft
+from conftest import Place, files_in, fill, new_place
+
+Mount = Callable[..., str]
+
+
+@pytest.fixture
+def mount(fs: CadastreFileSystem) -> Iterator[Mount]:
+    """Mounts a local directory, and returns the mount point."""
+    points: list[str] = []
+
+    def add(directory: Any, **options: str) -> str:
+        point = "/" + uuid.uuid4().hex
+        fs._namespace.change("mounts", path=point, storeUri=f"file://{directory}", writable=True, shared=True, options=options)
+        points.append(point)
+        return point
+
+    yield add
+    for point in points:
+        fs._namespace.change("mounts/remove", path=point)
+
+
+@pytest.fixture
+def memory_fs(options: dict[str, Any]) -> CadastreFileSystem:
+    return CadastreFileSystem(**options, store_options={"s3": {"endpoint_url": os.environ["MEMORY_S3_ENDPOINT"]}})
+
+
+@pytest.fixture
+def memory(memory_fs: CadastreFileSystem) -> Place:
+    return new_place(memory_fs, "/memory")
+
+
+def describe(place: Place, name: str, operation: str = "head_object") -> Any:
+    bucket, _, key = f"{place.store_path}/{name}".partition("/")
+    return place.store.call_s3(operation, Bucket=bucket, Key=key)
+
+
+@pytest.mark.parametrize("disguise", ["none", "link", "store name"])
+def test_a_file_is_not_moved_onto_itself(fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path, disguise: str) -> None:
+    fill(fs, local, "d/a")
+    (tmp_path / "link").symlink_to(local.store_path)
+    options = {"store.name": "other"} if disguise == "store name" else {}
+    again = mount(tmp_path / "link" if disguise == "link" else local.store_path, **options)
+    for source, destination in (("/d/a", "/d/a"), ("/d/a", "/d"), ("/d", ""), ("/d/*", "/d")):
+        with pytest.raises(shutil.SameFileError):
+            fs.mv(local.path + source, again + destination, recursive=True)
+    assert files_in(fs, local) == {"d/a": "d/a"}
+
+
+@pytest.mark.s3
+@pytest.mark.parametrize("again", ["/memory-again", "/memory-alias"])
+def test_an_object_is_not_moved_onto_itself(memory_fs: CadastreFileSystem, memory: Place, again: str) -> None:
+    fill(memory_fs, memory, "a")
+    with pytest.raises(shutil.SameFileError):
+        memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", again) + "/a")
+    assert files_in(memory_fs, memory) == {"a": "a"}
+
+
+@pytest.mark.s3
+def test_an_object_replaces_an_equal_one(memory_fs: CadastreFileSystem, memory: Place) -> None:
+    memory_fs.pipe({memory.path + "/a": b"same", memory.path + "/d/a": b"same"})
+    memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", "/memory-alias") + "/d/a")
+    assert files_in(memory_fs, memory) == {"d/a": "same"}
+
+
+def test_overlaps_are_refused_through_a_second_mount(fs: CadastreFileSystem, local: Place, mount: Mount) -> None:
+    names = ["a", "b", "d/d/x", "d/x"]
+    fill(fs, local, *names)
+    first, second = local.path, mount(local.store_path)
+    moves: list[Any] = [([first + "/a", first + "/b"], [second + "/b", second + "/a"]), (first + "/d/", second),
+                        ([first + "/a", first + "/b"], [first + "/c", second + "/c"]), (first + "/d", second + "/d/d/new")]
+    for source, destination in moves:
+        with pytest.raises((ValueError, OSError), match="Nothing was moved"):
+            fs.mv(source, destination, recursive=True)
+    with pytest.raises(shutil.SameFileError):
+        fs.copy(first + "/a", second + "/a")
+    assert files_in(fs, local) == {name: name for name in names}
+
+
+def test_a_source_that_changes_during_its_move_stays(
+        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(fs, place, "a")
+    publish = Draft.publish
+
+    def publish_and_change(draft: Draft) -> None:
+        publish(draft)
+        place.store.pipe_file(place.store_path + "/a", b"newer")
+        fill(fs, place)
+
+    monkeypatch.setattr(Draft, "publish", publish_and_change)
+    with pytest.raises(OSError, match="was not deleted"):
+        fs.mv(place.path + "/a", mount(tmp_path))
+    assert files_in(fs, place) == {"a": "newer"}
+
+
+@pytest.mark.parametrize("overwrite", [True, False])
+def test_modes_survive_a_move_and_the_move_back(
+        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, overwrite: bool) -> None:
+    modes = {"": "0750", "/a": "0600", "/e": "0700", "/e/b": "0440"}
+    fill(fs, place, "d/a", "d/e/b")
+    for name, mode in modes.items():
+        fs._namespace.change("attributes", path=f"{place.path}/d{name}", mode=mode)
+    other = mount(tmp_path)
+    for source, destination in ((place.path, other), (other, place.path)):
+        fs.mv(source + "/d", destination, recursive=True, overwrite=overwrite)
+        assert {name: fs.info(f"{destination}/d{name}")["mode"] for name in modes} == modes
+
+
+def test_a_directory_merges_into_a_mount_point(fs: CadastreFileSystem, mount: Mount, tmp_path: Path) -> None:
+    point = mount(tmp_path)
+    fs.pipe_file(point + "/d/a", b"a")
+    fs.mv(point + "/d/", point, recursive=True)
+    assert os.listdir(tmp_path) == ["a"]
+
+
+@pytest.mark.s3
+@pytest.mark.parametrize("method", ["CopyObject", "multipart copy", "upload"])
+def test_a_moved_object_keeps_its_properties(
+        memory_fs: CadastreFileSystem, memory: Place, method: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    properties = {"ContentType": "text/x-mine", "Metadata": {"k": "v"}, "StorageClass": "STANDARD_IA",
+                  "ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "mine", "ObjectLockLegalHoldStatus": "ON",
+                  "ObjectLockMode": "GOVERNANCE", "ObjectLockRetainUntilDate": datetime(2200, 1, 1, tzinfo=timezone.utc)}
+    memory_fs.pipe(memory.path + "/a", b"a", Tagging="team=a%20b", **properties)
+    memory_fs._namespace.change("attributes", path=memory.path + "/a", mode="0640", owner="alice", group="staff")
+    if method == "multipart copy":
+        monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+    moved = memory.path.replace("/memory", "/memory-alias") + "/b"
+    memory_fs.mv(memory.path + "/a", moved, overwrite=method != "upload")
+    head = describe(memory, "b")
+    assert {name: head.get(name) for name in properties} == properties
+    assert describe(memory, "b", "get_object_tagging")["TagSet"] == [{"Key": "team", "Value": "a b"}]
+    assert [memory_fs.info(moved)[field] for field in ("mode", "owner", "group")] == ["0640", "alice", "staff"]
+
+
+@pytest.mark.s3
+def test_a_copy_in_one_bucket_keeps_the_encryption_key(memory_fs: CadastreFileSystem, memory: Place) -> None:
+    memory_fs.pipe_file(memory.path + "/a", b"a", ServerSideEncryption="aws:kms", SSEKMSKeyId="mine")
+    memory_fs.copy(memory.path + "/a", memory.path + "/b")
+    assert describe(memory, "b").get("SSEKMSKeyId") == "mine"
+
+
+@pytest.mark.s3
+@pytest.mark.parametrize("algorithm", [{}, {"s3.encryption": "SSE-KMS"}])
+def test_new_objects_get_the_encryption_of_their_mount(memory_fs: CadastreFileSystem, memory: Place, algorithm: Any) -> None:
+    memory_fs.pipe_file(memory.path + "/a", b"a", ServerSideEncryption="aws:kms", SSEKMSKeyId="own")
+    encryption = algorithm | {"s3.encryption.key": "of-mount"}
+    memory_fs._namespace.change("mounts/update", path="/memory", options=encryption)
+    try:
+        memory_fs.touch(memory.path + "/empty")
+        memory_fs.copy(memory.path + "/a", memory.path + "/copy")
+        memory_fs.mv(memory.path.replace("/memory", "/memory-alias") + "/a", memory.path + "/moved")
+        with memory_fs.transaction:
+            memory_fs.pipe_file(memory.path + "/multipart", b"a")
+        memory_fs.pipe_file(memory.path + "/chosen", b"a", ServerSideEncryption="AES256")
+    finally:
+        memory_fs._namespace.change("mounts/update", path="/memory", removeOptions=list(encryption))
+    keys = [describe(memory, name).get("SSEKMSKeyId") for name in ("empty", "copy", "multipart", "chosen", "moved")]
+    assert keys == ["of-mount"] * 3 + [None, "own"]

@@ -1,0 +1,58 @@
+package io.cadastre.stores.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Random calls have the same results and effects through cadastre:// as on the bare store. */
+class DifferentialTest {
+  private static final String STORE = System.getProperty("cadastre.differential.store", "");
+  private static final long FIRST_SEED = Long.getLong("cadastre.differential.first", 1);
+  private static final int SEEDS = Integer.getInteger("cadastre.differential.seeds", 3);
+
+  /** Enough to meet the rarest documented difference. */
+  private static final int SEEDS_FOR_ALL_DIFFERENCES = 500;
+
+  static List<Setup> setups() {
+    return STORE.isEmpty() ? List.of(Setup.values()) : List.of(Setup.named(STORE));
+  }
+
+  @ParameterizedTest
+  @MethodSource("setups")
+  @Timeout(7200)
+  void cadastreAgreesWithTheBareStore(Setup setup, @TempDir Path directory) throws Exception {
+    try (Store store = setup.open(directory);
+        Testbed testbed = new Testbed(directory, store)) {
+      checkBareClientWorks(testbed);
+      Search search = new Search(setup, testbed);
+      for (int i = 0; i < SEEDS; i++) {
+        search.run(FIRST_SEED + i);
+      }
+
+      System.out.printf(
+          "FIGURE %s: %d seeds; documented differences: %s%n", setup, SEEDS, search.differences());
+      assertThat(search.failures()).withFailMessage(search::failures).isEmpty();
+      if (SEEDS >= SEEDS_FOR_ALL_DIFFERENCES) {
+        assertThat(search.differences().keySet())
+            .as("Remove a difference that no longer occurs, also from the manual")
+            .containsAll(Difference.on(store.kind()).map(Difference::title).toList())
+            .contains(MovedDirectories.TITLE);
+      }
+    }
+  }
+
+  /** Both sides use the store's client, so with wrong settings they would agree by failing. */
+  private static void checkBareClientWorks(Testbed testbed) throws IOException {
+    Client bare = testbed.bare(testbed.store().create(new Tree(new TreeMap<>())));
+    new Call.Create("a", "text", false, true).run(bare);
+    new Call.FileContextRename("a", "b", true).run(bare);
+    assertThat(new Call.Open("b").run(bare)).isEqualTo("\"text\"");
+  }
+}

@@ -1,0 +1,73 @@
+package io.cadastre.stores.differential;
+
+import io.cadastre.server.testing.Trees;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.hadoop.fs.RawLocalFileSystem;
+import org.apache.hadoop.fs.local.RawLocalFs;
+
+/** A local directory. Its bare client is the raw one, which writes no checksum files. */
+record LocalStore(Path directory) implements Store {
+  private static final String MODE = "unix:mode";
+
+  @Override
+  public Kind kind() {
+    return Kind.LOCAL;
+  }
+
+  @Override
+  public Map<String, String> clientSettings() {
+    return Map.of(
+        "fs.file.impl",
+        RawLocalFileSystem.class.getName(),
+        "fs.AbstractFileSystem.file.impl",
+        RawLocalFs.class.getName());
+  }
+
+  @Override
+  public Map<String, String> mountOptions() {
+    return Map.of();
+  }
+
+  @Override
+  public URI create(Tree tree) throws IOException {
+    Path root = Files.createTempDirectory(directory, "root-");
+    for (Map.Entry<String, Tree.Entry> entry : tree.entries().entrySet()) {
+      Path path = root.resolve(entry.getKey());
+      if (entry.getKey().endsWith("/")) {
+        Files.createDirectory(path);
+      } else {
+        Files.writeString(path, entry.getValue().content());
+      }
+      Files.setAttribute(path, MODE, entry.getValue().mode());
+    }
+    return URI.create("file://" + root);
+  }
+
+  @Override
+  public Tree read(URI root) throws IOException {
+    Path top = Path.of(root);
+    SortedMap<String, Tree.Entry> entries = new TreeMap<>();
+    try (Stream<Path> paths = Files.walk(top)) {
+      for (Path path : paths.skip(1).toList()) {
+        boolean isDirectory = Files.isDirectory(path);
+        int mode = (int) Files.getAttribute(path, MODE) & 0777;
+        entries.put(
+            top.relativize(path) + (isDirectory ? "/" : ""),
+            new Tree.Entry(isDirectory ? "" : Files.readString(path), mode, false));
+      }
+    }
+    return new Tree(entries);
+  }
+
+  @Override
+  public void delete(URI root) throws IOException {
+    Trees.delete(Path.of(root));
+  }
+}

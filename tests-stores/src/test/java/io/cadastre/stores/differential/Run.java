@@ -1,0 +1,109 @@
+package io.cadastre.stores.differential;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs calls on two copies of one tree: the bare copy directly, and the other through a mount. */
+final class Run implements AutoCloseable {
+  private static final int CALLS_PER_SEED = 30;
+
+  private final Testbed testbed;
+  private final Store store;
+  private final URI mountedRoot;
+  private final Client cadastre;
+  private final Tree initial;
+  private final MovedDirectories moved;
+  private final List<Call> calls = new ArrayList<>();
+  private final List<String> differences = new ArrayList<>();
+  private URI bareRoot;
+  private Tree tree;
+
+  Run(Testbed testbed, Tree contents) throws IOException {
+    this.testbed = testbed;
+    store = testbed.store();
+    bareRoot = store.create(contents);
+    mountedRoot = store.create(contents);
+    cadastre = testbed.mount(mountedRoot);
+    initial = store.read(mountedRoot);
+    moved = new MovedDirectories(initial);
+    tree = initial;
+  }
+
+  /**
+   * Runs random calls, and then lists and deletes everything. The deletes reveal wrong
+   * fingerprints, which no listing shows. Stops at the first failure.
+   */
+  Optional<Failure> explore(Generator generator) throws IOException {
+    while (calls.size() < CALLS_PER_SEED) {
+      Optional<Failure> failure = check(generator.next(tree));
+      if (failure.isPresent()) {
+        return failure;
+      }
+    }
+    List<Call> last = new ArrayList<>();
+    last.add(new Call.ListFiles("", true));
+    last.add(new Call.GetContentSummary(""));
+    last.add(new Call.ListStatus(""));
+    tree.directories().forEach(directory -> last.add(new Call.ListStatus(directory)));
+    tree.paths().stream()
+        .filter(path -> Tree.parent(path).isEmpty())
+        .forEach(path -> last.add(new Call.Delete(path, true)));
+    return replay(last);
+  }
+
+  /** Runs these calls. Stops at the first failure. */
+  Optional<Failure> replay(List<Call> sequence) throws IOException {
+    for (Call call : sequence) {
+      Optional<Failure> failure = check(call);
+      if (failure.isPresent()) {
+        return failure;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The titles of the documented differences, one for each call that had one. */
+  List<String> differences() {
+    return differences;
+  }
+
+  private Optional<Failure> check(Call call) throws IOException {
+    calls.add(call);
+    store.beforeCall(call);
+    Step.Outcome bare = outcome(call, testbed.bare(bareRoot), bareRoot);
+    Step step = new Step(store.kind(), tree, call, bare, outcome(call, cadastre, mountedRoot));
+    List<Call.ListStatus> workaround = step.isAcceptable() ? List.of() : moved.workaround(step);
+    if (!workaround.isEmpty()) {
+      differences.add(MovedDirectories.TITLE);
+      workaround.forEach(listing -> Result.of(listing, cadastre));
+      step = new Step(store.kind(), tree, call, bare, outcome(call, cadastre, mountedRoot));
+    }
+    if (!step.isAcceptable()) {
+      return Optional.of(new Failure(initial, List.copyOf(calls), step));
+    }
+    if (!step.agrees()) {
+      differences.add(Difference.of(step).orElseThrow().title());
+    }
+    moved.update(step);
+    tree = step.cadastre().tree();
+    if (!step.treesAgree()) {
+      store.delete(bareRoot);
+      bareRoot = store.create(tree);
+    }
+    return Optional.empty();
+  }
+
+  private Step.Outcome outcome(Call call, Client client, URI root) throws IOException {
+    return new Step.Outcome(Result.of(call, client), store.read(root));
+  }
+
+  @Override
+  public void close() throws IOException {
+    testbed.unmount(cadastre);
+    store.delete(bareRoot);
+    store.delete(mountedRoot);
+  }
+}

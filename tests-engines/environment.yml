@@ -1,9 +1,10 @@
-# The Python engines of scripts/test --engines:
+# The Python engines and the MinIO server of scripts/test --engines:
 #   micromamba create -y -p tests-engines/target/python -f tests-engines/environment.yml
 channels:
   - conda-forge
 dependencies:
   - python=3.12
+  - minio-server
   - pandas
   - pyarrow
   - python-duckdb

@@ -14,7 +14,14 @@ import fsspec
 from fsspec.implementations.webhdfs import WebHDFS
 from cadastre_fsspec import CadastreFileSystem
 
-S3_OPTIONS = {"endpoint_url": os.environ.get("AWS_ENDPOINT_URL"), "use_listings_cache": False}
+
+def s3_options(store_url: str) -> dict[str, object]:
+    """The options of s3fs for the bucket of this URL. scripts/test-engines describes TEST_BUCKETS."""
+    for bucket, endpoint, *encryption in map(str.split, os.environ["TEST_BUCKETS"].splitlines()):
+        if store_url.startswith(f"s3a://{bucket}/"):
+            return {"endpoint_url": endpoint, "use_listings_cache": False,
+                    "s3_additional_kwargs": {"ServerSideEncryption": encryption[0]} if encryption else {}}
+    return {}
 
 
 class Hdfs(WebHDFS):
@@ -38,11 +45,12 @@ def send(*fields):
 class Directory:
     """A directory by one of its names, in the forms that the engines take."""
 
-    def __init__(self, url, masters):
+    def __init__(self, url: str, store_url: str, masters: str) -> None:
         self.url = url.replace("s3a://", "s3://").removeprefix("file://")
         scheme = self.url.partition("://")[0]
-        cadastre_options = {"masters": masters, "store_options": {"s3": S3_OPTIONS}}
-        self.options = {"cadastre": cadastre_options, "s3": S3_OPTIONS, "hdfs": {}}.get(scheme)
+        s3 = s3_options(store_url)
+        cadastre_options = {"masters": masters, "store_options": {"s3": s3}}
+        self.options = {"cadastre": cadastre_options, "s3": s3, "hdfs": {}}.get(scheme)
         self.fs, self.path = fsspec.core.url_to_fs(self.url, **(self.options or {}))
 
     def files(self):
@@ -54,8 +62,8 @@ class Place(Directory):
     """Where a job works. `store` is the same directory without Cadastre."""
 
     def __init__(self, url, store_url, masters):
-        super().__init__(url, masters)
-        self.store = Directory(store_url, masters)
+        super().__init__(url, store_url, masters)
+        self.store = Directory(store_url, store_url, masters)
         self.fs.makedirs(self.path, exist_ok=True)
 
     def kill_leader(self):

@@ -15,6 +15,12 @@ import org.apache.hadoop.fs.Path;
 
 /** Reads and changes the stores without Cadastre, as another program would. */
 final class BareStores {
+  /** s3a uploads a larger file in parts. S3 allows no smaller part. */
+  static final int PART_BYTES = 5 << 20;
+
+  /** Differs from the bucket's default key, so that a rename can lose it. */
+  private static final String KMS_KEY = "arn:aws:kms:us-east-1:111122223333:key/engines";
+
   private static final Configuration CONFIGURATION = new Configuration();
 
   static {
@@ -38,8 +44,30 @@ final class BareStores {
       settings.put("fs.s3a.path.style.access", "true");
       settings.put("fs.s3a.access.key", System.getenv("AWS_ACCESS_KEY_ID"));
       settings.put("fs.s3a.secret.key", System.getenv("AWS_SECRET_ACCESS_KEY"));
+      settings.put("fs.s3a.multipart.size", String.valueOf(PART_BYTES));
+    }
+    // scripts/test-engines describes the variable.
+    for (String line : System.getenv("TEST_BUCKETS").lines().toList()) {
+      String[] fields = line.split(" ");
+      String prefix = "fs.s3a.bucket." + fields[0];
+      settings.put(prefix + ".endpoint", fields[1]);
+      if (fields.length > 2) {
+        settings.put(prefix + ".encryption.algorithm", "SSE-KMS");
+        settings.put(prefix + ".encryption.key", KMS_KEY);
+      }
     }
     return settings;
+  }
+
+  static long size(String url) throws IOException {
+    return fileSystem(url).getFileStatus(new Path(url)).getLen();
+  }
+
+  /** The KMS key of a file, or "none". */
+  static String kmsKey(String url) throws IOException {
+    String attribute = "header.x-amz-server-side-encryption-aws-kms-key-id";
+    byte[] key = url.startsWith("s3a:") ? fileSystem(url).getXAttr(new Path(url), attribute) : null;
+    return key == null ? "none" : new String(key, StandardCharsets.UTF_8);
   }
 
   static void write(String url, String text) throws IOException {

@@ -117,7 +117,7 @@ final class Matrix {
 
   private void printRow(String engine, List<?> cells) {
     StringBuilder line = new StringBuilder("  %-10s".formatted(engine));
-    cells.forEach(cell -> line.append("%-10s".formatted(cell)));
+    cells.forEach(cell -> line.append("%-11s".formatted(cell)));
     out.println(line.toString().stripTrailing());
   }
 }

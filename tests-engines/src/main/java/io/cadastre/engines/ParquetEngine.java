@@ -1,7 +1,11 @@
 package io.cadastre.engines;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
 /** Spark on directories of Parquet files, with its default committer. */
@@ -16,7 +20,8 @@ final class ParquetEngine extends SparkEngine {
         new Job("the manual's example", this::example),
         new Job("dynamic overwrite of partitions with odd names", this::dynamicOverwrite),
         new Job("overwrite after an append in the store", this::overwriteAfterOutsideAppend),
-        new Job("leader kill during an append", this::leaderKill));
+        new Job("leader kill during an append", this::leaderKill),
+        new Job("leader kill during an overwrite with a multipart file", this::multipartOverwrite));
   }
 
   private List<String> example(Place place) {
@@ -58,6 +63,62 @@ final class ParquetEngine extends SparkEngine {
     rows(spark, 0, 4).write().parquet(place.url());
     rowsThatKill(spark, 4, 8, place).write().mode("append").parquet(place.url());
     return read(spark, place, BareStores.names(place.storeUrl()).size() + " entries");
+  }
+
+  /**
+   * The committer renames each task's directory and then its files, and each copy may get a new
+   * ETag. It moves the first task's partitions whole, and the files of later tasks one by one, so
+   * the large file is in each position once. Two tasks run at a time, so one has committed when the
+   * third kills the leader.
+   */
+  private List<String> multipartOverwrite(Place place) throws IOException {
+    SparkSession spark = session(place.url());
+    // Otherwise Spark merges the sides of a union into one task.
+    spark.conf().set("spark.sql.unionOutputPartitioning", "false");
+    List<String> results = new ArrayList<>();
+    results.addAll(overwrite(rows(spark, 0, 4).union(rows(spark, 4, 8)), 0, place));
+    Dataset<Row> twoTasks = rows(spark, 10, 14).union(rows(spark, 14, 18));
+    results.addAll(overwrite(twoTasks.union(rowsThatKill(spark, 18, 22, place)), 14, place));
+    return results;
+  }
+
+  /** Writes the rows, of which one is larger than a part, and describes the table and its files. */
+  private static List<String> overwrite(Dataset<Row> rows, long largeId, Place place)
+      throws IOException {
+    String payload =
+        "repeat('ab', if(id = %d, %d, 1)) AS payload".formatted(largeId, BareStores.PART_BYTES);
+    rows.selectExpr("id", "day", payload)
+        .write()
+        .mode("overwrite")
+        .option("compression", "none")
+        .partitionBy("day")
+        .parquet(place.url());
+    List<String> results = layout(place.storeUrl());
+    if (!Stream.of("multipart", "part-00001").allMatch(results.toString()::contains)) {
+      throw new IllegalStateException("Expected a multipart file and several tasks: " + results);
+    }
+    for (String url : List.of(place.url(), place.storeUrl())) {
+      results.add(
+          text(rows.sparkSession().read().parquet(url).selectExpr("id", "day", "md5(payload)")));
+    }
+    return results;
+  }
+
+  /** Every entry below a directory of the store, without the job's UUID in the names. */
+  private static List<String> layout(String url) throws IOException {
+    List<String> entries = new ArrayList<>();
+    for (String name : BareStores.names(url)) {
+      String child = url + "/" + name;
+      if (name.endsWith("/")) {
+        entries.add(name + layout(child));
+      } else {
+        String size = BareStores.size(child) > BareStores.PART_BYTES ? "multipart" : "small";
+        entries.add(
+            String.join(
+                " ", name.replaceAll("-[-0-9a-f]{36}\\.", "."), size, BareStores.kmsKey(child)));
+      }
+    }
+    return entries;
   }
 
   private static List<String> read(SparkSession spark, Place place, String layout) {

@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.ufs.s3.DemandingBucket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,11 +12,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * A bucket behind s3proxy and a directory of a minicluster, each with the same small tree, as a
- * process of its own, for checks and measurements. Prints, for each, `STORE uri URI` and `STORE
- * option NAME=VALUE`, for HDFS `hdfs webhdfs-port PORT`, once for both `entry PATH` of all that is
- * in them, and `ready`; then it serves until its standard input is closed. Each line of that input
- * is one of the {@link BucketCommands}; the reply is printed as `reply TEXT`.
+ * Serves stores, each with the same small tree, to checks and measurements until its standard input
+ * closes.
+ *
+ * <p>It prints `STORE uri URI` and `STORE option NAME=VALUE` for each store, `hdfs webhdfs-port
+ * PORT` for HDFS, `entry PATH` for each entry of the tree, and `ready`. Each input line is one of
+ * the {@link BucketCommands}; the reply is printed as `reply TEXT`.
  */
 final class StoresMain {
   private static final List<String> NAMES =
@@ -24,16 +26,22 @@ final class StoresMain {
   private StoresMain() {}
 
   /**
-   * @param arguments a directory of its own, then the stores, `s3` or `hdfs`; without any, both
+   * @param arguments a scratch directory, then the names of the stores; by default `s3` and `hdfs`
    */
   public static void main(String[] arguments) throws IOException {
     Path directory = Path.of(arguments[0]);
     Map<String, Supplier<ReadableStore>> known = new TreeMap<>();
     known.put("s3", () -> new S3StoreFixture(directory.resolve("secrets")));
     known.put("hdfs", () -> new HdfsStoreFixture(directory.resolve("hdfs")));
-    if (arguments.length > 1) {
-      known.keySet().retainAll(List.of(arguments).subList(1, arguments.length));
-    }
+    known.put(
+        "demanding",
+        () -> new DemandingStoreFixture(directory.resolve("demanding"), DemandingBucket.AWS));
+    known.put(
+        "limited",
+        () -> new DemandingStoreFixture(directory.resolve("limited"), DemandingBucket.LIMITED));
+    known.put("minio", () -> MinioStoreFixture.start(directory.resolve("minio")));
+    List<String> wanted = List.of(arguments).subList(1, arguments.length);
+    known.keySet().retainAll(wanted.isEmpty() ? List.of("s3", "hdfs") : wanted);
     Map<String, ReadableStore> stores = new TreeMap<>();
     try {
       known.forEach((name, store) -> stores.put(name, store.get()));

@@ -92,6 +92,9 @@
     <!-- Only the checks that can fail the build. The profile `warnings` runs the others, too. -->
     <errorprone.checks>-XepDisableAllWarnings</errorprone.checks>
 
+    <!-- If true, only a newer .proto file regenerates the code, which recompiles every module. A new version of protoc does not. -->
+    <protobuf.incremental>false</protobuf.incremental>
+
     <!-- Each test JVM loads and compiles the libraries again. Only modules whose tests mostly wait set more than one. -->
     <surefire.forks>1</surefire.forks>
     <!-- The slower of the two compilers costs a test more than its code gains. -->
@@ -188,6 +191,7 @@
             <pluginId>grpc-java</pluginId>
             <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
             <pluginParameter>@generated=omit</pluginParameter>
+            <checkStaleness>${protobuf.incremental}</checkStaleness>
           </configuration>
         </plugin>
         <plugin>

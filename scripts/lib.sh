@@ -45,6 +45,17 @@ maven() {
   (cd "$ROOT" && "${lock[@]}" mvn "$@")
 }
 
+# With the test JVMs of each module (surefire.forks), this keeps two processors busy.
+CONCURRENT_MODULES=3
+
+remove_test_reports() { rm -rf "$ROOT"/{.,ufs}/*/target/surefire-reports; }
+
+# Prints the slowest test classes and the skipped tests.
+summarize_test_reports() {
+  java -XX:TieredStopAtLevel=1 "$ROOT/bench/src/main/java/io/cadastre/bench/report/TestReport.java" "$ROOT" \
+    || echo "The test reports could not be read; the skipped tests are in Maven's output above."
+}
+
 build_bench() {
   check_tools
   is_outdated "$BENCH_JAR" || return 0

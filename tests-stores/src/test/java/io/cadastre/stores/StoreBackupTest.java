@@ -7,7 +7,6 @@ import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.sync.StoreFixture;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.IOException;
@@ -108,7 +107,7 @@ class StoreBackupTest {
             .start()) {
       List<String> configured = List.of("--conf", master.writeConfiguration(conf).toString());
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(() -> run(configured, "journal", "backups", uri).out().contains(" CONFIRMED"));
       long index = master.client().createDirectory("/archived").served().stateIndex();
       String folder = uri + "/" + NodeIdentity.read(directory.resolve("master/data")).groupId();
@@ -120,7 +119,7 @@ class StoreBackupTest {
         "--dir=" + directory.resolve("copy/data"),
         "--yes"
       };
-      await().atMost(MasterCluster.PATIENCE).until(() -> run(configured, restore).exit() == 0);
+      await().atMost(TestMaster.PATIENCE).until(() -> run(configured, restore).exit() == 0);
     }
     try (TestMaster copy = TestMaster.in(directory.resolve("copy")).start()) {
       assertThat(copy.client().exists("/archived").value()).isTrue();

@@ -91,6 +91,12 @@ public final class TestReport {
         .replaceFirst("^.*(?=Assumption failed: )", "");
   }
 
+  private static Stream<String> countByClass(SortedSet<String> tests) {
+    Map<String, Integer> counts = new TreeMap<>();
+    tests.forEach(test -> counts.merge(test.substring(0, test.indexOf('.')), 1, Integer::sum));
+    return counts.entrySet().stream().map(count -> count.getKey() + " (" + count.getValue() + ")");
+  }
+
   private String text() {
     StringBuilder text = new StringBuilder("\n== Slowest test classes\n");
     classes.stream()
@@ -104,7 +110,9 @@ public final class TestReport {
     skippedByReason.forEach(
         (reason, tests) -> {
           text.append("  ").append(reason).append('\n');
-          tests.forEach(test -> text.append("      ").append(test).append('\n'));
+          // A quick run skips too many tests to name each one.
+          Stream<String> lines = reason.startsWith("Slow: ") ? countByClass(tests) : tests.stream();
+          lines.forEach(line -> text.append("      ").append(line).append('\n'));
         });
     return text.toString();
   }

@@ -23,6 +23,8 @@ class TestReportTest {
             .resolve("TEST-b.Slow.xml"),
         """
         <testsuite name="b.Slow" time="1,200.5">
+          <testcase name="a" classname="b.Slow"><skipped message="Slow: starts HDFS"/></testcase>
+          <testcase name="b" classname="b.Slow"><skipped message="Slow: starts HDFS"/></testcase>
           <testcase name="browses" classname="b.Slow">
             <skipped>org.opentest4j.TestAbortedException: Assumption failed: chromium is not installed
               at b.Slow.browses</skipped>
@@ -40,6 +42,8 @@ class TestReportTest {
             == Skipped tests
               Assumption failed: chromium is not installed
                   Slow.browses
+              Slow: starts HDFS
+                  Slow (2)
               System property [x] does not exist
                   Quick.off
             """);

@@ -7,6 +7,7 @@ import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Slow;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Real members of one cluster in this process, on loopback ports. */
+@Slow("starts a Raft group")
 final class TestCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -12,7 +12,6 @@ import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ArchivedEntry;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UnderFileSystems;
@@ -109,7 +108,7 @@ class LogArchiverTest {
         LogArchiver second = archiver(repositories, group, master)) {
       master.client().createDirectory("/first");
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
       first.runOnce(master.leadership());
       long hole = archive.newest().orElseThrow().last() + 1;
@@ -118,7 +117,7 @@ class LogArchiverTest {
           (request, path) -> {
             if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
               await()
-                  .atMost(MasterCluster.PATIENCE)
+                  .atMost(TestMaster.PATIENCE)
                   .until(() -> archive.newest().orElseThrow().first() > hole);
               throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
             }
@@ -157,11 +156,11 @@ class LogArchiverTest {
       assertThat(archiver.isFarBehind()).isFalse();
 
       grow(master, 3);
-      await().atMost(MasterCluster.PATIENCE).until(archiver::isFarBehind);
+      await().atMost(TestMaster.PATIENCE).until(archiver::isFarBehind);
 
       // The backlog starts a round long before the interval has passed.
       archiver.runOnce(master.leadership());
-      await().atMost(MasterCluster.PATIENCE).until(() -> !archiver.isFarBehind());
+      await().atMost(TestMaster.PATIENCE).until(() -> !archiver.isFarBehind());
       assertThat(archiver.gaps()).isZero();
     }
   }

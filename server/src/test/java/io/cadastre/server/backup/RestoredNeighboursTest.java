@@ -9,7 +9,6 @@ import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsException;
 import java.io.IOException;
@@ -44,7 +43,7 @@ class RestoredNeighboursTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(MasterCluster.PATIENCE).until(condition);
+    Awaitility.await().atMost(TestMaster.PATIENCE).until(condition);
   }
 
   private Said run(TestMaster master, String command) {

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -141,7 +140,7 @@ class BadMembersTest extends RunningMaster {
             PlantedBug.NONE);
     try {
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .untilAsserted(
               () ->
                   shell

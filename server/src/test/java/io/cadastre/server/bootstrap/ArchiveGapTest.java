@@ -12,7 +12,6 @@ import io.cadastre.journal.backup.RecoveryWindow;
 import io.cadastre.journal.backup.Repository;
 import io.cadastre.journal.backup.RestorePlan;
 import io.cadastre.journal.backup.RestorePoint;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,7 @@ class ArchiveGapTest {
             .start()) {
       MetadataClient client = master.client();
       client.createDirectory("/d");
-      await().atMost(MasterCluster.PATIENCE).until(() -> !RecoveryWindow.of(repository).isEmpty());
+      await().atMost(TestMaster.PATIENCE).until(() -> !RecoveryWindow.of(repository).isEmpty());
 
       Path away = Files.move(place, directory.resolve("away"));
       byte[] large = new byte[30_000];
@@ -54,7 +53,7 @@ class ArchiveGapTest {
 
       long last = client.createDirectory("/e").served().stateIndex();
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(
               () ->
                   RecoveryWindow.of(repository).stream()

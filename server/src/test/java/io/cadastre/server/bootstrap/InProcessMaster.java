@@ -9,6 +9,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.metrics.MetricName;
+import io.cadastre.core.testing.Slow;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.PendingEntry;
 import io.cadastre.journal.raft.FatalHandler;
@@ -32,6 +33,7 @@ import java.util.function.Function;
 import org.apache.ratis.server.raftlog.segmented.LogAlarm;
 
 /** A whole master in this process, and what a test does to it from inside. Thread-safe. */
+@Slow("starts several masters")
 public final class InProcessMaster {
   static {
     LogAlarm.set();

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.call.AuditLog;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -55,7 +54,7 @@ class JournalHistoryTest {
             .start();
     shell = new Shell(directory, master.address());
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .until(() -> shell.run("journal", "backups", repository).out().contains(" CONFIRMED"));
   }
 
@@ -87,7 +86,7 @@ class JournalHistoryTest {
   private Said history(String... arguments) {
     long index = master.stateIndex();
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .until(() -> number(run("/", "--json").out(), "\"archiveIndex\":(\\d+)") >= index);
     return run(arguments);
   }
@@ -123,7 +122,7 @@ class JournalHistoryTest {
 
   private void awaitAudit(String pattern) {
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .untilAsserted(() -> assertThat(audit.toString()).containsPattern("(?m)" + pattern + "$"));
   }
 

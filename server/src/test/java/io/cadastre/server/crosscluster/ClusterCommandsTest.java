@@ -10,7 +10,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
 import java.nio.file.Path;
@@ -77,7 +76,7 @@ class ClusterCommandsTest {
     run(paris, "join", "--as", "paris", london.address()).succeeds();
     for (TestMaster master : List.of(london, paris)) {
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(() -> run(master, "list").out().contains("CONNECTED"));
     }
   }
@@ -196,7 +195,7 @@ class ClusterCommandsTest {
     for (TestMaster master : List.of(london, paris)) {
       // These metrics exist while a master follows another cluster.
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(() -> !master.http("/metrics").contains("{cluster="));
     }
     assertThat(size(paris, "from-london")).isEqualTo(ABSENT);
@@ -211,7 +210,7 @@ class ClusterCommandsTest {
 
     join();
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .until(() -> size(paris, "from-london") == 1 && size(london, "from-paris") == 1);
   }
 

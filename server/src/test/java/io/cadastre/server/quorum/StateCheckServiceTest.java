@@ -12,7 +12,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -103,12 +102,12 @@ class StateCheckServiceTest {
       master.raft().engine().onStateCheck(checks::hash);
       CheckStateResult first =
           await()
-              .atMost(MasterCluster.PATIENCE)
+              .atMost(TestMaster.PATIENCE)
               .ignoreExceptions()
               .until(() -> checks.check(2_000), CheckStateResult::getRunning);
       assertThat(first.getVerdict()).isEqualTo("INCOMPLETE");
       await()
-          .atMost(MasterCluster.PATIENCE)
+          .atMost(TestMaster.PATIENCE)
           .until(() -> checks.result(first.getIndex()).getState().equals("READY"));
 
       assertThat(checks.follow(first.getIndex(), Integer.MAX_VALUE, 1).getRunning())

@@ -18,7 +18,6 @@ import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.ShownCertificate;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Shell;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -70,7 +69,7 @@ class OpensslFormsTest {
     return MetadataClient.builder()
         .masters(address)
         .tls(tls)
-        .callTimeout(MasterCluster.PATIENCE)
+        .callTimeout(TestMaster.PATIENCE)
         .build();
   }
 
@@ -88,7 +87,7 @@ class OpensslFormsTest {
     assertThat(get(target, tls, "/v1/report").statusCode()).isEqualTo(200);
     int raftPort = ClusterMembers.parse(target.place()).all().get(0).raftPort();
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> ShownCertificate.isLetIn("127.0.0.1", raftPort, new ReloadingTls(tls)));
   }
@@ -197,7 +196,7 @@ class OpensslFormsTest {
     Files.write(masterFiles.certificate().orElseThrow(), OpensslFiles.bytes("P-521.crt"));
     Files.write(masterFiles.key().orElseThrow(), OpensslFiles.bytes("P-521.key"));
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(get(master, user, "/health").body())
@@ -247,7 +246,7 @@ class OpensslFormsTest {
             .build();
     // The connection may be closed before the client has read the alert.
     await()
-        .atMost(MasterCluster.PATIENCE)
+        .atMost(TestMaster.PATIENCE)
         .untilAsserted(() -> assertThat(troubleOf(expired)).contains(AddressTrouble.OWN_EXPIRED));
   }
 

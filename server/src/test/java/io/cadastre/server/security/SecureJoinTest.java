@@ -13,7 +13,6 @@ import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +96,7 @@ class SecureJoinTest {
         assertThat(second.health().state()).as("nobody has asked for it").isEqualTo("fetching 0 %");
 
         await()
-            .atMost(MasterCluster.PATIENCE)
+            .atMost(TestMaster.PATIENCE)
             .untilAsserted(
                 () ->
                     assertThat(second.health().warnings())

@@ -16,7 +16,6 @@ import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
@@ -71,8 +70,8 @@ class UnauthenticatedCallerTest {
     return MetadataClient.builder()
         .masters(master.address())
         .tls(tls)
-        .probeTimeout(MasterCluster.PATIENCE)
-        .callTimeout(MasterCluster.PATIENCE);
+        .probeTimeout(TestMaster.PATIENCE)
+        .callTimeout(TestMaster.PATIENCE);
   }
 
   private NodeInfo nodeInfo(MetadataClientBuilder builder) {

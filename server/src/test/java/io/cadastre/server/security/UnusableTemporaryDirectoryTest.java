@@ -7,7 +7,6 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.ServerMain;
-import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -40,7 +39,7 @@ class UnusableTemporaryDirectoryTest {
             MetadataClient.builder()
                 .masters(master.address())
                 .tls(tls)
-                .callTimeout(MasterCluster.PATIENCE)
+                .callTimeout(TestMaster.PATIENCE)
                 .build()) {
       boolean serves = out.lines().anyMatch(line -> line.startsWith("m1 serves"));
       assertThat(serves).as(Files.readString(errors)).isTrue();

@@ -39,8 +39,7 @@ import java.util.stream.IntStream;
 public final class MasterCluster implements AutoCloseable {
   public static final int SIZE = 3;
 
-  /** A busy machine may elect nobody for a minute, if election timeouts are short. */
-  public static final Duration PATIENCE = Duration.ofMinutes(3);
+  public static final Duration PATIENCE = TestMaster.PATIENCE;
 
   private static final String SUPERUSER = "admin";
 

@@ -28,6 +28,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class TestMaster implements AutoCloseable {
   static {
     LogAlarm.set();
   }
+
+  /** A busy machine may elect nobody for a minute, if election timeouts are short. */
+  public static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final Path directory;
   private final UnderFileSystems stores;
@@ -218,7 +222,7 @@ public final class TestMaster implements AutoCloseable {
           MetadataClient.builder()
               .masters("127.0.0.1:" + rpcPort)
               .user("admin")
-              .callTimeout(MasterCluster.PATIENCE)
+              .callTimeout(PATIENCE)
               .build();
     }
     return client;

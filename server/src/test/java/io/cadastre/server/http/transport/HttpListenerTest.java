@@ -165,7 +165,8 @@ class HttpListenerTest {
   void theRestOfAnOversizedBodyIsNeitherServedNorAllowedToDestroyTheResponse() throws Exception {
     start();
     assertThat(connect().send(post("/", MIB) + "x".repeat(MIB)).response()).hasSize(MIB);
-    String body = "GET /hold HTTP/1.1\r\n\r\n".repeat(LARGE / 22);
+    String request = "GET /hold HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    String body = request.repeat(LARGE / request.length());
     String chunked =
         "POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n";
     for (String head : List.of(post("/", body.length()), chunked.formatted(body.length()))) {

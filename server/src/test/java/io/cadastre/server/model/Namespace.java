@@ -417,10 +417,6 @@ final class Namespace {
     if (!replaces) {
       return Optional.empty();
     }
-    // The way to a file whose bytes never came leads through another file by now.
-    if (fileAbove(store, change.path())) {
-      return Optional.of("the store would do a half of it");
-    }
     Inode moved = find(change.path());
     Inode replaced = find(((Change.Move) change).destination());
     boolean bytesAreEithers =
@@ -450,19 +446,17 @@ final class Namespace {
       StoreModel store, String source, String destination, Inode node, Inode replaced) {
     Inode there = store.find(source);
     Inode atDestination = store.find(destination);
-    boolean changed =
-        there != null
-            && ((node.stamp != 0 && node.stamp != there.stamp)
-                || (replaced != null && node.directory != there.directory));
+    boolean changed = there != null && node.stamp != 0 && node.stamp != there.stamp;
     boolean lost = there == null && !node.incomplete;
     // Where nothing has to be moved in the store, nobody looks how it would get there.
     boolean noWay =
         fileAbove(store, source)
-            || (replaced != null && fileAbove(store, destination))
             || (there != null && !store.isDirectory(Paths.parent(destination)));
     boolean inTheWay =
         atDestination != null
             && (replaced == null
+                || there == null
+                || there.directory != atDestination.directory
                 || (replaced.stamp != 0 && replaced.stamp != atDestination.stamp)
                 || (atDestination.directory && !atDestination.children.isEmpty()));
     if (changed || lost || noWay || inTheWay) {

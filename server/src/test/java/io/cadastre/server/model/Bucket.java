@@ -37,8 +37,8 @@ final class Bucket implements AutoCloseable {
   private final Dice dice;
   private int names;
 
-  /** What the namespace has at a path. */
-  private record Known(long id, String content) {}
+  /** What the namespace has at a path. The content of a file is its fingerprint. */
+  record Known(long id, String content) {}
 
   Bucket(World world, Dice dice) {
     this.world = world;
@@ -174,12 +174,13 @@ final class Bucket implements AutoCloseable {
 
   private Map<String, Known> known() {
     long newest = world.client.exists("/").served().stateIndex();
-    return world.awaitLeaderView(newest, Bucket::walk);
+    return world.awaitLeaderView(newest, view -> walk(view, MOUNT));
   }
 
-  private static Map<String, Known> walk(AppliedView view) {
+  /** The entries below a top-level mount point, by their paths in the store. */
+  static Map<String, Known> walk(AppliedView view, String mount) {
     Map<String, Known> known = new TreeMap<>();
-    byte[] top = view.get(Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, MOUNT.substring(1)));
+    byte[] top = view.get(Family.CHILDREN, KeyLayout.child(InodeRow.ROOT_ID, mount.substring(1)));
     walk(view, InodeRow.id(top), "", known);
     return known;
   }

@@ -53,7 +53,7 @@ final class BucketRun implements Run {
   private final int episodes;
 
   BucketRun(Scheduler scheduler, long seed, int operations, Path directory) {
-    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS);
+    this.world = new World(scheduler, seed, directory, PlantedBug.NONE, SETTINGS, false);
     this.dice = new Dice(seed);
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);

@@ -41,7 +41,7 @@ final class Dice {
     return choices[random.nextInt(choices.length)];
   }
 
-  private <T> T from(List<T> choices) {
+  <T> T from(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 

@@ -4,8 +4,10 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -44,6 +46,13 @@ final class Invariants {
             + " one complete side of a rename if it is given up."),
     RESUMED_LOADS("A load that a new leader resumes makes the namespace equal to the store."),
     READ_ONLY("From the acknowledgement of the read-only switch to its end, no change commits."),
+    CONSERVATION("Contents leave a bucket only if a caller asked to delete or replace them."),
+    REPLACEMENT("A replacement is in place before the old contents go."),
+    COMPARED("A checked recursive delete removes only the contents that the namespace knows."),
+    OUTCOMES("A call that succeeds has its effect in the bucket, and a call that fails has none."),
+    NO_FALSE_CONFLICT("Without another writer, no call is refused because the store has changed."),
+    RETRIES("Without another writer, a transient error does not make a change fail."),
+    TERMINATION("Every change ends once the faults are over."),
     MASTERS("No master halts.");
 
     private final String sentence;
@@ -56,6 +65,10 @@ final class Invariants {
       return sentence;
     }
   }
+
+  /** Only a conservation run checks these. */
+  static final Set<Invariant> OF_CONSERVATION =
+      EnumSet.range(Invariant.CONSERVATION, Invariant.TERMINATION);
 
   /** An invariant that did not hold. */
   static final class Broken extends AssertionError {

@@ -32,7 +32,8 @@ final class ModelRun implements Run {
 
   ModelRun(Scheduler scheduler, Scenario scenario, Path directory, PlantedBug bug) {
     this.scenario = scenario;
-    this.world = new World(scheduler, scenario.seed(), directory, bug, Map.of());
+    this.world =
+        new World(scheduler, scenario.seed(), directory, bug, Map.of(), bug == PlantedBug.NONE);
     this.faults = new Faults(world);
     Comparison comparison = new Comparison(world);
     this.reads = new Reads(world, comparison);

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Faults that are drawn while a {@link BucketRun} waits for its work. Used by the run's thread. */
+/** Faults that are drawn while a run waits for its work. Used by the run's thread. */
 final class RandomFaults {
   /** Then the work may end in peace. */
   private static final int MAX_FAULTS_PER_WAIT = 3;

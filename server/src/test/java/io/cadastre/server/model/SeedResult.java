@@ -1,6 +1,5 @@
 package io.cadastre.server.model;
 
-import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.simulation.scheduler.Scheduler;
 import java.nio.file.Path;
@@ -30,14 +29,11 @@ record SeedResult(
    *
    * @param directory an empty directory for the masters' storage
    */
-  static SeedResult simulate(long seed, int operations, PlantedBug bug, Path directory) {
+  static SeedResult simulate(SimulationProcess.Job job, Path directory) {
     return Scheduler.run(
-        seed,
+        job.seed(),
         scheduler -> {
-          try (Run run =
-              BucketRun.takes(seed, bug)
-                  ? new BucketRun(scheduler, seed, operations, directory)
-                  : new ModelRun(scheduler, Scenario.draw(seed, operations), directory, bug)) {
+          try (Run run = start(scheduler, job, directory)) {
             Optional<Throwable> failure = run.run();
             Map<Invariant, Long> checks = new EnumMap<>(Invariant.class);
             for (Invariant invariant : Invariant.values()) {
@@ -53,5 +49,28 @@ record SeedResult(
                 run.history()::lines);
           }
         });
+  }
+
+  private static Run start(Scheduler scheduler, SimulationProcess.Job job, Path directory) {
+    if (job.conservation()) {
+      return startConservation(scheduler, job, directory);
+    }
+    return BucketRun.takes(job.seed(), job.bug())
+        ? new BucketRun(scheduler, job.seed(), job.operations(), directory)
+        : new ModelRun(
+            scheduler, Scenario.draw(job.seed(), job.operations()), directory, job.bug());
+  }
+
+  /** That run is in the module tests-stores, which keeps the S3 store out of the server's tests. */
+  private static Run startConservation(
+      Scheduler scheduler, SimulationProcess.Job job, Path directory) {
+    try {
+      return Class.forName("io.cadastre.server.model.ConservationRun")
+          .asSubclass(Run.class)
+          .getDeclaredConstructor(Scheduler.class, long.class, int.class, Path.class)
+          .newInstance(scheduler, job.seed(), job.operations(), directory);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot start the conservation run of tests-stores", e);
+    }
   }
 }

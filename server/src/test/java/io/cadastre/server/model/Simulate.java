@@ -63,6 +63,11 @@ public final class Simulate implements Callable<Integer> {
       description = "Plant a bug, to see it found: ${COMPLETION-CANDIDATES}.")
   private PlantedBug bug = PlantedBug.NONE;
 
+  @Option(
+      names = "--conservation",
+      description = "Run the S3 store on an in-memory bucket, and check that no contents are lost.")
+  private boolean conservation;
+
   @Option(names = "--log", description = "Print the logs of the masters and clients.")
   private boolean log;
 
@@ -95,7 +100,7 @@ public final class Simulate implements Callable<Integer> {
       try (SimulationProcess process = new SimulationProcess(HISTORIES, log ? "INFO" : "OFF")) {
         boolean alive;
         do {
-          alive = run(process, new Job(first + ran, operations, bug, seed != null));
+          alive = run(process, new Job(first + ran, operations, bug, conservation, seed != null));
         } while (alive
             && ran % SEEDS_PER_JVM != 0
             && ran < count
@@ -120,6 +125,9 @@ public final class Simulate implements Callable<Integer> {
     require(
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
+    require(
+        !conservation || bug == PlantedBug.NONE,
+        "Only the model finds planted bugs; use --plant without --conservation");
     require(seeds == null || seeds > 0, "--seeds must be at least 1");
     require(minutes == null || minutes > 0, "--minutes must be greater than 0");
     require(

@@ -14,6 +14,7 @@ import io.cadastre.server.simulation.scheduler.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +198,14 @@ final class SimulatedCluster implements AutoCloseable {
 
   Machine machine(int member) {
     return members[member].machine();
+  }
+
+  /** The master that runs on a machine; empty if it was killed. */
+  Optional<InProcessMaster> masterOn(Machine machine) {
+    return Arrays.stream(members)
+        .filter(member -> member != null && member.machine() == machine)
+        .map(Member::master)
+        .findFirst();
   }
 
   /** Runs code inside a master; empty if it is down. */

@@ -38,30 +38,36 @@ final class SimulationProcess implements AutoCloseable {
       rootLogger.level =\s""";
 
   /** One run. Its history is saved if it fails, or if {@code savesHistory} is set. */
-  record Job(long seed, int operations, PlantedBug bug, boolean savesHistory) {
+  record Job(
+      long seed, int operations, PlantedBug bug, boolean conservation, boolean savesHistory) {
     static Job parse(String line) {
       String[] fields = line.split(" ", -1);
       return new Job(
           Long.parseLong(fields[0]),
           Integer.parseInt(fields[1]),
           PlantedBug.valueOf(fields[2]),
-          Boolean.parseBoolean(fields[3]));
+          Boolean.parseBoolean(fields[3]),
+          Boolean.parseBoolean(fields[4]));
     }
 
     String format() {
-      return seed + " " + operations + " " + bug + " " + savesHistory;
+      return seed + " " + operations + " " + bug + " " + conservation + " " + savesHistory;
     }
 
     /** The command that repeats this run. */
     String command() {
       return "scripts/simulate --seed "
           + seed
+          + (conservation ? " --conservation" : "")
           + (operations == DEFAULT_OPERATIONS ? "" : " --operations " + operations)
           + (bug == PlantedBug.NONE ? "" : " --plant " + bug);
     }
 
     String historyFile() {
-      return "seed-" + seed + (bug == PlantedBug.NONE ? "" : "-" + bug) + ".txt";
+      return (conservation ? "conservation-" : "seed-")
+          + seed
+          + (bug == PlantedBug.NONE ? "" : "-" + bug)
+          + ".txt";
     }
   }
 

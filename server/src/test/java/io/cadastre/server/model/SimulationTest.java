@@ -82,7 +82,7 @@ class SimulationTest {
   }
 
   private static Job job(long seed, PlantedBug bug) {
-    return new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, bug, false);
+    return new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, bug, false, false);
   }
 
   @Test
@@ -95,7 +95,11 @@ class SimulationTest {
       covered.addAll(report.covered());
     }
     assertThat(covered)
-        .containsAll(Arrays.stream(Invariant.values()).map(Enum::name).toList())
+        .containsAll(
+            Arrays.stream(Invariant.values())
+                .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
+                .map(Enum::name)
+                .toList())
         .containsAll(Arrays.stream(Fault.Kind.values()).map(Enum::name).toList());
   }
 

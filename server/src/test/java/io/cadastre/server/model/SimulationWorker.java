@@ -35,7 +35,7 @@ public final class SimulationWorker {
     for (String line = jobs.readLine(); line != null; line = jobs.readLine()) {
       SimulationProcess.Job job = SimulationProcess.Job.parse(line);
       Path storage = Files.createDirectory(temporary.resolve("storage"));
-      SeedResult result = SeedResult.simulate(job.seed(), job.operations(), job.bug(), storage);
+      SeedResult result = SeedResult.simulate(job, storage);
       Directories.delete(storage);
       if (result.failure().isPresent() || job.savesHistory()) {
         save(job, result, histories);

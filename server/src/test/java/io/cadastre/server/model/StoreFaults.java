@@ -87,7 +87,8 @@ final class StoreFaults {
     neverPaused.run(() -> scheduler.sleep(nanos));
   }
 
-  private boolean strikes(Mode kind, String path) {
+  /** Draws whether this fault hits a request now. */
+  boolean strikes(Mode kind, String path) {
     boolean strikes = mode == kind && scheduler.random().nextInt(100) < PERCENT_OF_REQUESTS;
     if (strikes) {
       injected++;

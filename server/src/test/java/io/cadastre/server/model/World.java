@@ -76,13 +76,15 @@ final class World implements AutoCloseable {
 
   /**
    * @param settings of the masters, in place of those that the model needs
+   * @param mayUpgrade whether some seeds begin at the previous format level
    */
   World(
       Scheduler scheduler,
       long seed,
       Path directory,
       PlantedBug bug,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      boolean mayUpgrade) {
     this.scheduler = scheduler;
     this.history = new History(scheduler);
     this.network = Network.install(scheduler);
@@ -92,7 +94,7 @@ final class World implements AutoCloseable {
       stores.put(store, MemoryStore.named(name).clock(() -> store.nowMillis));
     }
     stores.values().forEach(storeFaults::reset);
-    this.upgrades = bug == PlantedBug.NONE && seed % UPGRADE_EVERY_SEEDS == 0;
+    this.upgrades = mayUpgrade && seed % UPGRADE_EVERY_SEEDS == 0;
     this.cluster =
         new SimulatedCluster(
             scheduler,

@@ -16,7 +16,15 @@ import java.util.Set;
 public final class Agent implements ClassFileTransformer {
   /** Libraries that block, read a clock or start threads in a simulated process. */
   private static final List<String> LIBRARIES =
-      List.of("io/grpc/", "com/codahale/", "com/github/benmanes/", "com/google/common/");
+      List.of(
+          "io/grpc/",
+          "com/codahale/",
+          "com/github/benmanes/",
+          "com/google/common/",
+          "software/amazon/awssdk/");
+
+  /** In the module tests-stores, so it is not on every class path. */
+  private static final String SDK_CALLS = "io.cadastre.server.simulation.s3.SdkCalls";
 
   /** Their monitors stay real: the JDK does not block while it holds one. */
   private static final List<String> JDK =
@@ -39,9 +47,17 @@ public final class Agent implements ClassFileTransformer {
           "io/cadastre/server/lock/LockTable", Set.of("acquire"));
 
   private final Redirections jdkCalls = Redirections.of(JdkCalls.class);
-  private final Redirections allCalls = Redirections.of(JdkCalls.class, GrpcCalls.class);
+  private final Redirections allCalls = projectRedirections();
 
   private Agent() {}
+
+  private static Redirections projectRedirections() {
+    try {
+      return Redirections.of(JdkCalls.class, GrpcCalls.class, Class.forName(SDK_CALLS));
+    } catch (ClassNotFoundException withoutS3) {
+      return Redirections.of(JdkCalls.class, GrpcCalls.class);
+    }
+  }
 
   /** Called by the JVM before {@code main}. */
   public static void premain(String arguments, Instrumentation instrumentation)

@@ -3,6 +3,8 @@ package io.cadastre.server.simulation.agent;
 import io.cadastre.server.simulation.scheduler.Scheduler;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,8 +60,13 @@ public final class SimulationJvm {
     attributes.putValue("Can-Retransform-Classes", "true");
     attributes.putValue("Boot-Class-Path", jar.getFileName().toString());
     String folder = Scheduler.class.getPackageName().replace('.', '/');
-    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
-        Stream<Path> classes = Files.list(testClasses().resolve(folder))) {
+    Path location = testClasses();
+    // Other modules get these classes as a jar.
+    try (FileSystem packed =
+            Files.isDirectory(location) ? null : FileSystems.newFileSystem(location);
+        JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
+        Stream<Path> classes =
+            Files.list(packed == null ? location.resolve(folder) : packed.getPath(folder))) {
       for (Path file : classes.toList()) {
         out.putNextEntry(new JarEntry(folder + "/" + file.getFileName()));
         Files.copy(file, out);

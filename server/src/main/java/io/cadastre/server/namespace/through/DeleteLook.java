@@ -27,10 +27,14 @@ final class DeleteLook {
       // A file without a fingerprint may never have been written.
       return look.done(Map.of(), !look.intent().getBefore(0).equals(StoreState.FILE));
     }
+    String before = look.intent().getBefore(0);
+    boolean same = StoreState.matches(before, present.status(), look.store().raw());
     if (!look.intent().getKind().equals(IntentKind.DELETE_RECURSIVE.name())) {
-      return new Finding.NotDone();
+      return same || StoreState.fingerprint(before) == null
+          ? new Finding.NotDone()
+          : look.givenUp("another program has written the file, before or after the delete");
     }
-    if (!StoreState.matches(look.intent().getBefore(0), present.status(), look.store().raw())) {
+    if (!same) {
       return look.givenUp("another entry has replaced the directory");
     }
     SubtreeComparison.Result result =

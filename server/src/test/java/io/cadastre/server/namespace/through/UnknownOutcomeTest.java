@@ -300,6 +300,23 @@ class UnknownOutcomeTest {
     mount.assertAgree();
   }
 
+  /** The other program may have written the file after the delete, or before it. */
+  @Test
+  void anInterruptedDeleteOfAFileThatWasRewrittenIsGivenUp() {
+    mount.file("/data/rewritten", 1);
+    mount
+        .store
+        .faults()
+        .on(StoreOperation.DELETE)
+        .times(1)
+        .run(() -> mount.store.write("rewritten", 2));
+    mount.store.faults().on(StoreOperation.DELETE).times(1).fail(Kind.UNKNOWN);
+
+    assertThat(code(() -> mount.client.delete("/data/rewritten", DeleteOptions.DEFAULT)))
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(mount.client.getStatus("/data/rewritten").value().getSize()).isEqualTo(2);
+  }
+
   @Test
   void aDeleteThatTheStoreDoesNotLetUsSettleIsGivenUp() {
     mount.file("/data/denied/tree/below/file", 1);

@@ -19,7 +19,7 @@ public enum PlantedBug {
   LOCKS_FREED_AT_DEADLINE(() -> MasterParts.DEFAULT.withLockTables(ImpatientLocks::new)),
   /** The cache of directories keeps what was read before a change and inserted after it. */
   STALE_CACHE_ENTRY(
-      () -> MasterParts.DEFAULT.withDirectoryCache(most -> LateInsertions.cache(most, 5))),
+      () -> MasterParts.DEFAULT.withDirectoryCache(most -> LateInsertions.cache(most, 1))),
   /** The cache of sync marks and invalidations keeps a directory's state after it has changed. */
   STALE_FRESHNESS(
       () -> MasterParts.DEFAULT.withDirectoryCache(most -> LateInsertions.facts(most, 1))),

@@ -31,6 +31,8 @@ record Fault(Kind kind, int member, int delayMicros, int millis) {
     PAUSE_LEADER,
     /** A member's process is paused. */
     PAUSE,
+    /** The leader commits entries but does not apply them, as in a write stall of RocksDB. */
+    STALL_APPLY,
     /** The leader is cut off from the other members; clients still reach it. */
     ISOLATE_LEADER,
     /** A member is cut off from the other members and from the client that runs the steps. */

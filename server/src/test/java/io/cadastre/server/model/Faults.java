@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Faults {
   private static final long MAX_NANOS_BETWEEN_RESETS = MILLISECONDS.toNanos(100);
+  private static final long NANOS_BETWEEN_READS = MILLISECONDS.toNanos(100);
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -100,6 +101,10 @@ final class Faults {
       case LATE_ENTRY -> lateEntry();
       case PAUSE_LEADER -> pause(cluster.leader(), until);
       case PAUSE -> pause(member, until);
+      case STALL_APPLY -> {
+        world.scheduler.stall(cluster.machine(cluster.leader()), "-apply", until);
+        observeUntil(until);
+      }
       case ISOLATE_LEADER -> isolate(cluster.leader(), until);
       case ISOLATE -> {
         cutBothWays(Machine.current().name(), SimulatedCluster.name(member), until);
@@ -129,6 +134,14 @@ final class Faults {
     world.scheduler.sleep(Math.max(0, time - world.scheduler.now()));
   }
 
+  /** Reads while the members' states differ, because the steps may be blocked for all that time. */
+  private void observeUntil(long time) {
+    while (world.scheduler.now() < time) {
+      sleepUntil(Math.min(time, world.scheduler.now() + NANOS_BETWEEN_READS));
+      world.observers.read(100);
+    }
+  }
+
   private void pause(int member, long until) {
     cluster.machine(member).pauseUntil(until);
     sleepUntil(until);
@@ -140,7 +153,7 @@ final class Faults {
         cutBothWays(SimulatedCluster.name(member), SimulatedCluster.name(other), until);
       }
     }
-    sleepUntil(until);
+    observeUntil(until);
   }
 
   private void cutBothWays(String one, String other, long until) {

@@ -27,21 +27,6 @@ class SimulationTest {
   /** The search stops at the first seed that finds the bug. */
   private static final int MAX_SEEDS_PER_BUG = 500;
 
-  /**
-   * Where the search starts for bugs that few seeds find. A change of the product can change every
-   * trace; the search then takes longer, and prints the seed to put here.
-   */
-  private static final Map<PlantedBug, Integer> FIRST_SEEDS =
-      Map.of(
-          PlantedBug.STALE_CACHE_ENTRY,
-          33,
-          PlantedBug.NO_LEASE,
-          16,
-          PlantedBug.STALE_FRESHNESS,
-          3,
-          PlantedBug.NO_COMMIT_CAP,
-          114);
-
   private static final Path HISTORIES = Path.of("target", "simulation");
 
   /** The invariants that each bug may break. Any other failure would be another bug. */
@@ -116,7 +101,7 @@ class SimulationTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void aPlantedBugIsFound(PlantedBug bug) throws IOException {
-    Job job = job(FIRST_SEEDS.getOrDefault(bug, 1), bug);
+    Job job = job(1, bug);
     Report report = simulation.run(job);
     while (!report.failed() && job.seed() < MAX_SEEDS_PER_BUG) {
       job = job(job.seed() + 1, bug);

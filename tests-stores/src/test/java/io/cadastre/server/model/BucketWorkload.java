@@ -60,7 +60,9 @@ final class BucketWorkload {
   }
 
   /** Whether the bucket may refuse to copy or delete an object of this directory. */
-  boolean hasObstacles() { return hasObstacles; }
+  boolean hasObstacles() {
+    return hasObstacles;
+  }
 
   /** A call that usually makes sense for the bucket as it is now. */
   BucketCall call(String mount) {
@@ -140,10 +142,10 @@ final class BucketWorkload {
     }
     if (dice.chance(4)) {
       bucket.archive(key);
-hasObstacles = true;
+      hasObstacles = true;
     } else if (dice.chance(2)) {
       bucket.keep(key);
-hasObstacles = true;
+      hasObstacles = true;
     }
   }
 

@@ -154,7 +154,8 @@ class ConservationCheckerTest {
     delete("/m", "a/f");
     delete("/m", "a/g");
     checker.changedOutside("a/f", Y);
-    assertThatThrownBy(() -> checker.end(call, Outcome.FAILED)).hasMessageEndingWith("changed [a/g]");
+    assertThatThrownBy(() -> checker.end(call, Outcome.FAILED))
+        .hasMessageEndingWith("changed [a/g]");
   }
 
   @Test

@@ -127,7 +127,8 @@ final class ConservationRun implements Run {
       if (dice.chance(60)) {
         String other = BucketSetup.MOUNTS.get(1 - BucketSetup.MOUNTS.indexOf(call.mount()));
         BucketCall rival = workload.rival(other, call);
-        actors.add(within(dice.oneOf(CALL_MILLIS / 5, CALL_MILLIS), () -> call(rival, writers, mayStop)));
+        actors.add(
+            within(dice.oneOf(CALL_MILLIS / 5, CALL_MILLIS), () -> call(rival, writers, mayStop)));
       }
       for (int writes = dice.below(4); writes > 0; writes--) {
         actors.add(within(someMillis(), () -> workload.interfere(call)));
@@ -186,7 +187,8 @@ final class ConservationRun implements Run {
           what);
     }
     if (writers == Writers.NONE && !mayStop) {
-      world.invariants.check(Invariant.RETRIES, code == null || code.fault() == ErrorCode.Fault.CALLER, what);
+      world.invariants.check(
+          Invariant.RETRIES, code == null || code.fault() == ErrorCode.Fault.CALLER, what);
     }
     checker.end(
         call, code == null ? Outcome.DONE : answer.isGivenUp() ? Outcome.UNKNOWN : Outcome.FAILED);

@@ -175,6 +175,15 @@ public final class Scheduler {
     } while (now < until);
   }
 
+  /** Stops a machine's threads whose names end in this suffix, until a virtual time. */
+  public void stall(Machine machine, String nameSuffix, long until) {
+    for (Task task : tasks.values()) {
+      if (task.machine == machine && task.thread.getName().endsWith(nameSuffix)) {
+        task.stalledUntil = until;
+      }
+    }
+  }
+
   /** Sometimes lets other threads run, as the operating system would. */
   void preempt() {
     if (random.nextInt(4) == 0) {
@@ -268,8 +277,9 @@ public final class Scheduler {
   /** Null if every thread is blocked for ever. */
   private Task next() {
     for (Task task = queue.pollFirst(); task != null; task = queue.pollFirst()) {
-      if (task.resumeAt < task.machine.pausedUntil) {
-        enqueue(task, task.machine.pausedUntil + latency());
+      long pausedUntil = Math.max(task.machine.pausedUntil, task.stalledUntil);
+      if (task.resumeAt < pausedUntil) {
+        enqueue(task, pausedUntil + latency());
         continue;
       }
       now = task.resumeAt;

@@ -27,6 +27,9 @@ final class Task implements Comparable<Task> {
 
   boolean ended;
 
+  /** It does not run before this time, even if its machine does. */
+  long stalledUntil;
+
   Task(Scheduler scheduler, Thread thread, int id, Machine machine, long seed) {
     this.scheduler = scheduler;
     this.thread = thread;

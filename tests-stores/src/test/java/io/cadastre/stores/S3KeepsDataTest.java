@@ -3,6 +3,7 @@ package io.cadastre.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.LoadOptions;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
@@ -51,6 +52,18 @@ class S3KeepsDataTest extends AbstractMountedBucketTest {
 
     assertThat(deleted).containsExactly("new");
     assertThat(object("old").size()).isEqualTo(size);
+  }
+
+  @Test
+  void aDirectoryWhoseEntriesAreNotLoadedIsNotReplaced() {
+    start("new/a");
+    write("old/b", "b");
+    client.loadMetadata("/m", LoadOptions.DEFAULT.withForce(true), progress -> {});
+
+    assertThat(failure(() -> client.rename("/m/new", "/m/old", true)).code())
+        .isEqualTo(ErrorCode.NOT_EMPTY);
+
+    assertThat(files()).containsExactly("new/a", "old/b");
   }
 
   @Test

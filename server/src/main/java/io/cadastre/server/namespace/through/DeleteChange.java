@@ -130,12 +130,7 @@ final class DeleteChange implements StoreChange {
   private MetadataException error(UfsException e) {
     return switch (e.kind()) {
       case PRECONDITION -> FencedStore.changedInStore(path);
-      case NOT_EMPTY ->
-          FencedStore.stale(
-              ErrorCode.NOT_EMPTY,
-              "The directory in the store has entries that are not in the namespace",
-              "-F",
-              path);
+      case NOT_EMPTY -> FencedStore.notEmptyInStore(path);
       default -> FencedStore.error(e);
     };
   }

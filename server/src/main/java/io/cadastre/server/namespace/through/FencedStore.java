@@ -210,6 +210,14 @@ final class FencedStore {
         path);
   }
 
+  static MetadataException notEmptyInStore(Object path) {
+    return stale(
+        ErrorCode.NOT_EMPTY,
+        "The directory in the store has entries that are not in the namespace",
+        "-F",
+        path);
+  }
+
   static MetadataException unreadable(StoreLookup.Unknown unknown) {
     return new MetadataException(
         ErrorCode.STORE_UNAVAILABLE, "The store cannot be read: " + unknown.reason());

@@ -179,13 +179,20 @@ final class RenameChange implements StoreChange {
   static MetadataException error(UfsException e, OpenIntentOrBuilder intent) {
     return switch (e.kind()) {
       case ABSENT -> gone(intent.getPaths(0));
-      case EXISTS ->
-          replaces(intent)
-              ? FencedStore.changedInStore(intent.getPaths(1))
-              : FencedStore.unknownToNamespace(intent.getPaths(1));
+      case EXISTS -> destinationTaken(intent);
       case PRECONDITION -> FencedStore.changedInStore(intent.getPaths(0));
       default -> FencedStore.error(e);
     };
+  }
+
+  private static MetadataException destinationTaken(OpenIntentOrBuilder intent) {
+    String path = intent.getPaths(1);
+    if (intent.getBefore(1).startsWith(StoreState.DIRECTORY)) {
+      return FencedStore.notEmptyInStore(path);
+    }
+    return replaces(intent)
+        ? FencedStore.changedInStore(path)
+        : FencedStore.unknownToNamespace(path);
   }
 
   private static MetadataException gone(String path) {

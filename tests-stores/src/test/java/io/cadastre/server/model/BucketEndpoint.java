@@ -43,6 +43,8 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
   private final ConservationChecker checker;
   private final Machine machine;
   private final int pageKeys;
+  private final Map<Long, Runnable> actions = new HashMap<>();
+  private long changes;
   private Invariants.Broken broken;
 
   BucketEndpoint(World world, BucketSetup setup, ConservationChecker checker) {
@@ -65,6 +67,15 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
   private static boolean completesOnePart(Request request) {
     return request.operation() == BucketOperation.COMPLETE_UPLOAD
         && !new String(request.body(), StandardCharsets.UTF_8).contains("<PartNumber>2<");
+  }
+
+  /** Runs an action after so many more changing requests, and so in the middle of a call. */
+  void afterChanges(int count, Runnable action) {
+    actions.put(changes + count, action);
+  }
+
+  void dropActions() {
+    actions.clear();
   }
 
   /** Throws the first violation that a request has caused. */
@@ -119,6 +130,10 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
             + key
             + ": "
             + answer.status());
+    if (request.changes()) {
+      changes++;
+      Optional.ofNullable(actions.remove(changes)).ifPresent(Runnable::run);
+    }
     if (world.storeFaults.strikes(Mode.LOST_ANSWERS, key)) {
       after(latency(), () -> reset(response));
     } else {

@@ -35,12 +35,17 @@ final class BucketWorkload {
   private final MemoryBucket bucket;
   private final Dice dice;
   private final String root;
+
+  /** How many objects have the same bytes. Nearly all do if two attempts of a task write them. */
+  private final int equalPercent;
+
   private boolean hasObstacles;
 
   BucketWorkload(MemoryBucket bucket, Dice dice, String root) {
     this.bucket = bucket;
     this.dice = dice;
     this.root = root;
+    this.equalPercent = dice.oneOf(40, 80);
     // Each directory omits some actions, so that a frequent failure does not hide a rare one.
     Arrays.stream(Action.values()).filter(action -> dice.chance(50)).forEach(actions::add);
   }
@@ -81,7 +86,7 @@ final class BucketWorkload {
 
   /** A call through another mount, which often has the first call's destination. */
   BucketCall rival(String mount, BucketCall first) {
-    if (!first.renames() || dice.chance(40)) {
+    if (!first.renames() || dice.chance(25)) {
       return call(mount);
     }
     String source = isFile(first.path()) ? existingFile() : parent(existingFile());
@@ -96,7 +101,7 @@ final class BucketWorkload {
 
   /** Another program writes or deletes an object that a call concerns. */
   void interfere(BucketCall call) {
-    String path = call.renames() && dice.chance(50) ? call.destination() : call.path();
+    String path = call.renames() && dice.chance(65) ? call.destination() : call.path();
     String key = isFile(path) ? path : path + "/" + dice.from(FILES);
     if (dice.chance(20)) {
       bucket.remove(key);
@@ -132,7 +137,7 @@ final class BucketWorkload {
   }
 
   private void write(String key) {
-    String text = dice.oneOf("x", "x", "x", "y", "y", "zz", "");
+    String text = dice.chance(equalPercent) ? "x" : dice.oneOf("y", "y", "zz", "");
     if (dice.chance(10)) {
       bucket.writeLarge(key, text, LARGE_BYTES, Map.of());
     } else if (dice.chance(25)) {

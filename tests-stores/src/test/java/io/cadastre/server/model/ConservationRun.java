@@ -128,10 +128,17 @@ final class ConservationRun implements Run {
         String other = BucketSetup.MOUNTS.get(1 - BucketSetup.MOUNTS.indexOf(call.mount()));
         BucketCall rival = workload.rival(other, call);
         actors.add(
-            within(dice.oneOf(CALL_MILLIS / 5, CALL_MILLIS), () -> call(rival, writers, mayStop)));
+            within(
+                dice.chance(75) ? CALL_MILLIS / 5 : CALL_MILLIS,
+                () -> call(rival, writers, mayStop)));
       }
       for (int writes = dice.below(4); writes > 0; writes--) {
-        actors.add(within(someMillis(), () -> workload.interfere(call)));
+        Runnable write = () -> workload.interfere(call);
+        if (dice.chance(60)) {
+          endpoint.afterChanges(dice.between(1, 4), write);
+        } else {
+          actors.add(within(someMillis(), write));
+        }
       }
     }
     if (cancels) {
@@ -152,12 +159,13 @@ final class ConservationRun implements Run {
       faults.until(actors.get(0)::isDone, CALL_MILLIS);
     }
     CompletableFuture.allOf(actors.toArray(CompletableFuture<?>[]::new)).join();
+    endpoint.dropActions();
     faults.heal();
   }
 
   /** Sometimes long enough to reach a call that waits after a fault. */
   private int someMillis() {
-    return dice.chance(85) ? CALL_MILLIS : (int) BucketEndpoint.LATE.toMillis();
+    return dice.chance(90) ? CALL_MILLIS : (int) BucketEndpoint.LATE.toMillis();
   }
 
   private CompletableFuture<Void> within(int millis, Runnable action) {

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A renamed object has the attributes of its original, and a fingerprint of its own. */
 class S3CopiesTest extends AbstractMountedBucketTest {
@@ -178,14 +179,7 @@ class S3CopiesTest extends AbstractMountedBucketTest {
   void anEndpointThatIgnoresNewMetadataRenamesAndAdmitsAFailedUndo() {
     options.remove("s3.conditions");
     bucket.faults().enable(BucketMode.NEW_ETAGS);
-    s3.between(
-        (request, store) -> {
-          Map<String, String> headers = new HashMap<>(request.headers());
-          headers.remove("x-amz-metadata-directive");
-          return bucket.answer(
-              new MemoryBucket.Request(
-                  request.method(), request.key(), request.query(), headers, request.body()));
-        });
+    ignoreHeader("x-amz-metadata-directive");
     start("d/a", "d/z");
 
     client.rename("/m/d", "/m/e", false);
@@ -194,5 +188,29 @@ class S3CopiesTest extends AbstractMountedBucketTest {
     assertThat(failure(() -> client.rename("/m/e", "/m/f", false)).code())
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(files()).containsExactly("e/a", "e/z", "f/a");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/m/d", "/m/d/f"})
+  void anEndpointThatDropsALegalHoldRenamesNothing(String source) {
+    bucket.write("d/f", new byte[1], Map.of("x-amz-object-lock-legal-hold", "ON"));
+    ignoreHeader("x-amz-object-lock-legal-hold");
+    start();
+
+    assertThat(failure(() -> client.rename(source, "/m/e", false)))
+        .hasMessageContaining("legal-hold");
+
+    assertThat(files()).containsExactly("d/f");
+  }
+
+  private void ignoreHeader(String name) {
+    s3.between(
+        (request, store) -> {
+          Map<String, String> headers = new HashMap<>(request.headers());
+          headers.remove(name);
+          return bucket.answer(
+              new MemoryBucket.Request(
+                  request.method(), request.key(), request.query(), headers, request.body()));
+        });
   }
 }

@@ -138,6 +138,7 @@ final class CopyStep {
     try {
       ObjectHeaders headers = copier.headers(copy, deadline);
       copier.copyWhole(copy, headers, deadline);
+      checkLock(copy, headers);
       if (!headers.hasStamp() || !bucket.options().stampsHold()) {
         unstamped.add(copy.source());
       }
@@ -145,6 +146,12 @@ final class CopyStep {
       if (!hasArrived(copy, e)) {
         throw S3Errors.retryableIfDisputed(e);
       }
+    }
+  }
+
+  private void checkLock(Copy copy, ObjectHeaders headers) {
+    if (headers.hasLock()) {
+      StampedObject.read(bucket, copy.key(), deadline).ifPresent(headers::checkLock);
     }
   }
 
@@ -181,7 +188,9 @@ final class CopyStep {
       } else if (before < object.size()) {
         upload = nextParts(object, upload);
       } else {
+        ObjectHeaders headers = copier.headers(copy, deadline);
         multipart.complete(copy, upload, deadline);
+        checkLock(copy, headers);
         return verified(page, List.of(object), 0);
       }
     } catch (UfsException e) {

@@ -62,18 +62,19 @@ final class ObjectCopier {
 
   /**
    * Copies a file within one deadline. More endpoints enforce conditions on uploads than on
-   * CopyObject, so a copy to a free key is an upload, unless conditions are known to hold.
+   * CopyObject, so a copy to a free key is an upload, unless conditions are known to hold. A locked
+   * object is the exception, because some endpoints ignore the lock of a multipart upload.
    *
    * @return the copy's ETag
    * @throws UfsException as {@link #copyWhole}
    */
-  String copyFile(Copy copy, StoreDeadline deadline) {
+  String copyFile(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
     S3Options options = bucket.options();
-    ObjectHeaders headers = headers(copy, deadline);
     long size = copy.source().size();
     boolean asUpload =
         size > options.singleCopyMaxBytes()
             || (copy.replaced() == null
+                && !headers.hasLock()
                 && !options.conditionsHold()
                 && options.conditions() != S3Options.Conditions.OFF);
     Optional<String> uploaded = Optional.empty();

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.spi.UfsException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
@@ -84,6 +85,30 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata)
         && metadata.values().stream()
             .flatMapToInt(String::chars)
             .allMatch(c -> c >= ' ' && c <= '~');
+  }
+
+  boolean hasLock() {
+    return settings.keySet().stream().anyMatch(name -> name.startsWith(LOCK));
+  }
+
+  /**
+   * Some endpoints ignore Object Lock headers in a copy.
+   *
+   * @throws UfsException REFUSED if the copy lacks one
+   */
+  void checkLock(StampedObject copy) {
+    for (String name : settings.keySet()) {
+      if (name.startsWith(LOCK)
+          && copy.head().sdkHttpResponse().firstMatchingHeader(name).orElse("OFF").equals("OFF")) {
+        throw new UfsException(
+            UfsException.Kind.REFUSED,
+            "The store did not apply "
+                + name
+                + " to the copy "
+                + copy.status().key()
+                + "; the original was kept");
+      }
+    }
   }
 
   boolean hasStamp() {

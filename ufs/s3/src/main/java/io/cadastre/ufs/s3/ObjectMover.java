@@ -93,7 +93,8 @@ final class ObjectMover {
       keepParent(source, deadline);
     }
     Copy request = new Copy(file, bucket.keyOf(destination), replaced, RequestStamp.newRenameId());
-    String etag = copy(source, request, deadline);
+    ObjectHeaders headers = copier.headers(request, deadline);
+    String etag = copy(source, request, headers, deadline);
     StampedObject there = readAfterChange(destination, deadline);
     ObjectStatus copy = there.status();
     boolean ours = there.stamp().equals(request.stamp()) || copy.etag().equals(etag);
@@ -104,6 +105,7 @@ final class ObjectMover {
       if (!ours) {
         throw wrongCopy(copy, "was overwritten by another program");
       }
+      headers.checkLock(there);
       delete(source, file.key(), file, file.condition(), deadline);
     } catch (UfsException e) {
       if (e.kind() == Kind.PRECONDITION) {
@@ -119,9 +121,9 @@ final class ObjectMover {
   }
 
   /** Returns the copy's ETag; null if the store does not report one. */
-  private String copy(String source, Copy copy, StoreDeadline deadline) {
+  private String copy(String source, Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
     try {
-      return copier.copyFile(copy, deadline);
+      return copier.copyFile(copy, headers, deadline);
     } catch (UfsException e) {
       if (!S3Errors.isDisputed(e) && !S3Errors.isTaken(e) && !S3Errors.isGone(e)) {
         throw e;

@@ -26,6 +26,7 @@ final class S3Errors {
           Map.entry("TokenRefreshRequired", Kind.DENIED),
           Map.entry("InvalidToken", Kind.DENIED),
           Map.entry("InvalidObjectState", Kind.REFUSED),
+          Map.entry("ObjectNotInActiveTierError", Kind.REFUSED),
           Map.entry("NotImplemented", Kind.UNSUPPORTED),
           Map.entry("PreconditionFailed", Kind.PRECONDITION));
 
@@ -135,7 +136,10 @@ final class S3Errors {
       String status = (e.statusCode() + " " + code(e)).strip();
       return switch (e.statusCode()) {
         case 301, 307 -> "the bucket is in another region; set " + S3Options.REGION + told;
-        case 403 -> "access denied (" + status + told + ")";
+        case 403 ->
+            kindOf(e) == Kind.REFUSED
+                ? "the object is archived; restore it and change its storage class (" + status + ")"
+                : "access denied (" + status + told + ")";
         default -> status + told;
       };
     } else if (failure instanceof ApiCallTimeoutException

@@ -18,6 +18,7 @@ import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A prefix of an S3 bucket as a store.
@@ -266,11 +267,15 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    ObjectStatus original = lookup.findForChange(UfsPath.check(source), deadline).file();
-    return original != null
-        && StampedObject.read(bucket, bucket.keyOf(UfsPath.check(destination)), deadline)
-            .filter(copy -> copy.isCopyOf(original))
-            .isPresent();
+    Optional<StampedObject> original =
+        StampedObject.read(bucket, bucket.keyOf(UfsPath.check(source)), deadline);
+    Optional<StampedObject> copy =
+        StampedObject.read(bucket, bucket.keyOf(UfsPath.check(destination)), deadline);
+    if (original.isEmpty() || copy.isEmpty() || !copy.get().isCopyOf(original.get().status())) {
+      return false;
+    }
+    ObjectHeaders.of(original.get().head(), copy.get().stamp()).checkLock(copy.get());
+    return true;
   }
 
   /** Returns what is at the source. */

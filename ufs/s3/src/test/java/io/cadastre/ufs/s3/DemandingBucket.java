@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.testing.Slow;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
 import java.util.Map;
 
@@ -7,6 +8,7 @@ import java.util.Map;
  * The two combinations of {@link BucketMode} on which whole test suites run. One is not enough,
  * because a store without UploadPartCopy never completes a multipart copy.
  */
+@Slow("each transient error costs a backoff")
 public enum DemandingBucket {
   /** Every mode that AWS has. The mount trusts conditions, and copies in parts above 5 MB. */
   AWS(BucketMode.NO_PART_COPY, Map.of("s3.conditions", "on", "s3.single.copy.max", "5MB")),

@@ -149,7 +149,7 @@ final class BucketWorkload {
       bucket.archive(key);
       hasObstacles = true;
     } else if (dice.chance(2)) {
-      bucket.keep(key);
+      bucket.faults().denyDelete(key);
       hasObstacles = true;
     }
   }

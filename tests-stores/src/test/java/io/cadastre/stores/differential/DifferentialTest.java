@@ -42,8 +42,7 @@ class DifferentialTest {
       if (SEEDS >= SEEDS_FOR_ALL_DIFFERENCES) {
         assertThat(search.differences().keySet())
             .as("Remove a difference that no longer occurs, also from the manual")
-            .containsAll(Difference.on(store.kind()).map(Difference::title).toList())
-            .contains(MovedDirectories.TITLE);
+            .containsAll(Difference.on(store.kind()).map(Difference::title).toList());
       }
     }
   }

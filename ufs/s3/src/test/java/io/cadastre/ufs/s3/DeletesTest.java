@@ -73,8 +73,8 @@ class DeletesTest {
   @Test
   void whatMayNotBeDeletedIsToldAsDeniedOnceNothingElseIsLeft() {
     write("d/a", "d/kept", "d/kept too", "d/z");
-    bucket.keep("root/d/kept");
-    bucket.keep("root/d/kept too");
+    bucket.faults().denyDelete("root/d/kept");
+    bucket.faults().denyDelete("root/d/kept too");
     assertDeleteEnds(Kind.UNKNOWN);
     assertThat(bucket.contents("root/").keySet()).containsExactly("root/d/kept", "root/d/kept too");
     // Whoever settles the first one repeats it, and must learn that it will never end.
@@ -84,7 +84,7 @@ class DeletesTest {
   @Test
   void aSingleKeyThatMayNotBeDeletedIsDeniedToo() {
     write("d/a\u0001b", "d/x", "d/y");
-    bucket.keep("root/d/a\u0001b");
+    bucket.faults().denyDelete("root/d/a\u0001b");
     assertDeleteEnds(Kind.UNKNOWN);
     assertDeleteEnds(Kind.DENIED);
     assertThat(bucket.contents("root/").keySet()).containsExactly("root/d/a\u0001b");

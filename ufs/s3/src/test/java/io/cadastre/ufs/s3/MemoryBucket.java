@@ -122,11 +122,6 @@ public final class MemoryBucket {
     objects.observe(observer);
   }
 
-  /** Denies every delete of a key, as a policy may. */
-  public void keep(String key) {
-    faults.denyDelete(key);
-  }
-
   /** Writes an object with the stamp of an earlier request by Cadastre. */
   public void write(String key, String text) {
     write(

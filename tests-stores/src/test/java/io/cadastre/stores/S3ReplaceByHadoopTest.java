@@ -91,6 +91,26 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
   }
 
   @Test
+  void anOverwriteKeepsOwnerAndModeUnlessTheCallerChoosesAMode() throws Exception {
+    Path file = new Path("/m/owned/f");
+    write(file, 8);
+    files.setOwner(file, "alice", "sales");
+    files.setPermission(file, new FsPermission("660"));
+
+    for (String umask : new String[] {"022", "002"}) {
+      try (FileSystem writer = with(FsPermission.UMASK_LABEL, umask)) {
+        writer.create(file, true).close();
+      }
+      assertThat(files.getFileStatus(file))
+          .extracting(FileStatus::getOwner, FileStatus::getGroup, FileStatus::getPermission)
+          .containsExactly("alice", "sales", new FsPermission("660"));
+    }
+
+    files.create(file, new FsPermission("400"), true, 512, (short) 1, 512, null).close();
+    assertThat(files.getFileStatus(file).getPermission()).hasToString("r--------");
+  }
+
+  @Test
   void anExclusiveCreateDoesNotReplaceTheObjectOfAnotherProgram() throws IOException {
     Path file = new Path("/m/exclusive/f");
     OutputStream out = files.create(file, false);

@@ -86,10 +86,14 @@ class _Case:
             "missing paths": "missing" in self.kinds and (
                 self.transfers and self.is_list or removes and self.kinds == {"missing"} and self.is_list == self.recursive),
             "directories without `recursive`": (moves or removes) and not self.recursive and "directory" in self.kinds,
-            "directories in a bucket": self.method in ("mkdir", "makedirs", "rmdir") or any(
+            "directories in a bucket": self.method in ("mkdir", "makedirs", "rmdir")
+            or self.method == "head" and "directory" in self.kinds or any(
                 self._is_below_file(path) or (self.tree.get(path, kind) == "directory") != (kind == "directory")
                 for path, kind in self.written.items()),
-            "calls that fail midway": self.transfers and len(self.subtree) > 1 and "archived" in map(self.tree.get, self.subtree),
+            "patterns that match the destination": moves and self.is_pattern and any(
+                re.match(glob_translate(self.named[0]), each) for path in self.written for each in (path, *ancestors(path))),
+            "calls that fail midway": self.transfers and "archived" in map(self.tree.get, self.subtree) and (
+                len(self.subtree) > 1 or any(parent not in self.tree for path in self.written for parent in ancestors(path))),
         }
 
 

@@ -167,6 +167,11 @@ record S3Options(
     }
     boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
     boolean bare = uri.getPath() == null || uri.getPath().isEmpty() || uri.getPath().equals("/");
+    if (uri.getHost() == null && String.valueOf(uri.getRawAuthority()).contains("_")) {
+      throw MetadataException.invalid(
+          "option " + option,
+          "the AWS SDK does not accept an underscore in a host name; use an alias or an IP address");
+    }
     if (!web || uri.getHost() == null || !bare || uri.getRawQuery() != null) {
       throw badEndpoint(option, text);
     }

@@ -3,7 +3,8 @@
  * io.cadastre.ufs.s3.S3UnderFileSystem} first: it lists how keys become files and directories, and
  * which races remain. {@link io.cadastre.ufs.s3.S3Bucket} sends all requests; {@link
  * io.cadastre.ufs.s3.ListPages} reads the pages of listings, in place of the SDK; {@link
- * io.cadastre.ufs.s3.KeyStream} checks their order.
+ * io.cadastre.ufs.s3.KeyStream} checks their order. {@link io.cadastre.ufs.s3.TreeMover} states
+ * when a rename may delete an object.
  *
  * <p>If a file and a directory have one name, as the keys `a` and `a/b`, the directory is shown and
  * the file is reported as not mirrored.

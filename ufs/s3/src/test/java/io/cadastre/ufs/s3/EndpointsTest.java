@@ -261,4 +261,10 @@ class EndpointsTest {
   private static String profile(String key) {
     return "[p]\naws_access_key_id = " + key + "\naws_secret_access_key = secret\n";
   }
+
+  @Test
+  void anUnderscoreInTheHostIsNamed() {
+    assertThatThrownBy(() -> S3Options.endpoint(S3Options.ENDPOINT, "http://stack_minio:9000"))
+        .hasMessageContaining("underscore");
+  }
 }

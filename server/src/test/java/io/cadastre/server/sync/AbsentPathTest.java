@@ -374,7 +374,7 @@ class AbsentPathTest {
     sync.store.write("a/to", 1);
     start();
     learnAbsent("/m/a/b");
-    sync.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
+    sync.failRenameHalfway("a/to");
     assertThat(
             catchThrowableOfType(
                     MetadataException.class,

@@ -99,7 +99,7 @@ class InvalidationsTest {
 
   /** A rename in /m/a/b that deletes its destination in the store and then is refused. */
   private void giveUpHalfDone() {
-    sync.store.faults().on(StoreOperation.RENAME).fail(Kind.DENIED);
+    sync.failRenameHalfway("a/b/destination");
     assertThatThrownBy(
             () -> sync.client.withRetries(false).rename("/m/a/b/other", "/m/a/b/destination", true))
         .isInstanceOfSatisfying(

@@ -10,7 +10,9 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,5 +86,19 @@ public final class SyncFixture implements AutoCloseable {
   public void close() {
     master.close();
     MemoryStore.forget(name);
+  }
+
+  /** The next rename removes its destination, as a plug-in may, and then all renames are denied. */
+  void failRenameHalfway(String destination) {
+    store
+        .faults()
+        .on(StoreOperation.RENAME)
+        .times(1)
+        .run(
+            () -> {
+              store.remove(destination);
+              throw new UfsException(UfsException.Kind.DENIED, "denied").afterChange("half done");
+            });
+    store.faults().on(StoreOperation.RENAME).fail(UfsException.Kind.DENIED);
   }
 }

@@ -23,6 +23,7 @@ public final class BucketFaults {
   private final Map<String, Integer> deleteFailures = new HashMap<>();
   private final Set<String> failedDeletes = new HashSet<>();
   private final Set<String> conflicted = new HashSet<>();
+  private final Set<List<Object>> expired = new HashSet<>();
   private Predicate<Request> affected = request -> true;
   private Duration completionTime = Duration.ofSeconds(4);
   private long requests;
@@ -82,7 +83,7 @@ public final class BucketFaults {
 
   /** Throws if the request fails before it reaches an object. */
   synchronized void admit(Request request) {
-    if (affected.test(request) && hasExpired(++requests)) {
+    if (affected.test(request) && hasExpired(++requests, request)) {
       throw new BucketError(400, "ExpiredToken");
     }
     BucketOperation operation = request.operation();
@@ -104,9 +105,12 @@ public final class BucketFaults {
     }
   }
 
-  private boolean hasExpired(long request) {
-    return (request > lastValidRequest && request <= lastExpiredRequest)
-        || (isEnabled(BucketMode.EXPIRING_CREDENTIALS) && request % CREDENTIAL_REQUESTS == 0);
+  /** The mode never fails a request again, because its retry stands for one with a new token. */
+  private boolean hasExpired(long number, Request request) {
+    return (number > lastValidRequest && number <= lastExpiredRequest)
+        || (isEnabled(BucketMode.EXPIRING_CREDENTIALS)
+            && number % CREDENTIAL_REQUESTS == 0
+            && expired.add(List.of(request.method(), request.key(), request.query())));
   }
 
   synchronized void admitDelete(String key) {

@@ -54,13 +54,14 @@ class HttpApiTest {
   @Test
   void everyDocumentedFieldOccursInAResponse() {
     // These need an unreachable store, a store with a notice, a master with a warning, and a
-    // rename that is cancelled too late.
+    // rename that is cancelled too late or meets another writer in a bucket.
     assertThat(schemas.unseenFields())
         .isSubsetOf(
             "Count.staleReason",
             "ListEnd.staleReason",
             "Status.staleReason",
             "Mounted.notice",
+            "Renamed.notice",
             "Cancelled.notice",
             "ReportLine.code");
   }

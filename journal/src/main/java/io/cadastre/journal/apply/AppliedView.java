@@ -35,6 +35,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long invalidatedIndex;
   private final long changeCount;
   private final long changesFrom;
+  private final long leaseCount;
+  private final long evidenceFrom;
   private final long formatLevel;
   private final UncountedRows uncounted;
   private final long detachIndex;
@@ -64,6 +66,8 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.invalidatedIndex = state.invalidatedIndex;
     this.changeCount = state.changeCount;
     this.changesFrom = state.changesFrom;
+    this.leaseCount = state.leaseCount;
+    this.evidenceFrom = state.evidenceFrom;
     this.formatLevel = state.formatLevel;
     this.uncounted = state.uncounted;
     this.detachIndex = state.detachIndex;
@@ -170,6 +174,16 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** The state index from which on all changes of stores are kept; 0 if none are. */
   public long changesFrom() {
     return changesFrom;
+  }
+
+  /** The number of paths with a write lease. */
+  public long leaseCount() {
+    return leaseCount;
+  }
+
+  /** The state index of the upgrade to format level 7, or 0. Older sync marks may be wrong. */
+  public long evidenceFrom() {
+    return evidenceFrom;
   }
 
   /**

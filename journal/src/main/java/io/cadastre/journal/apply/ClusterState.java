@@ -1,5 +1,6 @@
 package io.cadastre.journal.apply;
 
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -31,6 +32,8 @@ final class ClusterState {
   long invalidatedIndex;
   long changeCount;
   long changesFrom;
+  long leaseCount;
+  long evidenceFrom;
 
   /** Stored by {@link RowCount} when it changes. */
   UncountedRows uncounted;
@@ -67,6 +70,8 @@ final class ClusterState {
     state.invalidatedIndex = number(store, StateKeys.INVALIDATED_INDEX);
     state.changeCount = number(store, StateKeys.CHANGE_COUNT);
     state.changesFrom = number(store, StateKeys.CHANGES_FROM);
+    state.leaseCount = number(store, StateKeys.LEASE_COUNT);
+    state.evidenceFrom = number(store, StateKeys.EVIDENCE_FROM);
     state.uncounted = UncountedRows.of(store);
     state.readOnly = Tables.readOnly(store);
     return state;
@@ -92,6 +97,12 @@ final class ClusterState {
     if (changesFrom > 0) {
       put(batch, StateKeys.CHANGE_COUNT, KeyLayout.id(changeCount));
       put(batch, StateKeys.CHANGES_FROM, KeyLayout.id(changesFrom));
+    }
+    if (formatLevel >= FormatVersion.WRITE_LEASES) {
+      put(batch, StateKeys.LEASE_COUNT, KeyLayout.id(leaseCount));
+    }
+    if (evidenceFrom > 0) {
+      put(batch, StateKeys.EVIDENCE_FROM, KeyLayout.id(evidenceFrom));
     }
     put(batch, StateKeys.FORMAT_LEVEL, KeyLayout.id(formatLevel));
     put(batch, StateKeys.RECOVERY_EPOCH, KeyLayout.id(recoveryEpoch));

@@ -167,6 +167,7 @@ final class RecordApplier {
       }
       case COUNT_ROWS -> countRows(record.getCountRows());
       case READ_ONLY_SWITCH -> setReadOnly(record.getReadOnlySwitch());
+      case WRITE_LEASE -> LeaseRows.apply(batch, state, record.getWriteLease());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
@@ -228,6 +229,9 @@ final class RecordApplier {
   private void upgrade(int level) {
     if (state.formatLevel < FormatVersion.TOTALS && level >= FormatVersion.TOTALS) {
       RowCount.begin(batch, state);
+    }
+    if (state.formatLevel < FormatVersion.SYNC_EVIDENCE && level >= FormatVersion.SYNC_EVIDENCE) {
+      state.evidenceFrom = stateIndex;
     }
     raiseFormat(level);
   }

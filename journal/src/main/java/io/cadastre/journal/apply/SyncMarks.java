@@ -4,20 +4,21 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.DirectoryRow;
+import io.cadastre.journal.store.Evidence;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.SyncRow;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
- * Applies marks of comparisons and invalidations. Both are planned without locks, so one whose
- * inode has gone is without effect. Used by the apply thread.
+ * Applies marks, invalidations and {@link Evidence}. They are planned without locks, so a record
+ * whose inode is gone has no effect. Used by the apply thread.
  *
- * <p>Always holds: what a directory's row says of the newest invalidation below it is at least what
- * each directory in it says. So a way up ends where nothing is new, and what is invalidated by one
- * operation costs one way, however many entries that are.
+ * <p>Invariant: an index that describes what lies below a directory is at least as high as in each
+ * of its subdirectories. An update of the ancestors can therefore stop at the first that has it.
  */
 final class SyncMarks {
   /**
@@ -40,7 +41,8 @@ final class SyncMarks {
   }
 
   void apply(PutSyncMark mark) {
-    if (state.formatLevel < requiredLevel(mark.getDepth())) {
+    if (state.formatLevel < requiredLevel(mark.getDepth())
+        || (mark.getCompleteIndex() > 0 && state.formatLevel < FormatVersion.SYNC_EVIDENCE)) {
       throw new ApplyException(
           "An invalidation requires a later format level than the cluster has");
     }
@@ -55,6 +57,12 @@ final class SyncMarks {
       case ENTRY -> invalidEntry(mark);
       case PATH -> invalidPath(mark);
       case INHERIT -> inherit(mark);
+      case ARRIVED -> {
+        inherit(mark);
+        raise(mark.getParentId(), new Evidence(0, 0, 0, state.stateIndex(), 0));
+      }
+      case OUTDATED_LISTING, OUTDATED_SUBTREE -> outdated(mark);
+      case LEAVING -> leaving(mark);
       case CHILDREN, ALL, INVALIDATED, SUBTREE -> directory(mark);
       default -> throw new ApplyException("A sync mark has an unknown depth");
     }
@@ -64,6 +72,7 @@ final class SyncMarks {
     return switch (depth) {
       case ENTRY, SUBTREE -> FormatVersion.ENTRY_INVALIDATIONS;
       case PATH, INHERIT -> FormatVersion.NAME_INVALIDATIONS;
+      case ARRIVED, OUTDATED_LISTING, OUTDATED_SUBTREE, LEAVING -> FormatVersion.SYNC_EVIDENCE;
       default -> 0;
     };
   }
@@ -89,7 +98,9 @@ final class SyncMarks {
     switch (mark.getDepth()) {
       case CHILDREN -> put(id, compared(id, row.withChildren(mark.getMillis(), index), mark));
       case ALL -> {
-        SyncRow marked = row.withChildren(mark.getMillis(), index).withAll(mark.getMillis(), index);
+        SyncRow marked =
+            row.withChildren(mark.getMillis(), index)
+                .withAll(mark.getMillis(), index, mark.getCompleteIndex());
         put(id, compared(id, marked, mark));
       }
       case INVALIDATED -> {
@@ -120,6 +131,31 @@ final class SyncMarks {
     }
   }
 
+  private void outdated(PutSyncMark mark) {
+    long id = mark.getId();
+    if (!isThere(id)) {
+      return;
+    }
+    long index = mark.getStateIndex() == 0 ? state.stateIndex() : mark.getStateIndex();
+    long subtree = mark.getDepth() == PutSyncMark.Depth.OUTDATED_SUBTREE ? index : 0;
+    SyncRow row = row(id);
+    put(id, row.withEvidence(row.evidence().and(new Evidence(index, subtree, 0, 0, 0))));
+    raise(id, new Evidence(0, 0, index, subtree, 0));
+  }
+
+  /** Adds evidence to this directory and to all above it. */
+  private void raise(long directoryId, Evidence evidence) {
+    updateUpwards(directoryId, row -> row.withEvidence(row.evidence().and(evidence)));
+  }
+
+  /** The invalidations below a directory leave with it, but the store may have a new one there. */
+  private void leaving(PutSyncMark mark) {
+    OptionalLong id = directoryAt(mark);
+    if (id.isPresent() && row(id.getAsLong()).belowIndex() > mark.getStateIndex()) {
+      invalidEntry(mark.toBuilder().setStateIndex(state.stateIndex()).build());
+    }
+  }
+
   private OptionalLong directoryAt(PutSyncMark mark) {
     byte[] row = batch.get(Family.CHILDREN, entryKey(mark));
     return row != null && InodeRow.isDirectory(row) && isThere(InodeRow.id(row))
@@ -131,7 +167,7 @@ final class SyncMarks {
     return KeyLayout.child(mark.getParentId(), mark.getName().toByteArray());
   }
 
-  /** Who has compared all entries of a directory has compared those that might differ. */
+  /** A comparison of all entries also covers the invalid ones. */
   private SyncRow compared(long id, SyncRow row, PutSyncMark mark) {
     boolean all = mark.getMillis() > SyncRow.LOADED_MILLIS;
     return all && row.names() > 0 && row.namesIndex() <= mark.getStateIndex()
@@ -180,24 +216,32 @@ final class SyncMarks {
 
   /** Notes an invalidation in this directory and in all above it. */
   private void noteAbove(long directoryId, long index) {
+    updateUpwards(directoryId, row -> row.withBelow(index));
+  }
+
+  private void updateUpwards(long directoryId, UnaryOperator<SyncRow> update) {
     long id = directoryId;
     while (id != InodeRow.ROOT_PARENT_ID) {
       byte[] directory = batch.getOften(Family.DIRECTORIES, KeyLayout.id(id));
       SyncRow row = row(id);
-      if (directory == null || row.belowIndex() >= index) {
+      SyncRow updated = update.apply(row);
+      if (directory == null || updated.equals(row)) {
         return;
       }
-      // Not reported as a change: no cache holds this field.
-      batch.put(Family.SYNC, KeyLayout.id(id), row.withBelow(index).encode());
+      // Not reported as a change: no cache holds these fields.
+      batch.put(Family.SYNC, KeyLayout.id(id), updated.encode());
       id = DirectoryRow.decode(directory).parentId();
     }
   }
 
-  /** A directory hangs in another one: what may differ below it does so below that. */
+  /** A directory has a new parent, which takes over what is invalid or outdated below it. */
   void moved(long id, long parentId) {
-    long below = row(id).belowIndex();
-    if (below > 0) {
-      noteAbove(parentId, below);
+    SyncRow row = row(id);
+    if (row.belowIndex() > 0) {
+      noteAbove(parentId, row.belowIndex());
+    }
+    if (row.evidence().belowIndex() > 0) {
+      raise(parentId, new Evidence(0, 0, row.evidence().belowIndex(), 0, 0));
     }
   }
 

@@ -13,7 +13,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 6;
+  public static final int LEVEL = 7;
 
   /** The level from which on many inodes of a directory are created by one record. */
   public static final int CREATE_INODES = 2;
@@ -68,6 +68,12 @@ public final class FormatVersion {
 
   /** From this level on, apply decides whether an invalidation of a name extends to a subtree. */
   public static final int NAME_INVALIDATIONS = 6;
+
+  /** From this level on, directories record arrivals and outdated listings. */
+  public static final int SYNC_EVIDENCE = 7;
+
+  /** From this level on, an upload holds a write lease. */
+  public static final int WRITE_LEASES = 7;
 
   private FormatVersion() {}
 }

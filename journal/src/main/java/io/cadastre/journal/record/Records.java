@@ -2,6 +2,7 @@ package io.cadastre.journal.record;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.CloseIntent;
 import io.cadastre.journal.record.proto.CountRows;
@@ -30,6 +31,7 @@ import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
 import io.cadastre.journal.record.proto.UpdateInode;
 import io.cadastre.journal.record.proto.UpdateIntent;
+import io.cadastre.journal.record.proto.WriteLease;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -267,6 +269,27 @@ public final class Records {
   /** Extends the invalidation of an entry, if it has one at apply time, to its new directory. */
   public static JournalRecord inheritInvalidation(long parentId, byte[] name) {
     return name(PutSyncMark.Depth.INHERIT, parentId, name, 0);
+  }
+
+  /** Follows the creation or rename of a directory on a mount. */
+  public static JournalRecord arrived(long parentId, byte[] name) {
+    return name(PutSyncMark.Depth.ARRIVED, parentId, name, 0);
+  }
+
+  /** Precedes the delete or rename of a directory whose store was accessed after this index. */
+  public static JournalRecord leaving(long parentId, byte[] name, long stateIndex) {
+    return name(PutSyncMark.Depth.LEAVING, parentId, name, stateIndex);
+  }
+
+  public static JournalRecord writeLease(
+      WriteLease.Step step, NamespacePath path, long expiredMillis) {
+    return JournalRecord.newBuilder()
+        .setWriteLease(
+            WriteLease.newBuilder()
+                .setStep(step)
+                .setPath(path.toString())
+                .setExpiredMillis(expiredMillis))
+        .build();
   }
 
   /** That a name was compared with the store, which was asked after this index. */

@@ -18,6 +18,7 @@ public enum Family {
   TOKENS("tokens", 4),
   TOTALS("totals", 5),
   INCOMPLETE("incomplete", 5),
+  LEASES("leases", 7),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

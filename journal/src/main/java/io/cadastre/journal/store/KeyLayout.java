@@ -30,6 +30,7 @@ import java.util.Arrays;
  * tokens      token id                     PutToken
  * totals      directory id                 TotalsRow: sums and maxima over everything below
  * incomplete  parent id, name              8 bytes: creation time of this incomplete file, UTC ms
+ * leases      parent path, 0, name         WriteLeaseRow: the uploads to this path
  * state       fixed names, see StateKeys   positions and counters
  * </pre>
  */

@@ -40,6 +40,12 @@ public final class StateKeys {
   /** 8 bytes: state index from which on `changes` has all changes; missing as that. */
   public static final byte[] CHANGES_FROM = key("changes-from");
 
+  /** 8 bytes: rows in `leases`; missing before format level 7. */
+  public static final byte[] LEASE_COUNT = key("lease-count");
+
+  /** 8 bytes: the state index of the upgrade to format level 7; missing if there was none. */
+  public static final byte[] EVIDENCE_FROM = key("evidence-from");
+
   /** {@link UncountedRows}; missing before format level 5, and once the totals are complete. */
   public static final byte[] UNCOUNTED = key("uncounted");
 

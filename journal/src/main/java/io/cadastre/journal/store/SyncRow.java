@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  * offset  bytes  field
- *      0      1  format (1, or 2 if anything behind offset 41 is not 0)
+ *      0      1  format (the lowest that holds all fields that are not 0: 1, 2 from offset 41, 3 from 69)
  *      1     16  CHILDREN: time, index
  *     17     16  ALL: time, index
  *     33      8  the directory and all below it may differ
@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
  *     49      8  single entries may differ: the newest index in the `stale` family
  *     57      4  number of those entries
  *     61      8  the newest invalidation of whatever kind, of the directory or anywhere below it
+ *     69     40  {@link Evidence}
  * </pre>
  *
  * @param invalidatedIndex of the directory and all below it
@@ -37,16 +38,24 @@ public record SyncRow(
     long entriesIndex,
     long namesIndex,
     int names,
-    long belowIndex) {
-  public static final SyncRow NONE = new SyncRow(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    long belowIndex,
+    Evidence evidence) {
+  public static final SyncRow NONE = new SyncRow(0, 0, 0, 0, 0, 0, 0, 0, 0, Evidence.NONE);
 
   /** Time of a mark that notes only that something was loaded, not that it was compared. */
   public static final long LOADED_MILLIS = 1;
 
   private static final byte SHORT = 1;
   private static final byte LONG = 2;
-  private static final int SHORT_BYTES = 41;
-  private static final int LONG_BYTES = 69;
+  private static final byte WITH_EVIDENCE = 3;
+
+  /** The length of a row, by its format. */
+  private static final int[] BYTES = {-1, 41, 69, 69 + Evidence.BYTES};
+
+  /** The row of a directory. */
+  public static SyncRow of(RowReader rows, long directoryId) {
+    return decode(rows.get(Family.SYNC, KeyLayout.id(directoryId)));
+  }
 
   public static SyncRow decode(byte[] row) {
     if (row == null) {
@@ -54,8 +63,7 @@ public record SyncRow(
     }
     ByteBuffer in = ByteBuffer.wrap(row);
     byte format = row.length == 0 ? 0 : in.get();
-    boolean isShort = format == SHORT && row.length == SHORT_BYTES;
-    if (!isShort && (format != LONG || row.length != LONG_BYTES)) {
+    if (format < SHORT || format > WITH_EVIDENCE || row.length != BYTES[format]) {
       throw new MetadataException(ErrorCode.CORRUPT, "A sync row has an unknown format");
     }
     long childrenMillis = in.getLong();
@@ -63,8 +71,18 @@ public record SyncRow(
     long allMillis = in.getLong();
     long allIndex = in.getLong();
     long invalidated = in.getLong();
-    return isShort
-        ? new SyncRow(childrenMillis, childrenIndex, allMillis, allIndex, invalidated, 0, 0, 0, 0)
+    return format == SHORT
+        ? new SyncRow(
+            childrenMillis,
+            childrenIndex,
+            allMillis,
+            allIndex,
+            invalidated,
+            0,
+            0,
+            0,
+            0,
+            Evidence.NONE)
         : new SyncRow(
             childrenMillis,
             childrenIndex,
@@ -74,21 +92,26 @@ public record SyncRow(
             in.getLong(),
             in.getLong(),
             in.getInt(),
-            in.getLong());
+            in.getLong(),
+            format == LONG ? Evidence.NONE : Evidence.read(in));
   }
 
   public byte[] encode() {
     boolean isShort = entriesIndex == 0 && namesIndex == 0 && names == 0 && belowIndex == 0;
+    byte format = !evidence.equals(Evidence.NONE) ? WITH_EVIDENCE : isShort ? SHORT : LONG;
     ByteBuffer out =
-        ByteBuffer.allocate(isShort ? SHORT_BYTES : LONG_BYTES)
-            .put(isShort ? SHORT : LONG)
+        ByteBuffer.allocate(BYTES[format])
+            .put(format)
             .putLong(childrenMillis)
             .putLong(childrenIndex)
             .putLong(allMillis)
             .putLong(allIndex)
             .putLong(invalidatedIndex);
-    if (!isShort) {
+    if (format >= LONG) {
       out.putLong(entriesIndex).putLong(namesIndex).putInt(names).putLong(belowIndex);
+    }
+    if (format == WITH_EVIDENCE) {
+      evidence.write(out);
     }
     return out.array();
   }
@@ -101,10 +124,25 @@ public record SyncRow(
   }
 
   /** With the ALL mark, if it is newer. */
-  public SyncRow withAll(long millis, long index) {
+  public SyncRow withAll(long millis, long index, long completeIndex) {
     return newer(millis, index, allMillis, allIndex)
         ? withMarks(childrenMillis, childrenIndex, millis, index)
+            .withEvidence(evidence.withComplete(completeIndex))
         : this;
+  }
+
+  public SyncRow withEvidence(Evidence newEvidence) {
+    return new SyncRow(
+        childrenMillis,
+        childrenIndex,
+        allMillis,
+        allIndex,
+        invalidatedIndex,
+        entriesIndex,
+        namesIndex,
+        names,
+        belowIndex,
+        newEvidence);
   }
 
   private SyncRow withMarks(
@@ -118,7 +156,8 @@ public record SyncRow(
         entriesIndex,
         namesIndex,
         names,
-        belowIndex);
+        belowIndex,
+        evidence);
   }
 
   /** The directory and all below it may differ. */
@@ -155,7 +194,8 @@ public record SyncRow(
         newEntries,
         newNamesIndex,
         newNames,
-        newBelow);
+        newBelow,
+        evidence);
   }
 
   private static boolean newer(long millis, long index, long oldMillis, long oldIndex) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.raft.storage.LogSegments;
@@ -15,10 +16,13 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalEntry;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.UpdateIntent;
+import io.cadastre.journal.record.proto.WriteLease;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
@@ -74,7 +78,18 @@ class GoldenFormatTest {
   /** All that were landed: each level, and what came to it later. */
   static Stream<String> formats() {
     return Stream.of(
-        "1", "2", "3", "4", "4-entries", "4-changes", "4-peers", "4-events", "4-tokens", "5", "6");
+        "1",
+        "2",
+        "3",
+        "4",
+        "4-entries",
+        "4-changes",
+        "4-peers",
+        "4-events",
+        "4-tokens",
+        "5",
+        "6",
+        "7");
   }
 
   private static int level(String format) {
@@ -301,7 +316,24 @@ class GoldenFormatTest {
             .addRecords(Records.of(update.setSequence(2).build()))
             .build());
     history.add(nameInvalidations());
+    history.add(evidenceAndLeases());
     return history;
+  }
+
+  private static PlannedOperation evidenceAndLeases() {
+    long root = InodeRow.ROOT_ID;
+    byte[] name = "invalid-after".getBytes(StandardCharsets.UTF_8);
+    JournalRecord.Builder complete =
+        Records.mark(PutSyncMark.Depth.ALL, 90_000, 5_000, 202).toBuilder();
+    complete.getPutSyncMarkBuilder().setCompleteIndex(203);
+    return PlannedOperation.newBuilder()
+        .addRecords(complete)
+        .addRecords(Records.arrived(root, name))
+        .addRecords(Records.leaving(root, name, 1))
+        .addRecords(Records.mark(PutSyncMark.Depth.OUTDATED_LISTING, 90_000, 0, 0))
+        .addRecords(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, 90_001, 0, 0))
+        .addRecords(Records.writeLease(WriteLease.Step.BEGIN, NamespacePath.of("/a/upload"), 0))
+        .build();
   }
 
   private static PlannedOperation nameInvalidations() {

@@ -5,6 +5,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.CheckState;
@@ -33,6 +34,7 @@ import io.cadastre.journal.record.proto.StateVerdict;
 import io.cadastre.journal.record.proto.StoreAt;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.StoreOption;
+import io.cadastre.journal.record.proto.WriteLease;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -494,6 +496,9 @@ public final class RandomJournal {
 
   private JournalRecord mark() {
     long at = index - random.nextInt(5);
+    if (formatLevel >= FormatVersion.SYNC_EVIDENCE && at % 4 == 0) {
+      return evidence(at);
+    }
     int dice = random.nextInt(7);
     if (dice > 4) {
       Node parent = any(directories);
@@ -525,6 +530,25 @@ public final class RandomJournal {
                 ? PutSyncMark.Depth.ALL
                 : dice == 3 ? PutSyncMark.Depth.INVALIDATED : PutSyncMark.Depth.SUBTREE;
     return Records.mark(depth, directory, millis, at);
+  }
+
+  private JournalRecord evidence(long at) {
+    Node node = any(directories);
+    long parent = node.parent == null ? InodeRow.ROOT_ID : node.parent.id;
+    byte[] name = node.name.getBytes(StandardCharsets.UTF_8);
+    return switch (random.nextInt(5)) {
+      case 0 -> Records.arrived(parent, name);
+      case 1 -> Records.leaving(parent, name, at);
+      case 2 -> Records.mark(PutSyncMark.Depth.OUTDATED_LISTING, node.id, 0, 0);
+      case 3 ->
+          Records.mark(
+              PutSyncMark.Depth.OUTDATED_SUBTREE, node.id, 0, random.nextBoolean() ? at : 0);
+      default ->
+          Records.writeLease(
+              any(List.of(WriteLease.Step.BEGIN, WriteLease.Step.END, WriteLease.Step.EXPIRE)),
+              NamespacePath.of("/uploads/" + random.nextInt(3)),
+              millis);
+    };
   }
 
   private List<JournalRecord> policy() {

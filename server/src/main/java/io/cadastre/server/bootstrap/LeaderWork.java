@@ -9,6 +9,7 @@ import io.cadastre.server.namespace.upkeep.ChangeTrimmer;
 import io.cadastre.server.namespace.upkeep.FormatRaiser;
 import io.cadastre.server.namespace.upkeep.IncompleteFiles;
 import io.cadastre.server.namespace.upkeep.IntentSettler;
+import io.cadastre.server.namespace.upkeep.LeaseExpirer;
 import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
@@ -58,6 +59,9 @@ final class LeaderWork {
             configuration.get(ConfigKeys.FILE_INCOMPLETE_TTL).toMillis(),
             configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis(),
             ufs.deadline().plus(configuration.get(ConfigKeys.LOCK_TIMEOUT)).toNanos()),
+        new LeaseExpirer(
+            configuration.get(ConfigKeys.FILE_INCOMPLETE_TTL).toMillis(),
+            configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis()),
         new IntentSettler(
             ufs.executor(),
             new IntentResolver(ufs.mounted()),

@@ -178,7 +178,8 @@ public final class MasterServer implements AutoCloseable {
     ChangeParts changes =
         ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
     SyncParts syncs =
-        SyncParts.of(configuration, spill, ufs, changes, executors, metrics, disk::checkWrite);
+        SyncParts.of(
+            configuration, spill, ufs, changes, executors, metrics, disk::checkWrite, failpoints);
     syncs.follow(journal);
     checkpoints =
         CheckpointParts.of(configuration, storage, journal, disk, dialer, metrics, this::fetched);

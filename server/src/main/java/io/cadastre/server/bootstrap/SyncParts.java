@@ -15,6 +15,7 @@ import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.task.SyncSchedules;
 import io.cadastre.server.sync.task.SyncTasks;
+import io.cadastre.server.transaction.Failpoints;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
@@ -38,7 +39,8 @@ record SyncParts(
       ChangeParts changes,
       MasterExecutors executors,
       Metrics metrics,
-      Runnable admission) {
+      Runnable admission,
+      Failpoints failpoints) {
     SyncService.Pools pools = pools(configuration, executors, metrics);
     SyncService sync =
         new SyncService(
@@ -48,7 +50,8 @@ record SyncParts(
             settings(configuration, spillDirectory),
             pools,
             metrics,
-            admission);
+            admission,
+            failpoints);
     int running = configuration.get(ConfigKeys.SYNC_TASKS_RUNNING);
     return new SyncParts(
         pools.pace(),

@@ -12,8 +12,9 @@ import java.util.BitSet;
  * What a freshness check needs to know about one directory: its sync marks, its invalidations and
  * its structural changes. {@link SyncRow} and {@link DirectoryRow} define the fields.
  *
- * <p>{@link SyncRow#belowIndex} is left out on purpose. Every invalidation changes it in all
- * ancestors, so a stream of store events would keep evicting the directories that all paths share.
+ * <p>The indexes of what lies below the directory are left out. Every invalidation changes them in
+ * all ancestors, so a stream of store events would keep evicting the directories that all paths
+ * share.
  *
  * @param reparentIndex {@link Long#MAX_VALUE} if the directory does not exist
  * @param staleNames the number of invalidated entries
@@ -27,6 +28,9 @@ public record DirectoryState(
     long allIndex,
     long invalidatedIndex,
     long entriesIndex,
+    long outdatedListingIndex,
+    long outdatedSubtreeIndex,
+    long completeIndex,
     long reparentIndex,
     long removalIndex,
     int staleNames,
@@ -49,6 +53,9 @@ public record DirectoryState(
         sync.allIndex(),
         sync.invalidatedIndex(),
         sync.entriesIndex(),
+        sync.evidence().listingIndex(),
+        sync.evidence().subtreeIndex(),
+        sync.evidence().completeIndex(),
         directory == null ? Long.MAX_VALUE : directory.reparentIndex(),
         directory == null ? Long.MAX_VALUE : directory.removalIndex(),
         sync.names(),

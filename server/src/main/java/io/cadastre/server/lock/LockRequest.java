@@ -1,6 +1,7 @@
 package io.cadastre.server.lock;
 
 import io.cadastre.core.path.NamespacePath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -161,6 +162,21 @@ public final class LockRequest {
   public boolean covers(NamespacePath path, Mode mode) {
     int at = Arrays.binarySearch(keys, path.toString(), KEY_ORDER);
     return at >= 0 && (mode == Mode.SHARED || exclusive[at]);
+  }
+
+  /** The paths that this locks exclusively, and that are at, above or below a path. */
+  public List<NamespacePath> exclusiveAround(NamespacePath path) {
+    String text = path.toString();
+    List<NamespacePath> paths = new ArrayList<>(0);
+    for (int i = 0; i < keys.length; i++) {
+      if (exclusive[i] && (keys[i].startsWith(text) || text.startsWith(keys[i]))) {
+        NamespacePath locked = NamespacePath.of(keys[i]);
+        if (path.isPrefixOf(locked) || locked.isPrefixOf(path)) {
+          paths.add(locked);
+        }
+      }
+    }
+    return paths;
   }
 
   /** The key at this place, as it is shown to people: a path, or `!` and a name. */

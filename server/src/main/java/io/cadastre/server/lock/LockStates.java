@@ -29,6 +29,7 @@ final class LockStates {
   /** Empty but for the time of a release; a field so that a release makes no garbage. */
   private final ArrayList<Waiter> candidates = new ArrayList<>();
 
+  private LockedPaths newest;
   private int handles;
   private long locks;
 
@@ -59,9 +60,45 @@ final class LockStates {
       found[i].hold(request.isExclusive(i));
     }
     handle.states = found;
-    handles++;
+    link(handle);
     locks += found.length;
     return -1;
+  }
+
+  private void link(LockedPaths handle) {
+    handle.next = newest;
+    if (newest != null) {
+      newest.previous = handle;
+    }
+    newest = handle;
+    handles++;
+  }
+
+  private void unlink(LockedPaths handle) {
+    if (handle.previous == null) {
+      newest = handle.next;
+    } else {
+      handle.previous.next = handle.next;
+    }
+    if (handle.next != null) {
+      handle.next.previous = handle.previous;
+    }
+    handle.previous = null;
+    handle.next = null;
+    handles--;
+  }
+
+  /** The granted requests of all but this owner; empty if nobody holds the key. */
+  List<LockedPaths> grantedToOthers(String key, Object owner) {
+    List<LockedPaths> granted = new ArrayList<>(0);
+    for (LockedPaths held = states.containsKey(key) ? newest : null;
+        held != null;
+        held = held.next) {
+      if (held.owner != owner) {
+        granted.add(held);
+      }
+    }
+    return granted;
   }
 
   private KeyState newState(String key) {
@@ -99,7 +136,7 @@ final class LockStates {
   List<Waiter> release(LockedPaths handle) {
     LockRequest request = handle.request();
     KeyState[] freed = takeStates(handle);
-    handles--;
+    unlink(handle);
     locks -= freed.length;
     // All keys first: a waiter may need several of them.
     for (int i = 0; i < freed.length; i++) {
@@ -153,7 +190,7 @@ final class LockStates {
     for (int i = 0; i < wanted.length; i++) {
       wanted[i].hold(request.isExclusive(i));
     }
-    handles++;
+    link(waiter.handle);
     locks += wanted.length;
     granted.add(waiter);
   }
@@ -200,6 +237,7 @@ final class LockStates {
   void clear() {
     states.clear();
     waiters.clear();
+    newest = null;
     handles = 0;
     locks = 0;
   }

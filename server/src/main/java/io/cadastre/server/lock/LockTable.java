@@ -1,6 +1,7 @@
 package io.cadastre.server.lock;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.TimeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,7 +95,12 @@ public class LockTable implements AutoCloseable {
    *     what is free at once is granted
    */
   public CompletableFuture<LockedPaths> acquire(LockRequest request, long deadlineNanos) {
-    LockedPaths handle = new LockedPaths(this, request);
+    return acquire(request, deadlineNanos, null);
+  }
+
+  private CompletableFuture<LockedPaths> acquire(
+      LockRequest request, long deadlineNanos, Object owner) {
+    LockedPaths handle = new LockedPaths(this, request, owner);
     KeyState[] found = new KeyState[request.size()];
     Waiter waiter;
     synchronized (mutex) {
@@ -136,7 +142,13 @@ public class LockTable implements AutoCloseable {
    */
   public LockedPaths await(LockRequest request, long deadlineNanos)
       throws InterruptedException, ExecutionException {
-    CompletableFuture<LockedPaths> asked = acquire(request, deadlineNanos);
+    return await(request, deadlineNanos, null);
+  }
+
+  /** The same with an owner, for {@link #heldByOthers}. */
+  public LockedPaths await(LockRequest request, long deadlineNanos, Object owner)
+      throws InterruptedException, ExecutionException {
+    CompletableFuture<LockedPaths> asked = acquire(request, deadlineNanos, owner);
     try {
       return asked.get();
     } catch (InterruptedException e) {
@@ -153,13 +165,25 @@ public class LockTable implements AutoCloseable {
    * @throws MetadataException NOT_LEADER if the table is closed
    */
   public Optional<LockedPaths> tryAcquire(LockRequest request) {
-    LockedPaths handle = new LockedPaths(this, request);
+    return tryAcquire(request, null);
+  }
+
+  /** The same with an owner, for {@link #heldByOthers}. */
+  public Optional<LockedPaths> tryAcquire(LockRequest request, Object owner) {
+    LockedPaths handle = new LockedPaths(this, request, owner);
     KeyState[] found = new KeyState[request.size()];
     synchronized (mutex) {
       if (closed) {
         throw LockErrors.notLeader(term);
       }
       return states.tryGrant(handle, found) < 0 ? Optional.of(handle) : Optional.empty();
+    }
+  }
+
+  /** The locks of all but this owner, including at least those that are held at or below a path. */
+  public List<LockedPaths> heldByOthers(NamespacePath path, Object owner) {
+    synchronized (mutex) {
+      return states.grantedToOthers(path.toString(), owner);
     }
   }
 

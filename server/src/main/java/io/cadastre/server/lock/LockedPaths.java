@@ -15,7 +15,16 @@ public final class LockedPaths implements AutoCloseable {
   /** Set once, before the handle is given out. */
   long waitedNanos;
 
-  LockedPaths(LockTable table, LockRequest request) {
+  /** Who holds the locks, if it has said so; else null. */
+  final Object owner;
+
+  /** Neighbors in the list of granted requests. Guarded by table. */
+  LockedPaths previous;
+
+  LockedPaths next;
+
+  LockedPaths(LockTable table, LockRequest request, Object owner) {
+    this.owner = owner;
     this.table = table;
     this.request = request;
   }
@@ -23,6 +32,11 @@ public final class LockedPaths implements AutoCloseable {
   /** What is held. */
   public LockRequest request() {
     return request;
+  }
+
+  /** Whether they were requested with an owner. */
+  public boolean hasOwner() {
+    return owner != null;
   }
 
   /** The leadership term in which these locks mean something. */

@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** Reads of the namespace, each from one view. On any master; thread-safe. */
 public final class NamespaceReads {
@@ -70,7 +72,7 @@ public final class NamespaceReads {
     CallResponse.Builder read(AppliedView view, ReadPass pass);
   }
 
-  /** Who asks, how new the answer must be, and by when. */
+  /** A request, its caller and its deadline. */
   record Call(CallRequest request, Caller caller, long arrivalNanos, long deadlineNanos) {}
 
   CompletableFuture<CallResponse.Builder> status(Call call) {
@@ -97,28 +99,34 @@ public final class NamespaceReads {
     NamespacePath path = NamespacePath.of(request.getPath());
     ReadNeed need =
         request.getSkipSync() ? ofState(call) : need(call, path, SyncDepth.ALL, request.getSync());
-    return replica
-        .ready(need, leaderships::require)
-        .thenCompose(
-            pass ->
-                countByLookup(need, pass, path, call)
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> countByWalk(need, pass, path, call)));
+    return answer(
+        need,
+        pass -> {
+          Optional<AppliedView> covered = replica.coveredView(need, pass);
+          if (covered.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          Optional<CallResponse.Builder> counted;
+          try (AppliedView view = covered.get()) {
+            counted = countByLookup(view, pass, path, call);
+          }
+          return counted.isPresent()
+              ? CompletableFuture.completedFuture(counted)
+              : countByWalk(need, pass, path, call);
+        });
   }
 
   private Optional<CallResponse.Builder> countByLookup(
-      ReadNeed need, ReadPass pass, NamespacePath path, Call call) {
+      AppliedView view, ReadPass pass, NamespacePath path, Call call) {
     if (call.request().getCount().getLargest() > 0) {
       return Optional.empty();
     }
-    try (AppliedView view = replica.view(need.recency())) {
-      return new ReadableTotals(view, call.caller())
-          .count(inode(view, pass, path, call.caller()))
-          .map(count -> CallResponse.newBuilder().setCount(count).setServed(served(view, pass)));
-    }
+    return new ReadableTotals(view, call.caller())
+        .count(inode(view, pass, path, call.caller()))
+        .map(count -> CallResponse.newBuilder().setCount(count).setServed(served(view, pass)));
   }
 
-  private CompletableFuture<CallResponse.Builder> countByWalk(
+  private CompletableFuture<Optional<CallResponse.Builder>> countByWalk(
       ReadNeed need, ReadPass pass, NamespacePath path, Call call) {
     Caller caller = call.caller();
     Reader walk =
@@ -183,22 +191,30 @@ public final class NamespaceReads {
                 arrivalNanos,
                 deadlineNanos)
             : ReadNeed.ofState(recency, arrivalNanos, deadlineNanos);
-    CompletableFuture<ReadPass> ready = replica.ready(need, leaderships::require);
     Executor turns = caller.share().on(scans);
-    if (request.getRecursive() && need.depth() == SyncDepth.ALL && need.sync().getFreshTables()) {
-      ready = ready.thenComposeAsync(pass -> withTablesBelow(need, pass, caller), turns);
-    }
-    // Only now, so that a listing that waits for a store holds no slot.
-    return ready.thenCompose(
+    boolean tables =
+        request.getRecursive() && need.depth() == SyncDepth.ALL && need.sync().getFreshTables();
+    return answer(
+        need,
         pass ->
-            lists.admit(
-                caller,
-                deadlineNanos,
-                turns,
-                slot -> {
-                  AppliedView view = replica.view(recency);
-                  return lists.open(request, caller, slot, view, served(view, pass));
-                }));
+            tables
+                ? CompletableFuture.supplyAsync(() -> withTablesBelow(need, pass, caller), turns)
+                    .thenCompose(Function.identity())
+                    .thenCompose(all -> open(request, caller, need, all))
+                : open(request, caller, need, pass));
+  }
+
+  /** Called after the sync, so that a listing that waits for a store holds no slot. */
+  private CompletableFuture<Optional<Listing>> open(
+      ListRequest request, Caller caller, ReadNeed need, ReadPass pass) {
+    return lists.admit(
+        caller,
+        need.deadlineNanos(),
+        caller.share().on(scans),
+        slot ->
+            replica
+                .coveredView(need, pass)
+                .map(view -> lists.open(request, caller, slot, view, served(view, pass))));
   }
 
   /** Syncs the tables that a recursive listing passes through; keeps the first stale reason. */
@@ -217,7 +233,7 @@ public final class NamespaceReads {
                       .ready(need.at(table), leaderships::require)
                       .thenApply(latest -> earlier.staleReason().isEmpty() ? latest : earlier));
     }
-    return all;
+    return all.thenApply(synced -> synced.withCovered(pass.covered()));
   }
 
   private static ReadNeed need(
@@ -237,16 +253,49 @@ public final class NamespaceReads {
   }
 
   CompletableFuture<CallResponse.Builder> read(ReadNeed need, Reader reader) {
-    CompletableFuture<ReadPass> ready = replica.ready(need, leaderships::require);
-    return ready.isDone() && !ready.isCompletedExceptionally()
-        ? CompletableFuture.completedFuture(readNow(need, ready.join(), reader))
-        : ready.thenApply(pass -> readNow(need, pass, reader));
+    return answer(need, pass -> CompletableFuture.completedFuture(readNow(need, pass, reader)));
   }
 
-  private CallResponse.Builder readNow(ReadNeed need, ReadPass pass, Reader reader) {
-    try (AppliedView view = replica.view(need.recency())) {
-      return reader.read(view, pass).setServed(served(view, pass));
+  /**
+   * Syncs what is due, and then reads. If the namespace has changed in a way that the sync does not
+   * cover, the attempt is empty, and both steps are repeated.
+   */
+  private <T> CompletableFuture<T> answer(
+      ReadNeed need, Function<ReadPass, CompletableFuture<Optional<T>>> attempt) {
+    CompletableFuture<ReadPass> ready = replica.ready(need, leaderships::require);
+    CompletableFuture<Optional<T>> result =
+        ready.isDone() && !ready.isCompletedExceptionally()
+            ? attempt.apply(ready.join())
+            : ready.thenCompose(attempt);
+    return result.thenCompose(
+        found ->
+            found.isPresent()
+                ? CompletableFuture.completedFuture(found.get())
+                : again(need, attempt));
+  }
+
+  private <T> CompletableFuture<T> again(
+      ReadNeed need, Function<ReadPass, CompletableFuture<Optional<T>>> attempt) {
+    if (System.nanoTime() - need.deadlineNanos() >= 0) {
+      throw new MetadataException(
+          ErrorCode.BUSY,
+          "Directories kept changing while "
+              + need.path()
+              + " was synced; try again, or read a smaller subtree");
     }
+    return CompletableFuture.supplyAsync(() -> answer(need, attempt), scans)
+        .thenCompose(Function.identity());
+  }
+
+  private Optional<CallResponse.Builder> readNow(ReadNeed need, ReadPass pass, Reader reader) {
+    return replica
+        .coveredView(need, pass)
+        .map(
+            view -> {
+              try (view) {
+                return reader.read(view, pass).setServed(served(view, pass));
+              }
+            });
   }
 
   private static ServedAt served(AppliedView view, ReadPass pass) {

@@ -12,7 +12,9 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.sync.Checked;
 import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -104,7 +106,7 @@ public final class ReadIndexService {
                     .thenCompose(
                         checked ->
                             gate.pass(leadership, deadline)
-                                .thenApply(unused -> compared(leadership, checked.staleReason()))))
+                                .thenApply(unused -> compared(leadership, checked))))
         .exceptionally(
             failure ->
                 CompareResponse.newBuilder()
@@ -112,11 +114,19 @@ public final class ReadIndexService {
                     .build());
   }
 
-  private CompareResponse compared(Leadership leadership, String stale) {
-    return CompareResponse.newBuilder()
+  private CompareResponse compared(Leadership leadership, Checked checked) {
+    CompareResponse.Builder response = CompareResponse.newBuilder();
+    for (Coverage coverage : checked.covered()) {
+      response
+          .addCoveredBuilder()
+          .setPath(coverage.path().toString())
+          .setStateIndex(coverage.index())
+          .setDirectoryId(coverage.directoryId());
+    }
+    return response
         .setStateIndex(journal.engine().published().stateIndex())
         .setClusterMillis(leadership.clock().millis())
-        .setStaleReason(stale)
+        .setStaleReason(checked.staleReason())
         .build();
   }
 

@@ -1,8 +1,10 @@
 package io.cadastre.server.replica;
 
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.PathState;
 import io.cadastre.server.transaction.Leadership;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,11 +15,22 @@ import java.util.Optional;
  * @param ageMillis by which it may lag behind the newest state; {@link #UNKNOWN_AGE}: not known
  * @param clusterMillis cluster time on a follower; not earlier than on the leader
  * @param state what the freshness check found; null if it found nothing that can be reused
+ * @param covered what must still hold in the view that answers the read
  */
 public record ReadPass(
-    Leadership leadership, String staleReason, int ageMillis, long clusterMillis, PathState state) {
+    Leadership leadership,
+    String staleReason,
+    int ageMillis,
+    long clusterMillis,
+    PathState state,
+    List<Coverage> covered) {
   /** As on the wire: the greatest unsigned number. */
   public static final int UNKNOWN_AGE = -1;
+
+  /** The same with the coverage of another sync. */
+  public ReadPass withCovered(List<Coverage> other) {
+    return new ReadPass(leadership, staleReason, ageMillis, clusterMillis, state, other);
+  }
 
   /** What the freshness check found, if this view shows the same state. */
   public Optional<PathState> stateIn(AppliedView view) {

@@ -6,16 +6,18 @@ import io.cadastre.core.api.proto.CompareRequest;
 import io.cadastre.core.api.proto.CompareResponse;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.server.sync.Checked;
 import io.cadastre.server.sync.SyncService;
-import io.cadastre.server.sync.freshness.PathState;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +81,20 @@ public final class ReplicaReads {
     } catch (RuntimeException e) {
       view.close();
       throw e;
+    }
+  }
+
+  /** As {@link #view}, but empty if the read's sync does not cover the newest state. */
+  public Optional<AppliedView> coveredView(ReadNeed need, ReadPass pass) {
+    AppliedView view = view(need.recency());
+    boolean covered = false;
+    try {
+      covered = sync.covers(pass.leadership(), view, pass.covered(), need.depth());
+      return covered ? Optional.of(view) : Optional.empty();
+    } finally {
+      if (!covered) {
+        view.close();
+      }
     }
   }
 
@@ -153,10 +169,10 @@ public final class ReplicaReads {
     if (serves || isRecent(need)) {
       int age = serves ? 0 : barriers.ageMillis();
       return CompletableFuture.completedFuture(
-          new ReadPass(leadership, stale, age, 0, checked.state()));
+          new ReadPass(leadership, stale, age, 0, checked.state(), checked.covered()));
     }
     return gate.pass(leadership, need.deadlineNanos())
-        .thenApply(unused -> new ReadPass(leadership, stale, 0, 0, null));
+        .thenApply(unused -> new ReadPass(leadership, stale, 0, 0, null, checked.covered()));
   }
 
   /** Whether what is shown here is new enough, whoever leads by now. */
@@ -184,7 +200,7 @@ public final class ReplicaReads {
 
   private CompletableFuture<ReadPass> compared(ReadNeed need) {
     if (need.path() == null) {
-      return CompletableFuture.completedFuture(pass(need, "", null));
+      return CompletableFuture.completedFuture(pass(need, Checked.withoutState("")));
     }
     StoreNeed store;
     try (AppliedView view = engine.view()) {
@@ -192,15 +208,17 @@ public final class ReplicaReads {
       store = sync.need(view, need.path(), need.depth(), need.sync(), now);
     }
     if (!store.needed()) {
-      return CompletableFuture.completedFuture(pass(need, store.staleReason(), store.state()));
+      return CompletableFuture.completedFuture(
+          pass(need, new Checked(store.staleReason(), store.state(), store.covered())));
     }
     if (need.recency().isLocal() && store.loaded()) {
-      return CompletableFuture.completedFuture(pass(need, NOT_COMPARED, store.state()));
+      return CompletableFuture.completedFuture(
+          pass(need, new Checked(NOT_COMPARED, store.state(), List.of())));
     }
     return leader
         .compare(question(need))
         .thenCompose(answer -> shown(answer, need))
-        .handleAsync((stale, failure) -> passAfterSync(need, stale, failure), planner);
+        .handleAsync((checked, failure) -> passAfterSync(need, checked, failure), planner);
   }
 
   private static CompareRequest question(ReadNeed need) {
@@ -215,31 +233,44 @@ public final class ReplicaReads {
   }
 
   /** What the store has said is waited for like any other state. */
-  private CompletableFuture<String> shown(CompareResponse answer, ReadNeed need) {
+  private CompletableFuture<Checked> shown(CompareResponse answer, ReadNeed need) {
     if (answer.hasError()) {
       throw ErrorInfos.toException(answer.getError());
     }
     long left = Math.min(mostWaitNanos, need.deadlineNanos() - System.nanoTime());
+    List<Coverage> covered =
+        answer.getCoveredList().stream()
+            .map(
+                one ->
+                    new Coverage(
+                        NamespacePath.of(one.getPath()), one.getStateIndex(), one.getDirectoryId()))
+            .toList();
     return barriers
         .shows(answer.getStateIndex(), left)
-        .thenApply(unused -> answer.getStaleReason());
+        .thenApply(unused -> new Checked(answer.getStaleReason(), null, covered));
   }
 
-  private ReadPass passAfterSync(ReadNeed need, String stale, Throwable failure) {
+  private ReadPass passAfterSync(ReadNeed need, Checked checked, Throwable failure) {
     if (failure == null) {
-      return pass(need, stale, null);
+      return pass(need, checked);
     }
     MetadataException cause = MetadataExceptions.unwrap(failure);
     boolean contented = need.recency().isLocal() || need.sync().getAllowStale();
     ErrorCode.Fault fault = cause.code().fault();
     if (contented && (fault == ErrorCode.Fault.CLUSTER || fault == ErrorCode.Fault.STORE)) {
-      return pass(need, cause.getMessage(), null);
+      return pass(need, Checked.withoutState(cause.getMessage()));
     }
     throw cause;
   }
 
-  private ReadPass pass(ReadNeed need, String stale, PathState state) {
+  private ReadPass pass(ReadNeed need, Checked checked) {
     int age = need.recency().isLinearizable() ? 0 : barriers.ageMillis();
-    return new ReadPass(null, stale, age, barriers.clusterMillis(0), state);
+    return new ReadPass(
+        null,
+        checked.staleReason(),
+        age,
+        barriers.clusterMillis(0),
+        checked.state(),
+        checked.covered());
   }
 }

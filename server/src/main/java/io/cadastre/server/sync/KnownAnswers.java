@@ -41,10 +41,11 @@ public final class KnownAnswers {
     Resolution target = resolved.get();
     Freshness.Covering covering =
         memory.freshness(leadership).covering(view, target, mount.get().path(), SyncDepth.SELF);
+    boolean valid = covering.uncovered() == Freshness.Invalid.NOTHING;
     if (target.exists()) {
-      return !covering.invalidated();
+      return valid;
     }
-    return (covering.exists() && !covering.invalidated())
+    return (covering.exists() && valid)
         || memory
             .absent(leadership)
             .find(view, target, mount.get(), covering.since(), -1, leadership.clock().millis())

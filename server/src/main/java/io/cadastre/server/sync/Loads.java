@@ -285,7 +285,9 @@ public final class Loads {
       boolean recent =
           covering.millis() >= since.millis()
               || (!refresh && covering.millis() == Freshness.LOADED_MILLIS);
-      return recent && !covering.invalidated() && covering.index() >= since.index()
+      return recent
+              && covering.uncovered() == Freshness.Invalid.NOTHING
+              && covering.index() >= since.index()
           ? covering
           : Freshness.NEVER;
     }

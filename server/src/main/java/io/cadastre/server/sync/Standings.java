@@ -63,7 +63,7 @@ public final class Standings {
     if (interval == 0) {
       return "due: interval 0: on every access";
     }
-    if (covering.invalidated()) {
+    if (covering.invalidated() || covering.isOutdated()) {
       return "due: " + covering.why(path);
     }
     if (interval < 0) {

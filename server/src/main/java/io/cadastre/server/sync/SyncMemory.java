@@ -4,6 +4,8 @@ import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
+import io.cadastre.server.sync.run.Observations;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 
 /** What syncs remember in one term of leading; a new one starts with nothing. Thread-safe. */
@@ -11,11 +13,15 @@ final class SyncMemory {
   private final int mostAbsentPaths;
   private final DirectoryFacts facts;
   private final SyncMetrics metrics;
+  private final Failpoints failpoints;
   private volatile Term term;
 
-  private record Term(Leadership leadership, MarkBuffer marks, AbsentPathCache absent) {}
+  private record Term(
+      Leadership leadership, MarkBuffer marks, AbsentPathCache absent, Observations observations) {}
 
-  SyncMemory(int mostAbsentPaths, DirectoryFacts facts, SyncMetrics metrics) {
+  SyncMemory(
+      int mostAbsentPaths, DirectoryFacts facts, SyncMetrics metrics, Failpoints failpoints) {
+    this.failpoints = failpoints;
     this.facts = facts;
     this.mostAbsentPaths = mostAbsentPaths;
     this.metrics = metrics;
@@ -28,7 +34,15 @@ final class SyncMemory {
 
   /** Decides freshness with this term's marks, or with journaled ones only if it is null. */
   Freshness freshness(Leadership leadership) {
-    return new Freshness(facts, leadership == null ? null : marks(leadership));
+    return new Freshness(facts, leadership == null ? null : marks(leadership), failpoints);
+  }
+
+  Observations observations(Leadership leadership) {
+    return of(leadership).observations();
+  }
+
+  Failpoints failpoints() {
+    return failpoints;
   }
 
   /** What stores were found not to have in this term. */
@@ -45,7 +59,8 @@ final class SyncMemory {
               new Term(
                   leadership,
                   new MarkBuffer(leadership, metrics.marks),
-                  new AbsentPathCache(mostAbsentPaths, facts, metrics.absent));
+                  new AbsentPathCache(mostAbsentPaths, facts, metrics.absent),
+                  new Observations());
         }
         current = term;
       }

@@ -14,6 +14,7 @@ import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.StoreRetries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncContext.How;
@@ -32,7 +33,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts runs on the pools, and looks up what they are about. Thread-safe. */
+/** Starts runs on the pools. Thread-safe. */
 final class SyncRuns {
   private static final Logger LOG = LoggerFactory.getLogger(SyncRuns.class);
 
@@ -87,7 +88,10 @@ final class SyncRuns {
         throttle,
         new UnsettledDirectories(),
         new StoreRetries(
-            leadership, progress, settings.retryMillis(), how.deadlineNanos(), metrics.retries));
+            leadership, progress, settings.retryMillis(), how.deadlineNanos(), metrics.retries),
+        memory.observations(leadership),
+        new RunState(),
+        memory.failpoints());
   }
 
   CompletableFuture<SyncProgress> run(
@@ -133,7 +137,7 @@ final class SyncRuns {
             } catch (MetadataException e) {
               done.completeExceptionally(e);
             } catch (RuntimeException | Error e) {
-              // Also of an error: whoever shares the run, or its path, would wait for ever.
+              // Also for an Error: the callers that share the run would wait forever.
               LOG.error("A sync of {} failed with an internal error", path, e);
               done.completeExceptionally(MetadataExceptions.unwrap(e));
             } finally {

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -16,9 +15,9 @@ import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.sync.freshness.StoreNeeds;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -34,6 +33,7 @@ import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.PathResolver;
@@ -41,12 +41,14 @@ import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the namespace in step with the stores. Decides in memory whether a path is due, and asks
- * the store on the bounded sync pool. Thread-safe; used on the leader.
+ * Syncs what a read or a change needs. It decides in memory whether a path is due, and sends the
+ * requests to the store from the sync pools. Thread-safe; used on the leader.
  */
 public final class SyncService {
   /** Of the calls that a master takes, one user may have one in so many wait for one mount. */
@@ -98,7 +100,8 @@ public final class SyncService {
       SyncSettings settings,
       Pools pools,
       Metrics metrics,
-      Runnable admission) {
+      Runnable admission,
+      Failpoints failpoints) {
     this.rules = new SyncRules(configuration, staleMounts);
     this.system = Caller.system(configuration.get(ConfigKeys.SECURITY_SUPERUSER));
     this.needs = new StoreNeeds(resolver, rules, system, staleMounts);
@@ -112,7 +115,10 @@ public final class SyncService {
     SyncMetrics figures = new SyncMetrics(metrics);
     this.memory =
         new SyncMemory(
-            configuration.get(ConfigKeys.SYNC_ABSENT_CACHE_MAX_ENTRIES), resolver.facts(), figures);
+            configuration.get(ConfigKeys.SYNC_ABSENT_CACHE_MAX_ENTRIES),
+            resolver.facts(),
+            figures,
+            failpoints);
     this.runs = new SyncRuns(resolver, stores, memory, settings, pools, figures, system);
     this.loads = new Loads(runs, resolver, memory, settings, admission, system);
     this.knownAnswers = new KnownAnswers(runs, memory, settings);
@@ -121,7 +127,7 @@ public final class SyncService {
     metrics.gauge(MetricNames.ABSENT_CACHE_ENTRIES, memory::absentPaths);
   }
 
-  /** Which mounts lack news; whoever learns of changes elsewhere says so. */
+  /** The mounts whose events or peer clusters are unreachable. */
   public StaleMounts staleMounts() {
     return staleMounts;
   }
@@ -169,30 +175,53 @@ public final class SyncService {
       long deadlineNanos) {
     long now = System.nanoTime();
     long untilNanos = now + (deadlineNanos - now) / (options.getAllowStale() ? 2 : 1);
-    List<NamespacePath> below = depth == SyncDepth.ALL ? mountsBelow(leadership, path) : List.of();
-    if (below.isEmpty()) {
+    List<StoreNeeds.Part> parts = new ArrayList<>(0);
+    if (depth != SyncDepth.SELF) {
+      try (AppliedView view = leadership.view()) {
+        parts.addAll(needs.others(view, path, depth, options));
+      }
+    }
+    if (parts.isEmpty()) {
       return before(leadership, user, path, depth, options, true, untilNanos);
     }
-    List<NamespacePath> all = new ArrayList<>(List.of(path));
-    all.addAll(below);
+    parts.add(0, new StoreNeeds.Part(path, depth, options));
+    Queue<Coverage> covered = new ConcurrentLinkedQueue<>();
     return InTurn.ask(
-            all,
+            parts,
             settings.concurrency(),
-            top ->
-                before(leadership, user, top, depth, options, true, untilNanos)
-                    .thenApply(Checked::staleReason))
-        .thenApply(MountAnswers::together)
-        .thenApply(Checked::withoutState);
+            part ->
+                before(
+                        leadership,
+                        user,
+                        part.path(),
+                        part.depth(),
+                        part.options(),
+                        true,
+                        untilNanos)
+                    .thenApply(
+                        checked -> {
+                          if (part.depth() == depth) {
+                            covered.addAll(checked.covered());
+                          }
+                          return checked.staleReason();
+                        }))
+        .thenApply(
+            answers -> new Checked(MountAnswers.together(answers), null, List.copyOf(covered)));
   }
 
-  private static List<NamespacePath> mountsBelow(Leadership leadership, NamespacePath path) {
-    try (AppliedView view = leadership.view()) {
-      return mountsBelow(view, path);
+  /**
+   * Whether a read may be answered from a view; otherwise it has to sync again.
+   *
+   * @param leadership null on a follower
+   */
+  public boolean covers(
+      Leadership leadership, AppliedView view, List<Coverage> covered, SyncDepth depth) {
+    for (Coverage coverage : covered) {
+      if (!needs.holds(view, coverage, depth, memory.freshness(leadership))) {
+        return memory.failpoints().skips(Failpoints.Point.SYNC_ANSWER);
+      }
     }
-  }
-
-  private static List<NamespacePath> mountsBelow(AppliedView view, NamespacePath path) {
-    return view.mounts().mountsBelow(path).stream().map(MountPoint::path).toList();
+    return true;
   }
 
   /**
@@ -204,10 +233,9 @@ public final class SyncService {
   public StoreNeed need(
       AppliedView view, NamespacePath path, SyncDepth depth, SyncOptions options, long nowMillis) {
     StoreNeed together = needOfOneMount(view, path, depth, options, nowMillis);
-    if (depth == SyncDepth.ALL) {
-      for (NamespacePath top : mountsBelow(view, path)) {
-        together = together.and(needOfOneMount(view, top, depth, options, nowMillis));
-      }
+    for (StoreNeeds.Part part : needs.others(view, path, depth, options)) {
+      StoreNeed need = needOfOneMount(view, part.path(), part.depth(), part.options(), nowMillis);
+      together = together.and(part.depth() == SyncDepth.ALL ? need : need.ofUpload());
     }
     return together;
   }
@@ -291,12 +319,13 @@ public final class SyncService {
               leadership.clock().millis());
     }
     return need.needed()
-        ? sync(leadership, user, read, need, untilNanos).thenApply(Checked::withoutState)
-        : CompletableFuture.completedFuture(new Checked(need.staleReason(), need.state()));
+        ? sync(leadership, user, read, need, untilNanos)
+        : CompletableFuture.completedFuture(
+            new Checked(need.staleReason(), need.state(), need.covered()));
   }
 
-  /** Starts or joins the run that a read needs; completes with the stale reason. */
-  private CompletableFuture<String> sync(
+  /** Starts or joins the run that a read needs. */
+  private CompletableFuture<Checked> sync(
       Leadership leadership, User user, StoreNeeds.Read read, StoreNeed need, long untilNanos) {
     MountResolution mount = read.mount();
     NamespacePath path = read.path();
@@ -306,10 +335,10 @@ public final class SyncService {
       admission.run();
     } catch (MetadataException e) {
       return options.getAllowStale()
-          ? CompletableFuture.completedFuture(e.getMessage())
+          ? CompletableFuture.completedFuture(Checked.withoutState(e.getMessage()))
           : CompletableFuture.failedFuture(e);
     }
-    CompletableFuture<String> asked =
+    CompletableFuture<Checked> asked =
         waiters
             .ask(
                 mount.mount(),
@@ -324,8 +353,9 @@ public final class SyncService {
                             read.interval(),
                             below(depth, options)),
                         untilNanos,
-                        until -> start(leadership, user, mount, path, depth, need, options, until)))
-            .thenApply(progress -> answer(progress, options));
+                        until -> start(leadership, user, read, need, until)))
+            .thenApply(
+                progress -> new Checked(answer(progress, options), null, progress.covered()));
     return options.getAllowStale() ? staleInTime(asked, mount.mount(), untilNanos) : asked;
   }
 
@@ -336,121 +366,45 @@ public final class SyncService {
         : SyncOptions.getDefaultInstance();
   }
 
-  /** Whoever accepts what is known gets it before his time is over, whatever the store does. */
-  private static CompletableFuture<String> staleInTime(
-      CompletableFuture<String> asked, MountPoint mount, long untilNanos) {
+  /** A caller that allows a stale result gets one before its deadline, whatever the store does. */
+  private static CompletableFuture<Checked> staleInTime(
+      CompletableFuture<Checked> asked, MountPoint mount, long untilNanos) {
     return asked
         .exceptionally(
             failure -> {
               MetadataException cause = MetadataExceptions.unwrap(failure);
               if (cause.code().fault() == ErrorCode.Fault.STORE || cause.code() == ErrorCode.BUSY) {
-                return cause.getMessage();
+                return Checked.withoutState(cause.getMessage());
               }
               throw cause;
             })
         .completeOnTimeout(
-            "the store of " + mount.path() + " did not respond in time",
+            Checked.withoutState("the store of " + mount.path() + " did not respond in time"),
             untilNanos - System.nanoTime(),
             TimeUnit.NANOSECONDS);
   }
 
   private static String answer(SyncProgress progress, SyncOptions options) {
     if (progress.isBlocked() && !options.getAllowStale()) {
+      ErrorCode code = progress.blockedCode();
+      String cause =
+          code.fault() == ErrorCode.Fault.STORE
+              ? "The store is unavailable"
+              : "The sync could not finish";
       throw new MetadataException(
-          progress.blockedCode(),
-          "The store is unavailable, so the result would be staler than requested: "
-              + progress.firstFailure());
+          code,
+          cause + ", so the result would be staler than requested: " + progress.firstFailure());
     }
     return progress.condition().isEmpty() ? progress.firstFailure() : progress.condition();
   }
 
   private CompletableFuture<SyncProgress> start(
-      Leadership leadership,
-      User user,
-      MountResolution mount,
-      NamespacePath path,
-      SyncDepth depth,
-      StoreNeed need,
-      SyncOptions options,
-      long deadlineNanos) {
-    SyncProgress progress = new SyncProgress();
-    boolean refresh = need.refresh();
-    boolean invalidOnly = need.scope() == StoreNeed.Scope.INVALID;
-    SyncContext context = runs.context(leadership, progress, How.accessing(refresh, deadlineNanos));
-    boolean eachListed =
-        depth == SyncDepth.ALL ? isEachListed(leadership, path, options) : !invalidOnly;
+      Leadership leadership, User user, StoreNeeds.Read read, StoreNeed need, long deadlineNanos) {
+    SyncContext context =
+        runs.context(leadership, new SyncProgress(), How.accessing(need.refresh(), deadlineNanos));
     FreshDirectories fresh =
-        eachListed
-            ? FreshDirectories.NONE
-            : new FreshDirectories(
-                need.scope() == StoreNeed.Scope.ALL,
-                invalidOnly,
-                directory -> fresh(leadership, mount, directory, options),
-                directory ->
-                    invalidOnly && depth == SyncDepth.ALL
-                        ? freshBelow(leadership, mount, directory, options)
-                        : Freshness.NEVER);
-    return runs.run(context, user, mount, path, depth, fresh);
-  }
-
-  /** Whether a recursive run lists every directory, however recently it was compared. */
-  private boolean isEachListed(Leadership leadership, NamespacePath path, SyncOptions options) {
-    if (options.getLoadType() == LoadType.ALWAYS) {
-      return true;
-    }
-    try (AppliedView view = leadership.view()) {
-      return !rules.differsBelow(view, path, options) && rules.interval(view, path, options) == 0;
-    }
-  }
-
-  /**
-   * When a directory inside a recursive run was compared, if recently enough by its own interval.
-   */
-  private Freshness.Covering fresh(
-      Leadership leadership, MountResolution mount, NamespacePath directory, SyncOptions options) {
-    try (AppliedView view = leadership.view()) {
-      long interval = rules.interval(view, directory, options);
-      // It may have become a file while it waited for its turn.
-      Optional<Resolution> target = runs.existing(view, directory);
-      if (target.isEmpty() || interval == 0) {
-        return Freshness.NEVER;
-      }
-      if (rules.loadType(view, directory, options) == LoadType.ALWAYS) {
-        return Freshness.NEVER;
-      }
-      long now = leadership.clock().millis();
-      Freshness freshness = memory.freshness(leadership);
-      Freshness.Covering own = freshness.own(view, target.get());
-      if (own.exists() && !SyncRules.isDue(interval, own, now)) {
-        return own;
-      }
-      Freshness.Covering covering =
-          freshness.covering(view, target.get(), mount.mount().path(), SyncDepth.CHILDREN);
-      boolean listed =
-          SyncRules.isOld(interval, covering, now)
-              || covering.invalid() == Freshness.Invalid.ALL
-              || (covering.invalidated() && StaleEntries.areMany(view, target.get()));
-      return listed ? Freshness.NEVER : covering;
-    }
-  }
-
-  /** When all below a directory was compared, if nothing there is due by any interval. */
-  private Freshness.Covering freshBelow(
-      Leadership leadership, MountResolution mount, NamespacePath directory, SyncOptions options) {
-    try (AppliedView view = leadership.view()) {
-      Optional<Resolution> target = runs.existing(view, directory);
-      if (target.isEmpty() || rules.differsBelow(view, directory, options)) {
-        return Freshness.NEVER;
-      }
-      Freshness.Covering covering =
-          memory
-              .freshness(leadership)
-              .covering(view, target.get(), mount.mount().path(), SyncDepth.ALL);
-      long interval = rules.interval(view, directory, options);
-      return SyncRules.isDue(interval, covering, leadership.clock().millis())
-          ? Freshness.NEVER
-          : covering;
-    }
+        new SkipRules(runs, rules, leadership, memory.freshness(leadership), read).of(need.scope());
+    return runs.run(context, user, read.mount(), read.path(), read.depth(), fresh);
   }
 
   /**

@@ -33,7 +33,15 @@ public final class Failpoints {
     /** Followers hear of a commit only once the leader shows it. Can be skipped. */
     COMMIT_CAP,
     /** A final answer that changed nothing is journaled before it is sent. Can be skipped. */
-    STORE_ANSWER;
+    STORE_ANSWER,
+    /** A directory that arrives in a subtree makes its marks incomplete. Can be skipped. */
+    SYNC_ARRIVAL,
+    /** A directory that a sync finds absent and then present is compared again. Can be skipped. */
+    SYNC_RETURNED,
+    /** A sync looks an entry up again if an overlapping response disagrees. Can be skipped. */
+    SYNC_ORDER,
+    /** A read checks that its sync covers the state that it answers from. Can be skipped. */
+    SYNC_ANSWER;
 
     private String text() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -14,19 +14,19 @@ import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.cache.DirectoryEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Plans the records that say where a store may differ from what is known. Whoever reads there next
- * has just that compared, whatever the interval. Nothing else makes such records.
+ * Plans the records that say where a store may differ from the namespace. The next read there
+ * syncs, whatever its interval.
  *
- * <p>An invalidation has the index behind the newest view: it breaks every comparison that has
+ * <p>An invalidation has the index after the newest view. It overrides every comparison that has
  * begun, and none that begins once it is applied.
  */
 public final class Invalidations {
@@ -137,14 +137,51 @@ public final class Invalidations {
   }
 
   /**
-   * Of a directory that is moved: that all below a directory above it may differ goes on to hold
-   * for it. What is noted of itself and below it moves along. To be applied behind the rename.
+   * Precedes the delete or rename of a directory. If the store gets a new directory there before
+   * the change is applied, its invalidations must not leave with the old one.
+   *
+   * @param index the state index before the store was accessed
    */
-  public static Optional<JournalRecord> ofMoved(AppliedView view, Resolution moved) {
-    long own = invalidatedIndex(view, moved.id());
-    return moved.directories().stream().anyMatch(above -> invalidatedIndex(view, above.id()) > own)
-        ? Optional.of(subtree(view, moved.id()))
-        : Optional.empty();
+  public static List<JournalRecord> ofLeaving(
+      AppliedView view, long parentId, String name, long index) {
+    return hasEvidence(view) ? List.of(Records.leaving(parentId, bytes(name), index)) : List.of();
+  }
+
+  /** Follows the creation or rename of a directory whose contents the marks above do not cover. */
+  public static List<JournalRecord> ofArrival(AppliedView view, long parentId, String name) {
+    return hasEvidence(view) ? List.of(Records.arrived(parentId, bytes(name))) : List.of();
+  }
+
+  /**
+   * Follows the rename of a directory, which stays invalid or outdated if a subtree above it was.
+   * What the directory and its subtree record themselves moves with them.
+   */
+  public static List<JournalRecord> ofMoved(AppliedView view, Resolution moved) {
+    SyncRow own = SyncRow.of(view, moved.id());
+    long invalidated = 0;
+    long outdated = 0;
+    for (DirectoryEntry directory : moved.directories()) {
+      SyncRow above = SyncRow.of(view, directory.id());
+      invalidated = Math.max(invalidated, above.invalidatedIndex());
+      outdated = Math.max(outdated, above.evidence().subtreeIndex());
+    }
+    List<JournalRecord> records = new ArrayList<>();
+    if (invalidated > own.invalidatedIndex()) {
+      records.add(subtree(view, moved.id()));
+    }
+    if (outdated > own.evidence().subtreeIndex()) {
+      records.add(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, moved.id(), 0, outdated));
+    }
+    return records;
+  }
+
+  /** Whether the cluster's format level records arrivals and evidence. */
+  public static boolean hasEvidence(AppliedView view) {
+    return view.formatLevel() >= FormatVersion.SYNC_EVIDENCE;
+  }
+
+  private static byte[] bytes(String name) {
+    return name.getBytes(StandardCharsets.UTF_8);
   }
 
   /**
@@ -165,7 +202,7 @@ public final class Invalidations {
   }
 
   private static byte[] name(Resolution file) {
-    return file.path().name().getBytes(StandardCharsets.UTF_8);
+    return bytes(file.path().name());
   }
 
   /** Of a directory, with all below it. */
@@ -194,10 +231,6 @@ public final class Invalidations {
       directoryId = InodeRow.id(row);
     }
     return subtree(view, directoryId);
-  }
-
-  private static long invalidatedIndex(AppliedView view, long directoryId) {
-    return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(directoryId))).invalidatedIndex();
   }
 
   private static JournalRecord subtree(AppliedView view, long directoryId) {

@@ -13,6 +13,7 @@ import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.PathResolver;
 import java.time.Duration;
 import java.util.Map;
@@ -33,7 +34,8 @@ class NamespaceServiceTest {
             null,
             new SyncService.Pools(null, null, null, null, pace),
             new Metrics(),
-            () -> {});
+            () -> {},
+            Failpoints.NONE);
     NamespaceService namespace =
         new NamespaceService(
             null,

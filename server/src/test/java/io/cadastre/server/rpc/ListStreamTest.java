@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -117,7 +118,10 @@ class ListStreamTest {
                 0,
                 scans,
                 slot ->
-                    lists.open(REQUEST, ADMIN, slot, master.view(), ServedAt.getDefaultInstance()))
+                    Optional.of(
+                        lists.open(
+                            REQUEST, ADMIN, slot, master.view(), ServedAt.getDefaultInstance())))
+            .thenApply(Optional::orElseThrow)
             .join());
   }
 

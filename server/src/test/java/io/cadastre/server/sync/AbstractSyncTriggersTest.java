@@ -304,8 +304,11 @@ public abstract class AbstractSyncTriggersTest {
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
     store.write(top + "new/second", 1);
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
+    isKnown(with(BEFORE, "new d", "new/inner f1"));
+    // The lookup of `new` has outdated the listing above it, but no other.
     assertThat(list(path, true, ReadOptions.DEFAULT))
-        .isEqualTo(expected(with(BEFORE, "new d", "new/inner f1")));
+        .contains("born f1", "sub/deep f1")
+        .doesNotContain("gone f1", "new/second f1");
     store.remove(top + "new/second");
     inTheEndAllIsSeen();
   }

@@ -26,6 +26,7 @@ import io.cadastre.server.sync.freshness.StoreNeeds;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -308,7 +309,7 @@ class InvalidationsTest {
     try (AppliedView view = sync.master.view()) {
       StoreNeeds.Read read =
           needs.read(view, target, depth, SyncOptions.getDefaultInstance()).orElseThrow();
-      Freshness journaled = new Freshness(resolver.facts(), null);
+      Freshness journaled = new Freshness(resolver.facts(), null, Failpoints.NONE);
       return needs.of(view, read, journaled, null, view.clusterMillis()).needed();
     }
   }

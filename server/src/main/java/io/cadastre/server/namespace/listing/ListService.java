@@ -46,16 +46,19 @@ public final class ListService {
    * Opens a listing as soon as the caller's share of the views allows.
    *
    * @param afterWait runs the opener if the listing had to wait
-   * @param opener passes the slot to {@link #open}
+   * @param opener passes the slot to {@link #open}, or returns empty to free it
    * @return fails with BUSY if no slot becomes free in time
    */
-  public CompletableFuture<Listing> admit(
-      Caller caller, long deadlineNanos, Executor afterWait, Function<Permit, Listing> opener) {
+  public CompletableFuture<Optional<Listing>> admit(
+      Caller caller,
+      long deadlineNanos,
+      Executor afterWait,
+      Function<Permit, Optional<Listing>> opener) {
     CompletableFuture<Permit> slot = views.admit(caller.share(), deadlineNanos);
     return (slot.isDone() ? slot.thenApply(opener) : slot.thenApplyAsync(opener, afterWait))
         .whenComplete(
             (listing, failure) -> {
-              if (failure != null) {
+              if (failure != null || listing.isEmpty()) {
                 slot.thenAccept(Permit::close);
               }
             });

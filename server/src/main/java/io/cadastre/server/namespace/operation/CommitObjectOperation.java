@@ -17,6 +17,7 @@ import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -98,6 +99,7 @@ final class CommitObjectOperation implements Operation {
     }
     records.add(NewInode.create(context, made.parentId(), path.name(), body));
     records.addAll(Invalidations.endOfFile(context.view(), file));
+    records.addAll(WriteLeases.end(context.view(), path));
     return new Plan.ThroughStore(stores.commitObject(mount, file, body.getId(), records));
   }
 

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
@@ -69,6 +70,10 @@ public final class DeleteOperation implements Operation {
       throw new MetadataException(ErrorCode.NOT_EMPTY, "Directory not empty: " + path);
     }
     List<JournalRecord> records = removePolicies(context.view(), path);
+    AppliedView view = context.view();
+    if (directory && view.mounts().resolve(path).isPresent()) {
+      records.addAll(Invalidations.ofLeaving(view, parent.id(), path.name(), view.stateIndex()));
+    }
     long now = context.nowMillis();
     records.add(
         empty

@@ -162,10 +162,16 @@ public final class RenameOperation implements Operation {
               .setTo(policy.moved(source, destination).toString()));
     }
     DeleteOperation.checkPolicies(rename.getPoliciesCount() + records.size(), source);
-    records.add(Records.of(rename));
-    if (body.getKind() == InodeKind.DIRECTORY) {
-      Invalidations.ofMoved(context.view(), from).ifPresent(records::add);
+    AppliedView view = context.view();
+    if (body.getKind() != InodeKind.DIRECTORY || view.mounts().resolve(source).isEmpty()) {
+      records.add(Records.of(rename));
+      return records;
     }
+    records.addAll(
+        Invalidations.ofLeaving(view, from.parentId(), source.name(), view.stateIndex()));
+    records.add(Records.of(rename));
+    records.addAll(Invalidations.ofArrival(view, to.parentId(), destination.name()));
+    records.addAll(Invalidations.ofMoved(view, from));
     return records;
   }
 }

@@ -24,6 +24,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.InodeIdAllocator;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreChange;
 import java.util.ArrayList;
@@ -210,6 +211,7 @@ final class RestoreBatch {
     byte[] row = InodeRow.encode(entry.getMtimeMillis(), entry.getCtimeMillis(), body);
     records.add(Records.create(parent.id(), path.name(), row, 0));
     if (isDirectory(entry)) {
+      records.addAll(Invalidations.ofArrival(view, parent.id(), path.name()));
       parentsByDepth.put(entry.getDepth(), new Parent(path, body.getId(), true, null));
     }
     restorePolicies(view, path, entry);

@@ -13,7 +13,9 @@ import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.UfsAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,10 +56,10 @@ public final class StoreChangePlanner implements StoreAccess {
   @Override
   public StoreChange prepareUpload(
       PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents) {
-    // If the writer dies between its upload and its commit, the next access finds the object.
-    List<JournalRecord> invalidation = Invalidations.ofFile(context.view(), file);
-    return new CreateChange(
-        mounted, mount, file, parents, Optional.empty(), invalidation, ownersDenied);
+    // The invalidation follows a rename of the parent, and is all that older format levels have.
+    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
+    records.addAll(WriteLeases.begin(context.view(), file.path()));
+    return new CreateChange(mounted, mount, file, parents, Optional.empty(), records, ownersDenied);
   }
 
   @Override

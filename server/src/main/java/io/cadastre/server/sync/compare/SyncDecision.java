@@ -69,6 +69,9 @@ public sealed interface SyncDecision {
     }
   }
 
+  /** Both agree, but another sync is changing the entry. Only a new lookup can decide. */
+  record Verify(String name, long inodeId) implements SyncDecision {}
+
   /** The namespace has it, the store does not. */
   record Delete(String name, long inodeId, boolean directory) implements SyncDecision {
     @Override

@@ -17,6 +17,7 @@ import io.cadastre.server.sync.traversal.PathSync;
 import io.cadastre.server.sync.traversal.Seen;
 import io.cadastre.server.sync.traversal.SyncRun;
 import io.cadastre.server.sync.write.EmptyRoot;
+import io.cadastre.server.sync.write.Pending;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -35,8 +36,6 @@ import java.util.stream.IntStream;
  * leaves in the run's queue. Used by the run's thread; its helpers work on ranges.
  */
 public final class FlatSync {
-  private static final String CAME_BACK =
-      "The path was missing from the listing but exists now; sync it again";
 
   /** Ranges per thread: they differ in size, and each has a page under way. */
   private static final int RANGES_PER_THREAD = 4;
@@ -134,7 +133,7 @@ public final class FlatSync {
     context.progress().fail(target.path().toString(), code.name(), message);
   }
 
-  /** Sees to what no range could: all of them have ended well. */
+  /** Decides about the directories that span ranges, after all ranges have succeeded. */
   private void finish(CutDirectories cuts) throws InterruptedException {
     if (!cuts.top().isSeen() && !isEmptyByRight()) {
       return;
@@ -207,9 +206,7 @@ public final class FlatSync {
               decision -> {
                 above.left(Seen.ALL, true);
                 run.deletes()
-                    .add(
-                        new SyncWriter.Pending(
-                            target.at(above.path()), above.id(), decision, index));
+                    .add(new Pending(target.at(above.path()), above.id(), decision, index));
               });
     }
   }
@@ -219,13 +216,15 @@ public final class FlatSync {
     if (target.isRoot()) {
       return context.how().overrideGuard() || isEmptyRootExplained();
     }
+    SyncWriter writer = run.newWriter(null);
     StoreLookup lookup = context.lookupWithRetries(target);
-    if (lookup instanceof StoreLookup.Present) {
+    if (lookup instanceof StoreLookup.Present present && present.status().isDirectory()) {
       try {
         if (context.isListedEmpty(target)) {
           return true;
         }
-        fail(ErrorCode.STORE_UNAVAILABLE, CAME_BACK);
+        run.deletes().discard();
+        writer.returned(target.path(), topId);
       } catch (UfsException e) {
         fail(e.kind().errorCode(), e.getMessage());
       }
@@ -233,11 +232,13 @@ public final class FlatSync {
     }
     // It went between two requests: what is there now is found by comparing the path itself.
     run.deletes().discard();
-    SyncWriter writer = new SyncWriter(context, null);
+
     PathSync.Outcome now = new PathSync(context, writer, run.deletes()).run(target);
     writer.finish();
     if (now == PathSync.Outcome.UNKNOWN) {
       run.distrust();
+    } else if (now == PathSync.Outcome.DIRECTORY) {
+      writer.returned(target.path(), topId);
     }
     return false;
   }

@@ -9,6 +9,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.compare.OddNames;
 import io.cadastre.server.sync.flat.KnownChildren.Known;
 import io.cadastre.server.sync.flat.OpenDirectory.Heard;
+import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -58,6 +59,7 @@ final class RangeSync implements AutoCloseable {
   private final PageKeys keys;
   private final Deque<DirectorySync.Listed> listed = new ArrayDeque<>();
   private KeyRange range;
+  private String lastKey;
   private OpenDirectory current;
   private String lastUnreadable;
   private long droppedFrom = Long.MAX_VALUE;
@@ -66,8 +68,7 @@ final class RangeSync implements AutoCloseable {
   private long settledNanos = System.nanoTime();
 
   /**
-   * @param kept told of directories that only the namespace has, and keeps for mounts below them;
-   *     perhaps of one in a directory that turns out to be such itself
+   * @param kept receives the directories that the store lacks, and that stay for mounts below them
    */
   RangeSync(
       SyncContext context,
@@ -81,6 +82,7 @@ final class RangeSync implements AutoCloseable {
     this.run = run;
     this.target = run.target();
     this.range = range;
+    this.lastKey = range.startAfter();
     this.flat = flat;
     this.cuts = flat.cuts();
     this.settings = settings;
@@ -88,7 +90,7 @@ final class RangeSync implements AutoCloseable {
     this.segment = new Segment(context, flat, range.startAfter());
     this.listing =
         new RangeListing(context, target, range, part, () -> cuts.size() < MAX_CUT_DIRECTORIES);
-    this.writer = new SyncWriter(context, null);
+    this.writer = run.newWriter(null);
     this.staged = new DeleteSpill(target, settings);
     this.current = OpenDirectory.top(target, cuts.top(), this::keep);
     this.keys = new PageKeys(current, cuts);
@@ -132,7 +134,14 @@ final class RangeSync implements AutoCloseable {
       return true;
     }
     boolean begun = page != null;
+    Optional<String> resumeAfter = begun ? page.lastKey() : Optional.empty();
     page = next.get();
+    writer.received(
+        target,
+        Observation.ofKeys(target.path(), lastKey, range.endAt(), page.page()),
+        page.index());
+    resumeAfter.ifPresent(this::reread);
+    lastKey = page.lastKey().orElse(lastKey);
     try (AppliedView view = context.leadership().view()) {
       mounts = view.mounts();
     }
@@ -255,10 +264,26 @@ final class RangeSync implements AutoCloseable {
     return pairs;
   }
 
+  /** A page must be compared with rows that were read after it was received. */
+  private void reread(String afterKey) {
+    for (OpenDirectory at = current; at != null; at = at.parent()) {
+      if (context.how().refresh()
+          && !context.how().dryRun()
+          && at.pairs() != null
+          && afterKey.startsWith(at.key())) {
+        at.join(known(at, at.id(), afterKey));
+      }
+    }
+  }
+
   private KnownChildren known(OpenDirectory directory, long id) {
+    return known(directory, id, directory.cut() == null ? "" : range.startAfter());
+  }
+
+  private KnownChildren known(OpenDirectory directory, long id, String afterKey) {
     String from = "";
-    if (directory.cut() != null && range.startAfter().startsWith(directory.key())) {
-      String rest = range.startAfter().substring(directory.key().length());
+    if (afterKey.startsWith(directory.key())) {
+      String rest = afterKey.substring(directory.key().length());
       from = rest.substring(0, rest.indexOf('/') + 1);
       from = from.isEmpty() ? rest : from;
     }

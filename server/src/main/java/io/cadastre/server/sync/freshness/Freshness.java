@@ -4,69 +4,91 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.Evidence;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * When a path was last compared with its store, from journaled marks and those still waiting. A
- * request at some depth is covered by the newest of: the path's own mark of that depth or more; for
- * SELF, the parent's mark of CHILDREN or more; an ancestor's ALL mark, unless a directory in
- * between got a new parent since, or the path is a directory that nobody has listed yet and thus
- * came later. Marks do not reach across mounts.
+ * Decides whether marks cover a request, without contacting the store. A request is covered by the
+ * newest valid mark among these:
  *
- * <p>A mark's time says how old the comparison is; its index, that nothing that had happened by
- * then breaks it. Of those that are not broken the one with the latest time counts.
+ * <ul>
+ *   <li>the path's own mark of at least the request's depth;
+ *   <li>for SELF, the parent's CHILDREN mark;
+ *   <li>an ALL mark of an ancestor on the same mount, unless a directory in between was renamed
+ *       since, or the request lists a directory that was never listed.
+ * </ul>
  *
- * <p>An invalidation says that the store may differ: of one entry, of all entries of a directory,
- * or of a directory and all below it. It breaks what is older of the marks that cover just that,
- * and asks for a comparison whatever the interval is. The directories above say that something
- * below them is invalid, so that who asks for everything below a path goes only there.
+ * <p>A mark's time is its age, and its state index decides whether it is valid. A newer
+ * invalidation, or newer {@link Evidence}, overrides it. This class enforces the completeness rule:
+ * an ALL mark is valid only if it covers every directory that has arrived below the path.
  *
- * <p>Every access to a mount comes here, so the directories' rows come from {@link DirectoryFacts},
- * and no text is built before a caller asks for it.
+ * <p>Every access to a mount comes here, so the state of directories comes from {@link
+ * DirectoryFacts}.
  */
 public final class Freshness {
-  /** Time of a mark that notes only that something was loaded: no interval takes it for fresh. */
+  /** The time of a mark that only says that something was loaded. No interval accepts it. */
   public static final long LOADED_MILLIS = SyncRow.LOADED_MILLIS;
 
-  /** The earliest time of a comparison, as of one that rests on what was only loaded. */
+  /** The time of a comparison that relies on something that was only loaded. */
   public static final long OLDEST_MILLIS = LOADED_MILLIS + 1;
 
   /** Never compared. */
-  public static final Covering NEVER = new Covering(0, 0, SyncDepth.SELF, 0);
+  public static final Covering NEVER = new Covering(0, 0, 0, SyncDepth.SELF, 0);
 
-  /** How much of what a request is about was said to differ since it was last compared. */
+  /** How much of a request its mark does not cover. */
   public enum Invalid {
     NOTHING,
-    /** Single entries, or something further below: the mark stands for all else. */
+    /** Single entries, or something further below. The mark covers the rest. */
     INSIDE,
     ALL
   }
 
   /**
-   * The newest mark that covers a request; index 0 if there is none.
+   * The newest mark for a request; index 0 if there is none.
    *
-   * @param invalid what must be compared whatever the interval
-   * @param since state index since which that may differ
+   * @param completeIndex the mark covers the arrivals up to this state index
    * @param depth of the mark
    * @param level the number of components of the path that has the mark
+   * @param invalid what an invalidation overrides
+   * @param outdated what evidence overrides
+   * @param since the state index of the newest of those
    */
   public record Covering(
-      long millis, long index, Invalid invalid, long since, SyncDepth depth, int level) {
-    Covering(long millis, long index, SyncDepth depth, int level) {
-      this(millis, index, Invalid.NOTHING, 0, depth, level);
+      long millis,
+      long index,
+      long completeIndex,
+      SyncDepth depth,
+      int level,
+      Invalid invalid,
+      Invalid outdated,
+      long since) {
+
+    Covering(long millis, long index, long completeIndex, SyncDepth depth, int level) {
+      this(
+          millis,
+          index,
+          Math.max(index, completeIndex),
+          depth,
+          level,
+          Invalid.NOTHING,
+          Invalid.NOTHING,
+          0);
     }
 
-    /** Describes the mark or the invalidation, for the path of the request. */
+    /** Describes the mark, or what overrides it, for the path of the request. */
     public String why(NamespacePath path) {
       if (invalidated()) {
         return "it was invalidated, because its store may have changed";
+      }
+      if (isOutdated()) {
+        return "a sync has found a change that outdates it";
       }
       if (!exists()) {
         return "it was never compared with its store";
@@ -86,14 +108,27 @@ public final class Freshness {
       return invalid != Invalid.NOTHING;
     }
 
-    /** When that was, in cluster time; 0 if it is not known or there was at most a load. */
+    public boolean isOutdated() {
+      return outdated != Invalid.NOTHING;
+    }
+
+    /** The larger of {@link #invalid} and {@link #outdated}. */
+    public Invalid uncovered() {
+      return invalid.compareTo(outdated) > 0 ? invalid : outdated;
+    }
+
+    /** The cluster time of the comparison; 0 if it is unknown, or there was only a load. */
     public long comparedMillis() {
       return exists() && millis > OLDEST_MILLIS ? millis : 0;
     }
 
-    /** Whether what is known was compared, and not only what is missing loaded. */
+    /** Whether known entries were compared, and not only missing ones loaded. */
     boolean compared() {
       return exists() && millis >= OLDEST_MILLIS;
+    }
+
+    private boolean comparedSince(long stateIndex) {
+      return stateIndex == 0 || (compared() && index >= stateIndex);
     }
 
     private Covering fresher(Covering other) {
@@ -102,26 +137,37 @@ public final class Freshness {
           : this;
     }
 
-    private Covering but(Invalid what, long from) {
-      return new Covering(millis, index, what, from, depth, level);
+    private Covering withInvalid(Invalid what, long from) {
+      return new Covering(millis, index, completeIndex, depth, level, what, outdated, from);
+    }
+
+    private Covering withOutdated(Invalid what, long from) {
+      return new Covering(
+          millis, index, completeIndex, depth, level, invalid, what, Math.max(since, from));
     }
   }
 
-  /** Marks that cover a request, and invalidations that may break them. */
+  /** The marks for a request, and the state indexes of what may override them. */
   private static final class Found {
     final List<Covering> marks = new ArrayList<>();
 
-    /** State index since which all of it may differ. */
+    /** The target's own CHILDREN mark. */
+    Covering listing = NEVER;
+
+    /** The newest invalidation of the whole request. */
     long all;
 
-    /** The same of the entry by which the path hangs, or would hang, in its directory. */
+    /** The newest invalidation of the path's entry in its directory. */
     long entry;
 
-    /** State index of the last comparison of that entry. */
+    /** The newest comparison of that entry. */
     long entryCompared;
 
-    /** The same of anything that the request shows besides, in the directory or below it. */
+    /** The newest invalidation in or below the directory, as far as the request shows it. */
     long inside;
+
+    /** The newest evidence against the whole request. */
+    long outdated;
 
     void add(Covering mark) {
       if (mark.exists()) {
@@ -134,37 +180,86 @@ public final class Freshness {
         entryCompared = Math.max(entryCompared, mark.index());
       }
     }
+
+    /** Removes the marks that are not valid, unless none would be left. */
+    boolean keep(Predicate<Covering> valid) {
+      if (marks.stream().noneMatch(valid)) {
+        return false;
+      }
+      marks.removeIf(valid.negate());
+      return true;
+    }
   }
 
   private final DirectoryFacts facts;
   private final MarkBuffer marks;
+  private final Failpoints failpoints;
+  private final boolean trustsOldListings;
 
   /**
    * @param marks null on a replica that does not lead
    */
-  public Freshness(DirectoryFacts facts, MarkBuffer marks) {
+  public Freshness(DirectoryFacts facts, MarkBuffer marks, Failpoints failpoints) {
+    this(facts, marks, failpoints, false);
+  }
+
+  private Freshness(
+      DirectoryFacts facts, MarkBuffer marks, Failpoints failpoints, boolean trustsOldListings) {
     this.facts = facts;
     this.marks = marks;
+    this.failpoints = failpoints;
+    this.trustsOldListings = trustsOldListings;
+  }
+
+  /** The same, but listings from before {@link AppliedView#evidenceFrom} are valid. */
+  Freshness trustingOldListings() {
+    return new Freshness(facts, marks, failpoints, true);
   }
 
   /**
-   * The newest mark that covers this request.
+   * The newest mark for a request, and what it does not cover.
    *
    * @param target resolved in this view
-   * @param mountPoint where the path's mount hangs; marks above it do not count
+   * @param mountPoint of the path's mount; marks above it do not apply
    */
   public Covering covering(
       AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
     Found found = find(view, target, mountPoint, depth);
+    Invalid outdated =
+        found.outdated == 0 || found.keep(mark -> mark.comparedSince(found.outdated))
+            ? Invalid.NOTHING
+            : Invalid.ALL;
     if (depth != SyncDepth.SELF && target.isDirectory()) {
       long id = target.id();
-      found.inside =
-          depth == SyncDepth.ALL
-              ? belowIndex(view, id)
-              : new StaleEntries(view, marks, id, facts.state(view, id)).newest();
+      boolean old =
+          !trustsOldListings
+              && found.listing.exists()
+              && found.listing.index() < view.evidenceFrom();
+      if (depth == SyncDepth.CHILDREN) {
+        found.inside = new StaleEntries(view, marks, id, facts.state(view, id)).newest();
+        outdated = old ? Invalid.ALL : outdated;
+      } else {
+        SyncRow row = SyncRow.of(view, id);
+        found.inside = row.belowIndex();
+        if (outdated == Invalid.NOTHING && (old || !isComplete(view, found, row.evidence()))) {
+          outdated = Invalid.INSIDE;
+        }
+      }
     }
     boolean one = depth == SyncDepth.SELF || !target.exists();
-    return best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
+    Covering best = best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
+    return outdated == Invalid.NOTHING ? best : best.withOutdated(outdated, found.outdated);
+  }
+
+  /** Whether an ALL mark covers all arrivals and evidence below, or a plain load is enough. */
+  private boolean isComplete(AppliedView view, Found found, Evidence below) {
+    long arrival = failpoints.skips(Failpoints.Point.SYNC_ARRIVAL) ? 0 : below.arrivalIndex();
+    return (found.marks.isEmpty() && below.belowIndex() == 0)
+        || found.keep(
+            mark ->
+                mark.completeIndex() >= arrival
+                    && mark.comparedSince(below.belowIndex())
+                    && mark.index() >= view.evidenceFrom());
   }
 
   /**
@@ -176,13 +271,18 @@ public final class Freshness {
     return freshest(found.marks, found.all).comparedMillis();
   }
 
-  /** Whether a directory was ever loaded to this depth, whatever was invalidated since. */
+  /** Whether a directory was ever loaded to this depth, whatever has happened since. */
   public boolean wasLoaded(
       AppliedView view, Resolution directory, NamespacePath mountPoint, SyncDepth depth) {
     return !find(view, directory, mountPoint, depth).marks.isEmpty();
   }
 
-  /** The marks and invalidations of the path and its ancestors; nothing of what is inside it. */
+  /** A directory's own CHILDREN mark, valid or not. */
+  public Covering listing(AppliedView view, long directoryId) {
+    return children(facts.state(view, directoryId), directoryId, 0);
+  }
+
+  /** Collects what the path and its ancestors record, but nothing from inside the path. */
   private Found find(
       AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
     Found found = new Found();
@@ -197,16 +297,17 @@ public final class Freshness {
       }
       if (target.isDirectory()) {
         DirectoryState state = facts.state(view, target.id());
-        listed = ofDirectory(found, state, target, depth) || depth == SyncDepth.SELF;
+        ofDirectory(found, state, target, depth);
+        listed = found.listing.exists() || depth == SyncDepth.SELF;
         reparented = state.reparentIndex();
       }
     }
-    // From the directory above upwards, while still inside the mount.
     int last = target.directories().size() - 1;
     for (int i = last; i >= mountPoint.depth(); i--) {
       long id = target.directories().get(i).id();
       DirectoryState state = facts.state(view, id);
       found.all = Math.max(found.all, state.invalidatedIndex());
+      found.outdated = Math.max(found.outdated, state.outdatedSubtreeIndex());
       if (i == last) {
         Covering children = children(state, id, i);
         found.ofEntry(children);
@@ -230,44 +331,32 @@ public final class Freshness {
     return found;
   }
 
-  /** Adds what a directory says of itself; whether anybody has listed it. */
-  private boolean ofDirectory(
-      Found found, DirectoryState state, Resolution target, SyncDepth depth) {
-    Covering children = children(state, target.id(), target.path().depth());
+  private void ofDirectory(Found found, DirectoryState state, Resolution target, SyncDepth depth) {
+    found.listing = children(state, target.id(), target.path().depth());
     if (depth != SyncDepth.ALL) {
-      found.add(children);
+      found.add(found.listing);
     }
     found.add(all(state, target.id(), target.path().depth()));
     found.all = state.invalidatedIndex();
     if (depth == SyncDepth.CHILDREN) {
       found.all = Math.max(found.all, state.entriesIndex());
+      found.outdated = state.outdatedListingIndex();
+    } else if (depth == SyncDepth.ALL) {
+      found.outdated = state.outdatedSubtreeIndex();
     }
-    return children.exists();
   }
 
   /**
-   * The mark of a directory's own children, if nothing above can have broken it; else NEVER. Takes
-   * no walk up, so a run can ask it of each directory.
-   */
-  public Covering own(AppliedView view, Resolution directory) {
-    long id = directory.id();
-    Covering own = children(facts.state(view, id), id, directory.path().depth());
-    long newest = Math.max(view.invalidatedIndex(), belowIndex(view, InodeRow.ROOT_ID));
-    return newest == 0 || (own.compared() && own.index() >= newest) ? own : NEVER;
-  }
-
-  /**
-   * The freshest that is not broken.
+   * The freshest mark that no invalidation overrides, or else what is invalid.
    *
    * @param one whether the request is about a single entry
-   * @param anywhere the newest invalidation that may be below it, but is noted nowhere above: of
-   *     format level 3
+   * @param anywhere the newest invalidation of format level 3, which ancestors do not record
    */
   private static Covering best(Found found, boolean one, long anywhere) {
     Covering standing = freshest(found.marks, found.all);
     long entry = found.entry > found.entryCompared ? found.entry : 0;
     if ((found.all > 0 && !standing.compared()) || (one && entry > 0)) {
-      return standing.but(Invalid.ALL, Math.max(found.all, entry));
+      return standing.withInvalid(Invalid.ALL, Math.max(found.all, entry));
     }
     long inside = Math.max(found.inside, anywhere);
     Covering sure = freshest(found.marks, Math.max(found.all, inside));
@@ -275,11 +364,11 @@ public final class Freshness {
       return sure;
     }
     if (standing.exists()) {
-      return standing.but(Invalid.INSIDE, Math.max(inside, entry));
+      return standing.withInvalid(Invalid.INSIDE, Math.max(inside, entry));
     }
-    // Loading what is missing would leave what is known as it is.
+    // A plain load would not compare the known entries.
     return found.inside > 0 || entry > 0
-        ? standing.but(Invalid.ALL, Math.max(found.inside, entry))
+        ? standing.withInvalid(Invalid.ALL, Math.max(found.inside, entry))
         : standing;
   }
 
@@ -298,6 +387,7 @@ public final class Freshness {
         new Covering(
             InodeRow.syncedMillis(target.row()),
             InodeRow.syncedIndex(target.row()),
+            0,
             SyncDepth.SELF,
             target.path().depth());
     return newer(own, target.id(), PutSyncMark.Depth.SELF);
@@ -305,27 +395,29 @@ public final class Freshness {
 
   private Covering children(DirectoryState state, long id, int level) {
     return newer(
-        new Covering(state.childrenMillis(), state.childrenIndex(), SyncDepth.CHILDREN, level),
+        new Covering(state.childrenMillis(), state.childrenIndex(), 0, SyncDepth.CHILDREN, level),
         id,
         PutSyncMark.Depth.CHILDREN);
   }
 
   private Covering all(DirectoryState state, long id, int level) {
     return newer(
-        new Covering(state.allMillis(), state.allIndex(), SyncDepth.ALL, level),
+        new Covering(
+            state.allMillis(), state.allIndex(), state.completeIndex(), SyncDepth.ALL, level),
         id,
         PutSyncMark.Depth.ALL);
   }
 
   private Covering newer(Covering journaled, long id, PutSyncMark.Depth depth) {
     MarkBuffer.Mark waiting = marks == null ? null : marks.find(id, depth);
-    // As it will be once it is journaled.
+
     return waiting == null || waiting.index() < journaled.index()
         ? journaled
-        : new Covering(waiting.millis(), waiting.index(), journaled.depth(), journaled.level());
-  }
-
-  private static long belowIndex(AppliedView view, long id) {
-    return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(id))).belowIndex();
+        : new Covering(
+            waiting.millis(),
+            waiting.index(),
+            waiting.completeIndex(),
+            journaled.depth(),
+            journaled.level());
   }
 }

@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marks on their way into the journal. A sync that changed nothing journals no entry of its own:
- * its mark waits here, at the latest for `cadastre.master.metadata.sync.mark.delay`, and many go in
- * one entry. A mark that is lost with the leader costs a sync, never freshness. Thread-safe;
- * belongs to one leadership.
+ * Collects marks and journals them together, at the latest after
+ * `cadastre.master.metadata.sync.mark.delay`. A mark that is lost in a failover only causes an
+ * extra sync. Thread-safe; belongs to one leadership.
  */
 public final class MarkBuffer {
   private static final Logger LOG = LoggerFactory.getLogger(MarkBuffer.class);
@@ -30,7 +29,7 @@ public final class MarkBuffer {
   // Changed under this object's lock. Every read of a mount looks marks up, and takes no lock: a
   // mark enters `underWay` before it leaves `waiting`, and lookups check in the opposite order.
   private final Map<Key, Mark> waiting = new ConcurrentHashMap<>();
-  // Left without a lock: by whoever applies them.
+  // Removed without the lock, by the thread that completes the append.
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
 
   /**
@@ -44,8 +43,12 @@ public final class MarkBuffer {
     }
   }
 
-  /** A mark: the moment before the store was first asked. */
-  public record Mark(long millis, long index, long parentId, String name) {}
+  /**
+   * A mark: the cluster time and state index before the first request to the store.
+   *
+   * @param completeIndex of an ALL mark, the index up to which it covers arrivals; else 0
+   */
+  public record Mark(long millis, long index, long completeIndex, long parentId, String name) {}
 
   /**
    * @param journaled counts marks that were journaled
@@ -65,20 +68,22 @@ public final class MarkBuffer {
   }
 
   public synchronized void self(long parentId, String name, long inodeId, long millis, long index) {
-    put(new Key(inodeId, PutSyncMark.Depth.SELF), new Mark(millis, index, parentId, name));
+    put(new Key(inodeId, PutSyncMark.Depth.SELF), new Mark(millis, index, 0, parentId, name));
   }
 
   public synchronized void directory(
-      long directoryId, PutSyncMark.Depth depth, long millis, long index) {
-    put(new Key(directoryId, depth), new Mark(millis, index, 0, ""));
+      long directoryId, PutSyncMark.Depth depth, long millis, long index, long completeIndex) {
+    put(new Key(directoryId, depth), new Mark(millis, index, completeIndex, 0, ""));
   }
 
-  /** An entry that might have differed was compared, whether it is there or not. */
+  /** An invalid entry was compared, whether it exists or not. */
   public synchronized void entry(long directoryId, String name, long index) {
-    put(new Key(directoryId, PutSyncMark.Depth.ENTRY, name), new Mark(0, index, directoryId, name));
+    put(
+        new Key(directoryId, PutSyncMark.Depth.ENTRY, name),
+        new Mark(0, index, 0, directoryId, name));
   }
 
-  /** Whether an entry was compared by itself since this index, as no reader of the store sees. */
+  /** Whether a mark that is not applied yet covers an entry since this index. */
   boolean isCompared(long directoryId, String name, long since) {
     Mark mark = find(new Key(directoryId, PutSyncMark.Depth.ENTRY, name));
     return mark != null && mark.index() >= since;
@@ -94,7 +99,7 @@ public final class MarkBuffer {
     }
   }
 
-  /** The mark of exactly this depth that no reader of the store sees yet, or null. */
+  /** The mark of exactly this depth that is not applied yet, or null. */
   public Mark find(long inodeId, PutSyncMark.Depth depth) {
     return find(new Key(inodeId, depth));
   }
@@ -133,7 +138,7 @@ public final class MarkBuffer {
             });
   }
 
-  /** Of a directory that was marked again meanwhile the newer mark stays. */
+  /** Keeps the newer mark of a directory that was marked again meanwhile. */
   private void arrived(List<Map.Entry<Key, Mark>> marks) {
     marks.forEach(mark -> underWay.remove(mark.getKey(), mark.getValue()));
   }
@@ -143,8 +148,13 @@ public final class MarkBuffer {
       return Records.comparedEntry(
           key.inodeId(), key.name().getBytes(StandardCharsets.UTF_8), mark.index());
     }
-    return key.depth() == PutSyncMark.Depth.SELF
-        ? Records.selfMark(mark.parentId(), mark.name(), key.inodeId(), mark.millis(), mark.index())
-        : Records.mark(key.depth(), key.inodeId(), mark.millis(), mark.index());
+    if (key.depth() == PutSyncMark.Depth.SELF) {
+      return Records.selfMark(
+          mark.parentId(), mark.name(), key.inodeId(), mark.millis(), mark.index());
+    }
+    JournalRecord.Builder record =
+        Records.mark(key.depth(), key.inodeId(), mark.millis(), mark.index()).toBuilder();
+    record.getPutSyncMarkBuilder().setCompleteIndex(mark.completeIndex());
+    return record.build();
   }
 }

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Single entries of one directory of which the store may differ, but for those that were compared
- * since. Costs a look into the store only if the directory's row says that there are any.
+ * The invalid entries of one directory, without those that were compared since. Reads the `stale`
+ * family only if the directory's row says that it has any.
  *
- * @param marks may be null on a replica that does not lead
+ * @param marks null on a replica that does not lead
  * @param state of the directory
  */
 public record StaleEntries(
@@ -37,18 +37,20 @@ public record StaleEntries(
   /** Whether listing a directory costs less than looking them up. */
   public static boolean areMany(AppliedView view, Resolution directory) {
     int names = of(view, null, directory.id()).state().staleNames();
+    return areMany(names, directory);
+  }
+
+  /** Whether listing a directory costs less than looking up this many of its entries. */
+  static boolean areMany(int names, Resolution directory) {
     return names > Math.max(FEW, InodeRow.childCount(directory.row()) / ENTRIES_PER_LOOKUP);
   }
 
-  /** Whether anything was ever said to differ. */
+  /** Whether anything was ever invalidated. */
   public static boolean areAnywhere(AppliedView view) {
     return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(InodeRow.ROOT_ID))).belowIndex() > 0;
   }
 
-  /**
-   * Whether it was said of this very entry that it may differ, also if it was one of very many, or
-   * of an entry above it with all below.
-   */
+  /** Whether this entry was invalidated by name, or as part of a named entry above it. */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
     StaleEntries entries = of(view, null, directoryId);
     if (entries.since(name) > 0 || entries.state.entriesIndex() > entries.state.childrenIndex()) {

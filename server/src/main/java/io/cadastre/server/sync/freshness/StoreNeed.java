@@ -1,13 +1,17 @@
 package io.cadastre.server.sync.freshness;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * What a read needs of the store before it is answered.
  *
  * @param refresh whether what is known is compared too, or only what is missing is loaded
- * @param scope how much of it a run has to look at
+ * @param scope how much of it a run has to compare
  * @param loaded whether what the read wants was ever loaded
  * @param staleReason if nothing is needed: why the answer may be stale all the same, or empty
  * @param state of the read's own path; null if that is not on a mount, or lies below a file
+ * @param covered if nothing is needed: what must still hold in the view that answers the read
  */
 public record StoreNeed(
     boolean needed,
@@ -15,17 +19,18 @@ public record StoreNeed(
     Scope scope,
     boolean loaded,
     String staleReason,
-    PathState state) {
+    PathState state,
+    List<Coverage> covered) {
   public static final StoreNeed NOTHING =
-      new StoreNeed(false, false, Scope.INVALID, true, "", null);
+      new StoreNeed(false, false, Scope.INVALID, true, "", null, List.of());
 
-  /** What a run over a path looks at. */
+  /** What a run over a path compares. */
   public enum Scope {
-    /** What was said to differ: all else is fresh enough. */
+    /** Only what is invalid or outdated. */
     INVALID,
     /** What was not compared recently enough. */
     DUE,
-    /** All of it, as all of it was said to differ. */
+    /** Everything, because all of it is invalid or outdated. */
     ALL;
 
     static Scope of(boolean old, Freshness.Invalid invalid) {
@@ -37,7 +42,12 @@ public record StoreNeed(
     }
   }
 
-  /** What a read needs that also covers another mount, below its path. */
+  /** The same for a key that is being uploaded, which a read does not need to be loaded. */
+  public StoreNeed ofUpload() {
+    return new StoreNeed(needed, refresh, scope, true, staleReason, state, List.of());
+  }
+
+  /** What a read needs that also shows another path. */
   public StoreNeed and(StoreNeed other) {
     return new StoreNeed(
         needed || other.needed,
@@ -45,6 +55,7 @@ public record StoreNeed(
         scope.compareTo(other.scope) > 0 ? scope : other.scope,
         loaded && other.loaded,
         staleReason.isEmpty() ? other.staleReason : staleReason,
-        state);
+        state,
+        Stream.concat(covered.stream(), other.covered.stream()).toList());
   }
 }

@@ -5,12 +5,16 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.table.TableRule;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +22,9 @@ import java.util.Optional;
  * sends no request to a store. Thread-safe.
  */
 public final class StoreNeeds {
+  private static final long MAX_RELISTED_DIRECTORIES = 1_000;
+  private static final long MAX_RELISTED_FILES = 100_000;
+
   private final PathResolver resolver;
   private final SyncRules rules;
   private final TableRule tables;
@@ -28,7 +35,7 @@ public final class StoreNeeds {
    * An access to a mounted path in one view, with the settings that are in force for it.
    *
    * @param target null if the path lies below a file
-   * @param options the caller's, with the interval 0 where {@link TableRule} requires it
+   * @param options the caller's, with the interval 0 for a table's log and for an upload
    */
   public record Read(
       MountResolution mount,
@@ -47,6 +54,53 @@ public final class StoreNeeds {
     this.system = system;
   }
 
+  /** One path that a read has to check, besides or including its own. */
+  public record Part(NamespacePath path, SyncDepth depth, SyncOptions options) {}
+
+  /** What a read shows besides its own path: the mounts below it, and the keys being uploaded. */
+  public List<Part> others(
+      AppliedView view, NamespacePath path, SyncDepth depth, SyncOptions options) {
+    if (depth == SyncDepth.SELF) {
+      return List.of();
+    }
+    List<Part> parts = new ArrayList<>(0);
+    if (depth == SyncDepth.ALL) {
+      view.mounts()
+          .mountsBelow(path)
+          .forEach(mount -> parts.add(new Part(mount.path(), depth, options)));
+    }
+    WriteLeases.in(view, path, depth == SyncDepth.ALL)
+        .forEach(
+            (directory, files) -> {
+              // At interval 0 the directory is listed anyway.
+              if (rules.interval(view, directory, options) != 0) {
+                parts.addAll(uploads(view, directory, files, WriteLeases.due(options)));
+              }
+            });
+    return parts;
+  }
+
+  private List<Part> uploads(
+      AppliedView view, NamespacePath directory, List<NamespacePath> files, SyncOptions due) {
+    boolean many =
+        resolver
+            .resolveUnlessBelowFile(view, directory, system)
+            .filter(found -> found.isDirectory() && StaleEntries.areMany(files.size(), found))
+            .isPresent();
+    return many
+        ? List.of(new Part(directory, SyncDepth.CHILDREN, due))
+        : files.stream().map(file -> new Part(file, SyncDepth.SELF, due)).toList();
+  }
+
+  /** Whether a read of this depth may be answered from a view. */
+  public boolean holds(AppliedView view, Coverage coverage, SyncDepth depth, Freshness freshness) {
+    if (coverage.index() == view.stateIndex()) {
+      return true;
+    }
+    Resolution target = resolver.resolveMounted(view, coverage.path(), system).orElse(null);
+    return coverage.holds(view, resolver.facts(), freshness, target, depth);
+  }
+
   /** Resolves the path and its settings; empty if it is not on a mount. */
   public Optional<Read> read(
       AppliedView view, NamespacePath path, SyncDepth depth, SyncOptions given) {
@@ -58,6 +112,9 @@ public final class StoreNeeds {
     SyncOptions options =
         tables.options(
             view, mount.get().mount().path(), path, target, depth == SyncDepth.ALL, given);
+    if (WriteLeases.isHeld(view, path)) {
+      options = WriteLeases.due(options);
+    }
     return Optional.of(
         new Read(mount.get(), path, target, depth, options, rules.interval(view, path, options)));
   }
@@ -66,7 +123,7 @@ public final class StoreNeeds {
    * What a read needs.
    *
    * @param read from the same view
-   * @param absent what stores were found not to have; null if that is not to be believed
+   * @param absent what stores were found not to have; null if that must not be trusted
    */
   public StoreNeed of(
       AppliedView view, Read read, Freshness freshness, AbsentPathCache absent, long nowMillis) {
@@ -77,7 +134,9 @@ public final class StoreNeeds {
     Freshness.Covering covering = Freshness.NEVER;
     PathState state = null;
     if (target != null) {
-      covering = freshness.covering(view, target, mount.mount().path(), depth);
+      covering =
+          forRead(view, target, depth, freshness)
+              .covering(view, target, mount.mount().path(), depth);
       state = new PathState(view.stateIndex(), mount, target, covering);
     }
     LoadType type = rules.loadType(view, read.path(), read.options());
@@ -95,21 +154,56 @@ public final class StoreNeeds {
     boolean loaded = known && (depth == SyncDepth.SELF || covering.exists());
     if (mount.mount().inactive()) {
       String condition = InactiveMounts.condition(mount.mount());
-      return new StoreNeed(false, false, StoreNeed.Scope.INVALID, true, condition, state);
+      return new StoreNeed(
+          false, false, StoreNeed.Scope.INVALID, true, condition, state, List.of());
     }
     // ALWAYS lists every directory anyway, so it cannot leave out what is not invalid.
     boolean listsAll = type == LoadType.ALWAYS && depth != SyncDepth.SELF;
     return needed.isEmpty() || asked
-        ? new StoreNeed(false, false, StoreNeed.Scope.INVALID, loaded, stale(mount), state)
+        ? new StoreNeed(
+            false,
+            false,
+            StoreNeed.Scope.INVALID,
+            loaded,
+            stale(mount),
+            state,
+            covered(view, read, type))
         : new StoreNeed(
             true,
             needed.get(),
             StoreNeed.Scope.of(
                 listsAll || SyncRules.isOld(read.interval(), covering, nowMillis),
-                covering.invalid()),
+                covering.uncovered()),
             loaded,
             "",
-            state);
+            state,
+            List.of());
+  }
+
+  /**
+   * A listing from before the upgrade to format level 7 may be wrong, so reads repeat it. A
+   * recursive read of a large subtree does not: a `du` would list a whole bucket.
+   */
+  public static Freshness forRead(
+      AppliedView view, Resolution top, SyncDepth depth, Freshness freshness) {
+    if (view.evidenceFrom() == 0 || depth != SyncDepth.ALL || !top.isDirectory()) {
+      return freshness;
+    }
+    TotalsRow size = view.hasTotals() ? view.totals(top.id()) : null;
+    boolean small =
+        size != null
+            && size.directories() <= MAX_RELISTED_DIRECTORIES
+            && size.files() <= MAX_RELISTED_FILES;
+    return small ? freshness : freshness.trustingOldListings();
+  }
+
+  /** A read that never loads anything accepts any state. */
+  private static List<Coverage> covered(AppliedView view, Read read, LoadType type) {
+    Resolution target = read.target();
+    long id = target != null && target.isDirectory() ? target.id() : 0;
+    return type == LoadType.NEVER && read.interval() < 0
+        ? List.of()
+        : List.of(new Coverage(read.path(), view.stateIndex(), id));
   }
 
   private String stale(MountResolution mount) {

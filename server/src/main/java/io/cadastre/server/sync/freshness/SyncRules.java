@@ -37,8 +37,8 @@ public final class SyncRules {
   }
 
   /**
-   * What a request needs of the store. Empty: nothing. Else whether what is known is compared too,
-   * or only what is missing is loaded.
+   * Empty if a request needs nothing from the store. Otherwise true for a sync, and false for a
+   * load of the missing entries.
    *
    * @param known whether the namespace has the path
    */
@@ -49,7 +49,9 @@ public final class SyncRules {
       SyncDepth depth,
       LoadType type,
       long nowMillis) {
-    if (isDue(interval, covering, nowMillis)) {
+    if (covering.invalidated()
+        || isOld(interval, covering, nowMillis)
+        || (covering.isOutdated() && type != LoadType.NEVER)) {
       return Optional.of(true);
     }
     return switch (type) {
@@ -57,8 +59,7 @@ public final class SyncRules {
       case ALWAYS -> depth == SyncDepth.SELF && known ? Optional.empty() : Optional.of(false);
       default -> {
         if (!known) {
-          // That the directories above were loaded says nothing of now: there is no telling when
-          // that was, unless an interval says that it was recent enough.
+          // Only an interval says that the parent's listing is recent enough.
           yield interval > 0 ? Optional.empty() : Optional.of(false);
         }
         yield covering.exists() || depth == SyncDepth.SELF ? Optional.empty() : Optional.of(false);
@@ -66,12 +67,13 @@ public final class SyncRules {
     };
   }
 
-  /** Whether a mark is too old for this interval. */
+  /** Whether a mark is too old for this interval, or is overridden. */
   public static boolean isDue(long interval, Freshness.Covering covering, long nowMillis) {
-    return covering.invalidated() || isOld(interval, covering, nowMillis);
+    return covering.uncovered() != Freshness.Invalid.NOTHING
+        || isOld(interval, covering, nowMillis);
   }
 
-  /** The same, whatever was said to differ since. */
+  /** Whether a mark is too old for this interval. */
   public static boolean isOld(long interval, Freshness.Covering covering, long nowMillis) {
     return interval == 0
         || (interval > 0 && (!covering.exists() || covering.millis() + interval <= nowMillis));
@@ -79,8 +81,7 @@ public final class SyncRules {
 
   /**
    * The call's value, else the nearest policy on the path or above it, else the client's, else the
-   * master's. Where that is never, and news of another cluster is missing, the interval for that
-   * case.
+   * master's. If that is -1 and a peer cluster is unreachable, the interval for that case.
    */
   public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
     if (options.hasIntervalMillis()) {

@@ -3,15 +3,18 @@ package io.cadastre.server.sync.run;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.SteppedIntent;
@@ -32,6 +35,7 @@ import java.util.Optional;
  * @param throttle the rate limit of this run, if it is recursive
  * @param unsettled ids of directories in which something is left as it was; thread-safe
  * @param retries decides which failed requests are repeated
+ * @param observations the responses of all runs of this leadership
  */
 public record SyncContext(
     Leadership leadership,
@@ -48,7 +52,10 @@ public record SyncContext(
     SyncPace pace,
     SyncPace.Throttle throttle,
     UnsettledDirectories unsettled,
-    StoreRetries retries) {
+    StoreRetries retries,
+    Observations observations,
+    RunState run,
+    Failpoints failpoints) {
 
   /**
    * How a run works.
@@ -60,8 +67,7 @@ public record SyncContext(
    * @param knownOnly whether a dry run stays out of directories that only the store has
    * @param onAccess whether a read or a mutation waits for the run, which exempts it from back
    *     pressure
-   * @param deadlineNanos when whoever asked for the run stops waiting; bounds each request to the
-   *     store
+   * @param deadlineNanos when the caller stops waiting; bounds each request to the store
    */
   public record How(
       boolean refresh,
@@ -95,24 +101,38 @@ public record SyncContext(
     }
   }
 
+  /** Decides freshness with the marks of this leadership. */
+  public Freshness freshness() {
+    return new Freshness(resolver.facts(), marks, failpoints);
+  }
+
+  /** Shows a response to the other runs. Call it before comparing the response with any row. */
+  public void publish(Observation observation) {
+    try (AppliedView view = leadership.view()) {
+      observations.add(run, observation, view.stateIndex());
+    }
+  }
+
   /** Deadline of one request to a store. */
   public StoreDeadline storeDeadline() {
     return stores.deadline(how.deadlineNanos());
   }
 
   /**
-   * To be asked about each failure: a run ends with its leadership, and does not go on to fail at
-   * one directory after the other.
+   * Ends the run if a failure comes from a lost leadership. An append has an unknown outcome only
+   * then.
    *
    * @throws MetadataException NOT_LEADER
    */
   public void checkLeading(MetadataException failure) {
-    if (failure.code() == ErrorCode.NOT_LEADER || leadership.isClosed()) {
+    if (failure.code() == ErrorCode.NOT_LEADER
+        || failure.code() == ErrorCode.OUTCOME_UNKNOWN
+        || leadership.isClosed()) {
       throw new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader");
     }
   }
 
-  /** Tells of a path that the store does not say anything of. */
+  /** Reports a path whose lookup has failed. */
   public void fail(NamespacePath path, StoreLookup.Unknown unknown) {
     String code = unknown.cause().kind().errorCode().name();
     progress.fail(path.toString(), code, unknown.reason());
@@ -153,7 +173,7 @@ public record SyncContext(
     }
   }
 
-  /** One lookup; whatever goes wrong is unknown. */
+  /** One lookup; any failure gives an unknown result. */
   public StoreLookup lookup(SyncTarget target) {
     progress.lookups.increment();
     try {

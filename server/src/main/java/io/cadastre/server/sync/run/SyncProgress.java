@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.record.proto.FlatPosition;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
@@ -30,9 +31,13 @@ public final class SyncProgress {
   /** Of so many mounts that hold deletes back is said why; `fs mounts` tells all. */
   private static final int MAX_CONDITION_CHARS = 2_000;
 
-  /** What a store says as long as nobody does something about it. */
-  private static final List<ErrorCode> LASTING =
-      List.of(ErrorCode.STORE_REFUSED, ErrorCode.STORE_ROOT_CHANGED);
+  /** Failures that keep their code if nothing else has failed: permanent ones, and contention. */
+  private static final List<ErrorCode> SPECIFIC =
+      List.of(
+          ErrorCode.STORE_REFUSED,
+          ErrorCode.STORE_ROOT_CHANGED,
+          ErrorCode.LOCK_TIMEOUT,
+          ErrorCode.BUSY);
 
   public final Count directories;
   public final Count files;
@@ -63,6 +68,7 @@ public final class SyncProgress {
   private volatile long expectedFiles;
   private volatile String retryReason = "";
   private volatile long taskId;
+  private volatile List<Coverage> covered = List.of();
   private final LoadPositions positions;
   private final SyncProgress whole;
   private final List<StoreUse> uses = new CopyOnWriteArrayList<>();
@@ -122,6 +128,15 @@ public final class SyncProgress {
    */
   void retrying(String reason) {
     (whole == null ? this : whole).retryReason = reason;
+  }
+
+  public void cover(Coverage coverage) {
+    covered = List.of(coverage);
+  }
+
+  /** What the run has covered; empty if it has failed in part, which its caller reports. */
+  public List<Coverage> covered() {
+    return covered;
   }
 
   /** The load was journaled as a task after it had begun. */
@@ -248,14 +263,11 @@ public final class SyncProgress {
     return blocking > 0;
   }
 
-  /**
-   * The error of a caller whose path could not be compared: whether asking again may help, that is,
-   * unless all that failed will fail again.
-   */
+  /** The error for a caller whose path could not be compared. */
   public synchronized ErrorCode blockedCode() {
-    for (ErrorCode lasting : LASTING) {
-      if (blockingCodes.equals(Set.of(lasting.name()))) {
-        return lasting;
+    for (ErrorCode code : SPECIFIC) {
+      if (blockingCodes.equals(Set.of(code.name()))) {
+        return code;
       }
     }
     return ErrorCode.STORE_UNAVAILABLE;

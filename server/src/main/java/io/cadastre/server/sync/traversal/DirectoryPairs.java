@@ -9,6 +9,7 @@ import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteSpill;
+import io.cadastre.server.sync.write.Pending;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -205,7 +206,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   private void write(SyncDecision decision) {
     try {
       if (interrupted == null) {
-        writer.write(new SyncWriter.Pending(directory, directoryId, decision, index));
+        writer.write(new Pending(directory, directoryId, decision, index));
       }
     } catch (InterruptedException e) {
       interrupted = e;
@@ -214,6 +215,6 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
 
   private void collect(SyncDecision decision) {
     holdsDeletes = true;
-    staged.add(new SyncWriter.Pending(directory, directoryId, decision, index));
+    staged.add(new Pending(directory, directoryId, decision, index));
   }
 }

@@ -9,6 +9,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.compare.OddNames;
+import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteCollector;
@@ -31,7 +32,7 @@ public final class DirectorySync {
   /**
    * What came of it.
    *
-   * @param complete whether the listing has told all that it ever will
+   * @param complete whether every entry that can be mirrored was read
    * @param holdsDeletes whether deletes of this directory wait for the end of the run
    * @param index state index before the store was asked
    * @param millis cluster time before the store was asked
@@ -46,7 +47,7 @@ public final class DirectorySync {
   private final DeleteSpill staged;
   private final DeleteCollector deletes;
 
-  /** Told of the directories in the directory, in order of their names, and of the end of pages. */
+  /** Receives the subdirectories in name order, and the end of each page. */
   interface Subdirectories extends DirectoryPairs.Subdirectories {
     /** What came from one page is with the writer. */
     void pageEnded() throws InterruptedException;
@@ -115,6 +116,7 @@ public final class DirectorySync {
     private final Set<String> unreadable = new HashSet<>();
     private final OddNames odd = new OddNames();
     private byte[] from;
+    private String after = "";
     private boolean anyEntry;
 
     Pages(SyncTarget directory, long directoryId, long index, Subdirectories subdirectories) {
@@ -138,6 +140,7 @@ public final class DirectorySync {
     }
 
     void join(UfsListing.Page page) throws InterruptedException {
+      writer.received(directory, Observation.ofPage(directory.path(), after, page), index);
       anyEntry |= !page.entries().isEmpty() || !page.unreadable().isEmpty();
       String upTo =
           page.entries().isEmpty() ? null : page.entries().get(page.entries().size() - 1).name();
@@ -167,6 +170,7 @@ public final class DirectorySync {
         pairs.from(view.mounts(), index);
         join.join(page.entries(), rows, page.last(), upTo, this);
         if (upTo != null) {
+          after = upTo;
           unreadable.removeIf(name -> NamespacePath.compareNames(name, upTo) <= 0);
           from = KeyLayout.after(KeyLayout.child(directoryId, upTo));
         }

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.traversal;
 
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -17,8 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one thread of a run does: compares directories one after the other, hands on those that it
- * finds below, and sees to the marks of those it has done. Used by one thread.
+ * Compares directories in turn, queues their subdirectories, and marks them. Used by one thread.
  */
 final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
   private final SyncContext context;
@@ -26,7 +24,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
   private final SyncWriter writer;
   private final DeleteSpill staged;
   private final Deque<DirectorySync.Listed> listed = new ArrayDeque<>();
-  // Their creation may still be on its way: nobody could compare them yet.
+  // New directories, which can be compared once their creation is applied.
   private final List<NamespacePath> unborn = new ArrayList<>();
   private long settledNanos = System.nanoTime();
 
@@ -39,24 +37,8 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
 
   @Override
   public void work(DirectoryWindow.Found found) throws InterruptedException {
-    boolean cameBack;
     try (DirectoryListing listing = found.listing()) {
-      cameBack = compare(found.path(), listing);
-    }
-    if (cameBack) {
-      // It may have been asked for long before it was read: what is there now is listed anew.
-      try (DirectoryListing anew = new DirectoryListing(context, run.target().at(found.path()))) {
-        if (compare(found.path(), anew)) {
-          run.distrust();
-          context
-              .progress()
-              .fail(
-                  found.path().toString(),
-                  ErrorCode.STORE_UNAVAILABLE.name(),
-                  "The directory disappeared and reappeared while it was being listed; sync it"
-                      + " again");
-        }
-      }
+      compare(found.path(), listing);
     }
   }
 
@@ -73,26 +55,20 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
     }
   }
 
-  /**
-   * Compares one directory; what is unknown in it is in the progress.
-   *
-   * @return whether nothing was compared because the store did not have the directory when it was
-   *     listed, and has it again
-   */
-  private boolean compare(NamespacePath path, DirectoryListing listing)
-      throws InterruptedException {
+  /** Compares one directory, and reports failures in the progress. */
+  private void compare(NamespacePath path, DirectoryListing listing) throws InterruptedException {
     if (context.progress().isCancelled()) {
       run.distrust();
-      return false;
+      return;
     }
     if (!run.isOnMount(path)) {
       // Another store was mounted there since it was found: it is none of this one's.
       context.progress().skipped.increment();
-      return false;
+      return;
     }
     if (run.skipsAllBelow(path)) {
       context.progress().skipped.increment();
-      return false;
+      return;
     }
     if (run.skips(path)) {
       context.progress().skipped.increment();
@@ -100,7 +76,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
       if (run.isRecursive()) {
         knownDirectories(path);
       }
-      return false;
+      return;
     }
     Optional<Long> id = run.directoryId(path);
     if (id.isEmpty() && context.how().dryRun()) {
@@ -108,11 +84,12 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
     }
     if (id.isEmpty()) {
       context.progress().skipped.increment();
-      return false;
+      return;
     }
-    boolean cameBack = false;
     try {
-      cameBack = !join(path, id.get(), listing) && compareItself(path, id.get());
+      if (!join(path, id.get(), listing)) {
+        compareItself(path, id.get());
+      }
     } catch (UfsException e) {
       // A directory that is closed to us says nothing of the others; a store that fails does.
       if (e.kind() != UfsException.Kind.DENIED) {
@@ -130,10 +107,9 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
       run.journalMarks(writer);
     }
     run.found();
-    return cameBack;
   }
 
-  /** Looks up single entries that were said to differ, in a directory that need not be listed. */
+  /** Looks up the invalid entries of a directory that need not be listed. */
   private void lookUpInvalid(NamespacePath path) throws InterruptedException {
     for (String name : run.invalidEntries(path)) {
       PathSync.Outcome now =
@@ -170,22 +146,21 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
   }
 
   /**
-   * The store did not have a directory when it was listed: what is there now is found by comparing
-   * the path itself. One that is kept all the same, for a mount below it, holds nothing else.
-   *
-   * @return whether the store has the directory again
+   * Looks up a directory whose listing found it absent. If it has to stay for a mount below it, it
+   * is compared with an empty listing.
    */
-  private boolean compareItself(NamespacePath path, long id) throws InterruptedException {
+  private void compareItself(NamespacePath path, long id) throws InterruptedException {
     SyncTarget directory = run.target().at(path);
     PathSync.Outcome now = new PathSync(context, writer, run.deletes()).run(directory);
     if (now == PathSync.Outcome.UNKNOWN) {
       run.distrust();
-    } else if (now != PathSync.Outcome.DIRECTORY && run.isKept(path)) {
+    } else if (now == PathSync.Outcome.DIRECTORY) {
+      writer.returned(path, id);
+    } else if (run.isKept(path)) {
       try (DirectoryListing nothing = DirectoryListing.ofNothing(context, directory)) {
         join(path, id, nothing);
       }
     }
-    return now == PathSync.Outcome.DIRECTORY;
   }
 
   /** Takes the directories below one that is compared. */

@@ -11,6 +11,9 @@ final class KnownDirectories {
   private KnownDirectories() {}
 
   static void forEach(AppliedView view, long directoryId, Consumer<String> names) {
+    if (view.hasTotals() && view.totals(directoryId).directories() == 0) {
+      return;
+    }
     try (RowCursor rows = view.children(directoryId)) {
       for (; rows.valid(); rows.next()) {
         if (InodeRow.isDirectory(rows.value())) {

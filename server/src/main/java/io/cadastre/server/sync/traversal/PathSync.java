@@ -4,15 +4,20 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.StaleEntries;
+import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteCollector;
+import io.cadastre.server.sync.write.Pending;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.StoreLookup;
 import java.util.Optional;
 
@@ -21,7 +26,7 @@ import java.util.Optional;
  * path itself.
  */
 public final class PathSync {
-  /** What came of it. */
+  /** What the store has at the path. */
   public enum Outcome {
     /** The store has the path: a directory. */
     DIRECTORY,
@@ -29,7 +34,7 @@ public final class PathSync {
     PRESENT,
     /** It does not, or a file is in the way, or another mount by now. */
     ABSENT,
-    /** The store does not say; that is in the progress. */
+    /** The lookup has failed, which the progress reports. */
     UNKNOWN;
 
     boolean isPresent() {
@@ -38,11 +43,13 @@ public final class PathSync {
   }
 
   /**
-   * What the namespace has at a path, and when it was looked up: before the store is asked.
+   * What the namespace has at a path before the lookup.
    *
-   * @param stale whether it was said that the store may differ in just this entry
+   * @param stale whether this entry is invalid
+   * @param source of a difference that the lookup finds
    */
-  private record Known(Resolution resolution, long millis, long index, boolean stale) {}
+  private record Known(
+      Resolution resolution, long millis, long index, boolean stale, Pending.Source source) {}
 
   private final SyncContext context;
   private final SyncWriter writer;
@@ -72,7 +79,7 @@ public final class PathSync {
       if (!outcome.isPresent()) {
         return outcome;
       }
-      // What was decided has to be there before the next component is looked at.
+      // The next component needs this directory in the namespace.
       writer.finish();
     }
     return target.isRoot() ? root(target) : outcome;
@@ -95,7 +102,11 @@ public final class PathSync {
               && StaleEntries.of(view, context.marks(), resolution.parentId())
                       .since(target.path().name())
                   > 0;
-      return Optional.of(new Known(resolution, millis, view.stateIndex(), stale));
+      Pending.Source source =
+          stale || WriteLeases.isHeld(view, target.path())
+              ? Pending.Source.EXPECTED_LOOKUP
+              : Pending.Source.LOOKUP;
+      return Optional.of(new Known(resolution, millis, view.stateIndex(), stale, source));
     } catch (MetadataException e) {
       if (e.code() == ErrorCode.NOT_A_DIRECTORY) {
         return Optional.empty();
@@ -113,8 +124,11 @@ public final class PathSync {
       return Outcome.UNKNOWN;
     }
     SyncTarget directory = target.at(target.path().parent());
+    writer.received(target, Observation.ofLookup(target.path(), lookup), before.index());
+    byte[] row;
     boolean mount;
     try (AppliedView view = context.leadership().view()) {
+      row = view.get(Family.CHILDREN, KeyLayout.child(known.parentId(), target.path().name()));
       mount = view.mounts().isMountPointOrAbove(target.path());
     }
     Optional<SyncDecision> decision;
@@ -122,21 +136,23 @@ public final class PathSync {
     if (lookup instanceof StoreLookup.Present found) {
       outcome = found.status().isDirectory() ? Outcome.DIRECTORY : Outcome.PRESENT;
       decision =
-          known.exists()
-              ? Decider.inBoth(found.status(), known.row(), mount, Decider.Holds.of(target.store()))
+          row != null
+              ? Decider.inBoth(found.status(), row, mount, Decider.Holds.of(target.store()))
               : Optional.of(Decider.onlyInStore(found.status()));
-    } else if (known.exists()) {
-      decision = Decider.onlyInNamespace(target.path().name(), known.row(), mount);
+    } else if (row != null) {
+      decision = Decider.onlyInNamespace(target.path().name(), row, mount);
     } else {
       decision = Optional.empty();
-      context
-          .absent()
-          .put(known, new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
+      if (!known.exists()) {
+        context
+            .absent()
+            .put(known, new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
+      }
     }
     if (decision.isPresent()
         && (context.how().refresh() || decision.get() instanceof SyncDecision.Create)) {
-      SyncWriter.Pending pending =
-          new SyncWriter.Pending(directory, known.parentId(), decision.get(), before.index());
+      Pending pending =
+          new Pending(directory, known.parentId(), decision.get(), before.index(), before.source());
       if (decision.get().removes()) {
         deletes.add(pending);
         if (before.stale()) {
@@ -145,10 +161,10 @@ public final class PathSync {
         return outcome;
       }
       writer.write(pending);
-    } else if (known.exists() && outcome.isPresent()) {
+    } else if (row != null && outcome.isPresent()) {
       context.progress().unchanged(context.how().refresh());
     }
-    if (before.stale() && (context.how().refresh() || !known.exists())) {
+    if (before.stale() && (context.how().refresh() || row == null)) {
       writer.finish();
       if (writer.isSettled(known.parentId()) && !context.how().dryRun()) {
         context.marks().entry(known.parentId(), target.path().name(), before.index());

@@ -5,20 +5,22 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.buffer.DirectoryQueue;
+import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.FreshDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.Gaps;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.StoreUse;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteCollector;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.ArrayDeque;
@@ -28,15 +30,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One sync from its first request to its marks: the path itself, then directories breadth first, by
- * as many threads as there are to be had. Marks are written only over what is known: CHILDREN for
- * each directory that was listed without an unknown, ALL only if the whole subtree was.
+ * One sync, from its first request to its marks: the path itself, and then its directories, breadth
+ * first and on several threads. A mark covers only what was compared: CHILDREN for each directory
+ * that was listed and written completely, and ALL only if the whole subtree was.
  */
 public final class SyncRun {
   /** Directories whose marks wait for the run's deletes: about 15 MB of heap. */
   private static final int MAX_DEFERRED_MARKS = 50_000;
 
-  /** After a failover what was not marked is compared again: a slow store's work is marked soon. */
+  /** Passes over {@link Gaps} in a run that no access waits for. The next read closes the rest. */
+  private static final int MAX_BACKGROUND_PASSES = 3;
+
+  /** How long marks may wait. A failover repeats the work that was not marked. */
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final SyncContext context;
@@ -51,10 +56,10 @@ public final class SyncRun {
   // Guarded by itself.
   private final Deque<DirectorySync.Listed> withDeletes = new ArrayDeque<>();
 
-  /** False once the store as a whole seems not to be well: then nothing is deleted at all. */
+  /** False once the store seems to be failing. The run then deletes nothing. */
   private volatile boolean trusted = true;
 
-  /** Whether a directory was not looked at, as it was compared recently. */
+  /** Whether a directory was skipped because it is fresh. */
   private volatile boolean skippedAny;
 
   private volatile long beginIndex;
@@ -96,8 +101,16 @@ public final class SyncRun {
 
   /** Only recursive runs rest. */
   private SyncWriter newWriter() {
-    return new SyncWriter(
-        context, isRecursive() ? context.pace().worker(context.throttle()) : null);
+    return newWriter(isRecursive() ? context.pace().worker(context.throttle()) : null);
+  }
+
+  /**
+   * A writer for one thread of this run.
+   *
+   * @param pace null if the writer does not rest by itself
+   */
+  public SyncWriter newWriter(SyncPace.Worker pace) {
+    return new SyncWriter(context, pace, delete -> deletes().add(delete));
   }
 
   public SyncTarget target() {
@@ -137,7 +150,7 @@ public final class SyncRun {
     crew.found();
   }
 
-  /** The store as a whole seems not to be well: nothing is deleted. */
+  /** The store seems to be failing, so the run deletes nothing. */
   public void distrust() {
     trusted = false;
     context.retries().stop();
@@ -216,9 +229,11 @@ public final class SyncRun {
 
   public void run() throws InterruptedException {
     StoreUse use = context.progress().asks(target.store());
+    context.observations().begin(context.run(), target.path());
     try {
       compare();
     } finally {
+      context.observations().end(context.run());
       use.end();
       context.progress().queue(0);
     }
@@ -236,6 +251,9 @@ public final class SyncRun {
       synchronized (this) {
         oldestMillis = millis;
       }
+      context
+          .run()
+          .begin(index, millis, isRecursive() && (isFlat() || fresh.equals(FreshDirectories.NONE)));
       if (context.progress().positions().earlier(target.mount().mountId()).isPresent()) {
         context.retries().allow();
       }
@@ -244,17 +262,24 @@ public final class SyncRun {
               ? PathSync.Outcome.DIRECTORY
               : new PathSync(context, writer, deletes).run(target);
       writer.finish();
+      Coverage covered = new Coverage(target.path(), index, 0);
       boolean present = outcome == PathSync.Outcome.DIRECTORY;
       if (depth != SyncDepth.SELF
           && context.progress().isClean()
           && (present || isKept(target.path()))) {
-        directories(present);
+        covered = directories(present, covered);
       } else {
         trusted &= context.progress().isClean();
         finishDeletes();
         if (outcome.isPresent()) {
           markSelf(index, millis);
         }
+      }
+      if (context.progress().isWhole()) {
+        // A recursive run finds displaced directories as gaps.
+        boolean lost =
+            context.run().isDisplaced() && (covered.directoryId() == 0 || !isRecursive());
+        context.progress().cover(lost ? Coverage.none(target.path()) : covered);
       }
     } catch (UfsException e) {
       context
@@ -266,12 +291,13 @@ public final class SyncRun {
     }
   }
 
-  /** Whether the path is a directory of which only what is in it or below it was said to differ. */
+  /** Whether the path is a directory whose own entry is not invalid. */
   private boolean isFreshItself() {
     try (AppliedView view = context.leadership().view()) {
       Resolution known = context.resolver().resolve(view, target.path(), context.caller());
       return known.isDirectory()
-          && !new Freshness(context.resolver().facts(), context.marks())
+          && !context
+              .freshness()
               .covering(view, known, target.mount().path(), SyncDepth.SELF)
               .invalidated();
     }
@@ -329,19 +355,32 @@ public final class SyncRun {
   }
 
   /**
+   * Compares the directories, and returns what that has covered.
+   *
    * @param present whether the store has the path; else it is kept for a mount below it
+   * @param itself what the lookup of the path has covered
    */
-  private void directories(boolean present) throws InterruptedException {
+  private Coverage directories(boolean present, Coverage itself) throws InterruptedException {
     Optional<Long> topId = directoryId(target.path());
     if (topId.isEmpty()) {
       finishDeletes();
-      return;
+      return itself;
     }
     if (present && isFlat()) {
       flat.compare(context, this, topId.get());
     } else {
       queue.add(target.path());
     }
+    compareQueued();
+    long complete = closeGaps(topId.get(), itself.index());
+    if (isRecursive() && isWhole() && writer.isAllSettled()) {
+      // What was skipped was found to be valid after the beginning, however old it is.
+      markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
+    }
+    return new Coverage(target.path(), complete, topId.get());
+  }
+
+  private void compareQueued() throws InterruptedException {
     try (DirectoryWorker own = new DirectoryWorker(context, this, writer)) {
       crew.work(own);
     }
@@ -349,15 +388,54 @@ public final class SyncRun {
     synchronized (withDeletes) {
       mark(withDeletes);
     }
-    if (depth == SyncDepth.ALL
-        && trusted
-        && !context.how().dryRun()
-        && context.progress().isWhole()
-        && writer.isAllSettled()) {
-      synchronized (this) {
-        // What was skipped was found to be valid after the beginning, however old it is.
-        markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis, beginIndex);
+  }
+
+  private boolean isWhole() {
+    return trusted && !context.how().dryRun() && context.progress().isWhole();
+  }
+
+  /**
+   * Compares the subtrees that have arrived or become outdated since an index, until none is left.
+   *
+   * @return the state index up to which the run has covered them
+   */
+  private long closeGaps(long topId, long since) throws InterruptedException {
+    long complete = since;
+    for (int pass = 0; isWhole() && !context.progress().isCancelled(); pass++) {
+      long index;
+      long gaps;
+      try (AppliedView view = context.leadership().view()) {
+        if (!PlaceCheck.isInPlace(context, view, target, topId, since)) {
+          break;
+        }
+        Resolution top = context.resolver().resolve(view, target.path(), context.caller());
+        index = view.stateIndex();
+        // A resumed run has not seen what arrived under an earlier leader.
+        gaps =
+            new Gaps(view, pass == 0 ? beginIndex : complete, this::hasListing, queue::add)
+                .of(top, depth);
       }
+      if (gaps == 0) {
+        return index;
+      }
+      if (context.how().onAccess()
+          ? System.nanoTime() - context.how().deadlineNanos() >= 0
+          : pass == MAX_BACKGROUND_PASSES) {
+        break;
+      }
+      compareQueued();
+      complete = index;
+    }
+    return complete;
+  }
+
+  /** In this order, so that a mark that is applied meanwhile is not missed. */
+  private boolean hasListing(long directoryId) {
+    if (context.marks().find(directoryId, PutSyncMark.Depth.CHILDREN) != null) {
+      return true;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      return SyncRow.of(view, directoryId).childrenIndex() > 0;
     }
   }
 
@@ -383,7 +461,8 @@ public final class SyncRun {
               directory.id(),
               PutSyncMark.Depth.CHILDREN,
               directory.outcome().millis(),
-              directory.outcome().index());
+              directory.outcome().index(),
+              0);
         }
       }
     }
@@ -399,27 +478,31 @@ public final class SyncRun {
   }
 
   /**
-   * Loading only what is missing says nothing about what was known: such a mark notes that a
-   * directory was loaded, at a time so old that no interval takes it for fresh, and never replaces
-   * a mark of a comparison.
+   * A load says nothing about the known entries. Its mark has a time that no interval accepts, and
+   * never replaces another mark.
    */
-  private void markLoaded(long directoryId, PutSyncMark.Depth markDepth, long millis, long index) {
-    if (context.how().refresh()) {
-      long compared = Math.max(millis, Freshness.OLDEST_MILLIS);
-      context.marks().directory(directoryId, markDepth, compared, index);
-      return;
-    }
-    if (context.marks().find(directoryId, markDepth) != null) {
-      return;
-    }
-    SyncRow known;
+  private void markLoaded(
+      long directoryId, PutSyncMark.Depth markDepth, long millis, long index, long complete) {
+    long completeIndex;
     try (AppliedView view = context.leadership().view()) {
-      known = SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(directoryId)));
+      completeIndex = Invalidations.hasEvidence(view) ? complete : 0;
+      if (!context.how().refresh() && isMarked(view, directoryId, markDepth)) {
+        return;
+      }
     }
-    long there = markDepth == PutSyncMark.Depth.ALL ? known.allIndex() : known.childrenIndex();
-    if (there == 0) {
-      context.marks().directory(directoryId, markDepth, Freshness.LOADED_MILLIS, index);
+    long time =
+        context.how().refresh()
+            ? Math.max(millis, Freshness.OLDEST_MILLIS)
+            : Freshness.LOADED_MILLIS;
+    context.marks().directory(directoryId, markDepth, time, index, completeIndex);
+  }
+
+  private boolean isMarked(AppliedView view, long directoryId, PutSyncMark.Depth markDepth) {
+    if (context.marks().find(directoryId, markDepth) != null) {
+      return true;
     }
+    SyncRow known = SyncRow.of(view, directoryId);
+    return (markDepth == PutSyncMark.Depth.ALL ? known.allIndex() : known.childrenIndex()) > 0;
   }
 
   /** Whether a path still belongs to the mount of the run. */

@@ -16,12 +16,12 @@ import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Makes the journal's records of decisions, and counts them once they are applied. Used by one
@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class DecisionRecords {
   private final SyncContext context;
+  private final EvidenceRecords evidence;
   private Counts made = new Counts();
   // All that one run writes lies in one mount. Looked up anew for each entry: it may be given away.
   private InodeBody mountPoint;
@@ -61,7 +62,8 @@ final class DecisionRecords {
     }
   }
 
-  DecisionRecords(SyncContext context) {
+  DecisionRecords(SyncContext context, EvidenceRecords evidence) {
+    this.evidence = evidence;
     this.context = context;
   }
 
@@ -81,16 +83,18 @@ final class DecisionRecords {
   /**
    * @param row what the namespace has there; null for a create
    */
-  List<JournalRecord> of(SyncWriter.Pending pending, byte[] row) {
-    return mended(planned(pending, row));
+  List<JournalRecord> of(AppliedView view, Pending pending, byte[] row) {
+    List<JournalRecord> records = new ArrayList<>(planned(view, pending, row));
+    records.addAll(evidence.of(view, pending, row));
+    return mended(records);
   }
 
-  private List<JournalRecord> planned(SyncWriter.Pending pending, byte[] row) {
+  private List<JournalRecord> planned(AppliedView view, Pending pending, byte[] row) {
     SyncDecision decision = pending.decision();
     long directoryId = pending.directoryId();
     made.count(decision);
     if (decision instanceof SyncDecision.Create create) {
-      return create(pending, create.status());
+      return create(view, pending, create.status());
     }
     if (decision instanceof SyncDecision.Update update) {
       InodeBody body =
@@ -102,38 +106,41 @@ final class DecisionRecords {
               row, update.status().mtimeMillis(), context.leadership().clock().millis(), body);
       return List.of(Records.update(directoryId, update.name(), update.inodeId(), changed));
     }
-    JournalRecord removal =
-        InodeRow.isDirectory(row)
-            ? Records.detach(directoryId, decision.name(), InodeRow.id(row), 0)
-            : Records.delete(directoryId, decision.name(), InodeRow.id(row), 0);
-    if (decision instanceof SyncDecision.Replace replace) {
-      return Stream.concat(Stream.of(removal), create(pending, replace.status()).stream()).toList();
+    List<JournalRecord> records = new ArrayList<>();
+    if (InodeRow.isDirectory(row)) {
+      records.addAll(
+          Invalidations.ofLeaving(view, directoryId, decision.name(), pending.listingIndex()));
+      records.add(Records.detach(directoryId, decision.name(), InodeRow.id(row), 0));
+    } else {
+      records.add(Records.delete(directoryId, decision.name(), InodeRow.id(row), 0));
     }
-    return List.of(removal);
+    if (decision instanceof SyncDecision.Replace replace) {
+      records.addAll(create(view, pending, replace.status()));
+    }
+    return records;
   }
 
-  /**
-   * For creates in one directory, names ascending.
-   *
-   * @param formatLevel the cluster's
-   */
-  List<JournalRecord> ofCreates(List<SyncWriter.Pending> creates, long formatLevel) {
+  /** Plans creates in one directory, whose names ascend. */
+  List<JournalRecord> ofCreates(AppliedView view, List<Pending> creates) {
     if (creates.isEmpty()) {
       return List.of();
     }
     List<JournalRecord> records = new ArrayList<>();
     List<byte[]> names = new ArrayList<>(creates.size());
     List<byte[]> rows = new ArrayList<>(creates.size());
-    for (SyncWriter.Pending pending : creates) {
+    for (Pending pending : creates) {
       UfsStatus status = ((SyncDecision.Create) pending.decision()).status();
       made.count(pending.decision());
-      if (formatLevel < FormatVersion.CREATE_INODES) {
-        records.addAll(create(pending, status));
+      if (view.formatLevel() < FormatVersion.CREATE_INODES) {
+        records.addAll(create(view, pending, status));
       } else {
         byte[] row = row(pending, status);
         names.add(status.name().getBytes(StandardCharsets.UTF_8));
         rows.add(row);
-        records.addAll(inheritedInvalidation(pending, row));
+        records.addAll(arrival(view, pending, row));
+      }
+      if (EvidenceRecords.mayProve(pending)) {
+        records.addAll(evidence.of(view, pending, null));
       }
     }
     if (!names.isEmpty()) {
@@ -142,45 +149,43 @@ final class DecisionRecords {
     return mended(records);
   }
 
-  static Decider.Holds holds(SyncWriter.Pending pending) {
+  static Decider.Holds holds(Pending pending) {
     return Decider.Holds.of(pending.directory().store());
   }
 
-  private List<JournalRecord> create(SyncWriter.Pending pending, UfsStatus status) {
+  private List<JournalRecord> create(AppliedView view, Pending pending, UfsStatus status) {
     byte[] row = row(pending, status);
     List<JournalRecord> records = new ArrayList<>();
     records.add(Records.create(pending.directoryId(), status.name(), row, 0));
-    records.addAll(inheritedInvalidation(pending, row));
+    records.addAll(arrival(view, pending, row));
     return records;
   }
 
   /**
-   * The invalidation of an unknown name stands for everything below it, so a directory that is
-   * created there inherits it. Otherwise an ancestor's older ALL mark would cover the directory as
-   * soon as it is listed, and recursive reads would skip its subdirectories. The index stays the
-   * same, so a recursive run that is under way clears the invalidation.
+   * A new directory is not listed yet, so the ALL marks above it become incomplete. It also
+   * inherits an invalidation of its name, which stands for everything below that name.
    */
-  private List<JournalRecord> inheritedInvalidation(SyncWriter.Pending pending, byte[] row) {
+  private List<JournalRecord> arrival(AppliedView view, Pending pending, byte[] row) {
     if (!InodeRow.isDirectory(row)) {
       return List.of();
     }
-    try (AppliedView view = context.leadership().view()) {
-      long parentId = pending.directoryId();
-      String name = pending.decision().name();
-      if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
-        return List.of(
-            Records.inheritInvalidation(parentId, name.getBytes(StandardCharsets.UTF_8)));
-      }
-      // Below that level, an event that is applied between this view and the create is missed.
-      DirectoryState parent = context.resolver().facts().state(view, parentId);
-      long since = new StaleEntries(view, context.marks(), parentId, parent).sinceOrMerged(name);
-      return since == 0
-          ? List.of()
-          : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
+    long parentId = pending.directoryId();
+    String name = pending.decision().name();
+    if (Invalidations.hasEvidence(view)) {
+      return Invalidations.ofArrival(view, parentId, name);
     }
+    if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
+      return List.of(Records.inheritInvalidation(parentId, name.getBytes(StandardCharsets.UTF_8)));
+    }
+    // Below that level, an event that is applied between this view and the create is missed.
+    DirectoryState parent = context.resolver().facts().state(view, parentId);
+    long since = new StaleEntries(view, context.marks(), parentId, parent).sinceOrMerged(name);
+    return since == 0
+        ? List.of()
+        : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
   }
 
-  private byte[] row(SyncWriter.Pending pending, UfsStatus status) {
+  private byte[] row(Pending pending, UfsStatus status) {
     long now = context.leadership().clock().millis();
     InodeBody body =
         Decider.made(
@@ -192,7 +197,7 @@ final class DecisionRecords {
     return InodeRow.encode(status.mtimeMillis(), now, owned(pending.directory(), body));
   }
 
-  /** Whoever owns the mount point owns what its store has no owner for. */
+  /** An entry that has no owner in its store gets the mount point's. */
   private InodeBody owned(SyncTarget target, InodeBody body) {
     if (!body.getOwner().isEmpty() && !body.getGroup().isEmpty()) {
       return body;

@@ -37,7 +37,7 @@ public final class DeleteCollector implements AutoCloseable {
   private final MountPoint mount;
   private final DeleteSpill deletes;
   // Of those held: entries that were said to differ. Guarded by this.
-  private final List<SyncWriter.Pending> toMark = new ArrayList<>();
+  private final List<Pending> toMark = new ArrayList<>();
   private long entries;
 
   /**
@@ -56,7 +56,7 @@ public final class DeleteCollector implements AutoCloseable {
    *
    * @throws MetadataException UNAVAILABLE if there is no room for it
    */
-  public synchronized void add(SyncWriter.Pending delete) {
+  public synchronized void add(Pending delete) {
     deletes.add(delete);
   }
 
@@ -64,7 +64,7 @@ public final class DeleteCollector implements AutoCloseable {
    * An entry that may have differed does so no more once this delete is written. Of too many that
    * is forgotten, which costs a lookup each.
    */
-  public synchronized void markAfter(SyncWriter.Pending delete) {
+  public synchronized void markAfter(Pending delete) {
     if (toMark.size() < SyncWriter.MAX_UNSETTLED) {
       toMark.add(delete);
     }
@@ -72,7 +72,7 @@ public final class DeleteCollector implements AutoCloseable {
 
   /** All that was held is written, or dropped. */
   public synchronized void mark() {
-    for (SyncWriter.Pending delete : toMark) {
+    for (Pending delete : toMark) {
       if (writer.isSettled(delete.directoryId()) && !context.how().dryRun()) {
         context
             .marks()
@@ -101,7 +101,7 @@ public final class DeleteCollector implements AutoCloseable {
    *
    * @param from number of the first in `staged` that may match
    */
-  public void drop(DeleteSpill staged, long from, Predicate<SyncWriter.Pending> matches)
+  public void drop(DeleteSpill staged, long from, Predicate<Pending> matches)
       throws InterruptedException {
     staged.removeIf(from, matches, this::drop);
   }
@@ -121,7 +121,7 @@ public final class DeleteCollector implements AutoCloseable {
     drop(deletes);
   }
 
-  private void drop(SyncWriter.Pending delete) {
+  private void drop(Pending delete) {
     context.progress().skipped.increment();
     context.unsettled().add(delete.directoryId());
   }

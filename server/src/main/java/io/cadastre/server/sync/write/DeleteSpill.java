@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 public final class DeleteSpill implements AutoCloseable {
   /** Told of each delete, in the order in which they were added. */
   interface Visitor {
-    void visit(SyncWriter.Pending delete) throws InterruptedException;
+    void visit(Pending delete) throws InterruptedException;
   }
 
   /** Deletes that were written to the file together: the number of the first, and where it is. */
@@ -39,7 +39,7 @@ public final class DeleteSpill implements AutoCloseable {
 
   private final SyncTarget any;
   private final SyncSettings settings;
-  private final List<SyncWriter.Pending> newest = new ArrayList<>();
+  private final List<Pending> newest = new ArrayList<>();
   private final List<Chunk> chunks = new ArrayList<>();
   private FileChannel file;
   private long spilled;
@@ -58,7 +58,7 @@ public final class DeleteSpill implements AutoCloseable {
    *
    * @throws MetadataException UNAVAILABLE if there is no room for it
    */
-  public void add(SyncWriter.Pending delete) {
+  public void add(Pending delete) {
     newest.add(delete);
     if (newest.size() >= settings.deletesInMemory()) {
       spill();
@@ -81,7 +81,7 @@ public final class DeleteSpill implements AutoCloseable {
   private void spill() {
     ByteArrayOutputStream packed = new ByteArrayOutputStream(newest.size() * 64);
     try (DataOutputStream out = new DataOutputStream(packed)) {
-      for (SyncWriter.Pending delete : newest) {
+      for (Pending delete : newest) {
         write(out, delete);
       }
       if (spilledBytes + packed.size() > settings.deletesSpillBytes()) {
@@ -130,7 +130,7 @@ public final class DeleteSpill implements AutoCloseable {
       Chunk chunk = chunkOf(from);
       try (DataInputStream in = readFrom(chunk.offset())) {
         for (long i = chunk.first(); i < spilled; i++) {
-          SyncWriter.Pending delete = read(in);
+          Pending delete = read(in);
           if (i >= from) {
             visitor.visit(delete);
           }
@@ -152,7 +152,7 @@ public final class DeleteSpill implements AutoCloseable {
     }
     newest.clear();
     Chunk chunk = chunkOf(from);
-    List<SyncWriter.Pending> kept = new ArrayList<>();
+    List<Pending> kept = new ArrayList<>();
     try (DataInputStream in = readFrom(chunk.offset())) {
       for (long i = chunk.first(); i < from; i++) {
         kept.add(read(in));
@@ -167,7 +167,7 @@ public final class DeleteSpill implements AutoCloseable {
   }
 
   /** Takes out those from this one on that match, and tells of them; the order of others stays. */
-  void removeIf(long from, Predicate<SyncWriter.Pending> matches, Visitor removed)
+  void removeIf(long from, Predicate<Pending> matches, Visitor removed)
       throws InterruptedException {
     try (DeleteSpill kept = new DeleteSpill(any, settings)) {
       forEach(
@@ -206,10 +206,11 @@ public final class DeleteSpill implements AutoCloseable {
         });
   }
 
-  private static void write(DataOutputStream out, SyncWriter.Pending delete) throws IOException {
+  private static void write(DataOutputStream out, Pending delete) throws IOException {
     text(out, delete.directory().path().toString());
     out.writeLong(delete.directoryId());
     out.writeLong(delete.listingIndex());
+    out.writeByte(delete.source().ordinal());
     if (delete.decision() instanceof SyncDecision.Replace replace) {
       out.writeByte(replace.wasDirectory() ? 3 : 2);
       out.writeLong(replace.inodeId());
@@ -231,10 +232,11 @@ public final class DeleteSpill implements AutoCloseable {
     }
   }
 
-  private SyncWriter.Pending read(DataInputStream in) throws IOException {
+  private Pending read(DataInputStream in) throws IOException {
     SyncTarget directory = any.at(NamespacePath.of(text(in)));
     long directoryId = in.readLong();
     long listingIndex = in.readLong();
+    Pending.Source source = Pending.Source.values()[in.readByte()];
     int kind = in.readByte();
     long inodeId = in.readLong();
     SyncDecision decision;
@@ -254,7 +256,7 @@ public final class DeleteSpill implements AutoCloseable {
     } else {
       decision = new SyncDecision.Delete(text(in), inodeId, kind == 1);
     }
-    return new SyncWriter.Pending(directory, directoryId, decision, listingIndex);
+    return new Pending(directory, directoryId, decision, listingIndex, source);
   }
 
   private static void text(DataOutputStream out, String text) throws IOException {

@@ -17,7 +17,7 @@ import io.cadastre.ufs.spi.UfsStatus;
 final class Differences {
   private Differences() {}
 
-  static Difference of(SyncContext context, SyncWriter.Pending pending) {
+  static Difference of(SyncContext context, Pending pending) {
     SyncDecision decision = pending.decision();
     NamespacePath path = pending.directory().path().child(decision.name());
     Difference.Builder difference = Difference.newBuilder().setPath(path.toString());

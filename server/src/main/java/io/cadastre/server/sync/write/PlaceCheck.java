@@ -3,22 +3,19 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.Resolution;
 import java.util.List;
 
 /**
- * Whether directories that were listed are still in their place. Remembers the last answer, as the
- * entries of a directory are asked about in a row. Used by one thread.
+ * Checks that a listed directory is still at its path. Caches the last result, because the entries
+ * of a directory are checked in a row. Used by one thread.
  */
 public final class PlaceCheck {
   private final SyncContext context;
@@ -26,16 +23,13 @@ public final class PlaceCheck {
   private long checkedDirectory = -1;
   private long checkedListing = -1;
   private long checkedRemoval;
-  private long comparedState = -1;
-  private long comparedDirectory = -1;
-  private long compared;
 
   PlaceCheck(SyncContext context) {
     this.context = context;
   }
 
   /** Whether the directory of this entry is still where it was when it was listed. */
-  boolean isInPlace(AppliedView view, SyncWriter.Pending pending) {
+  boolean isInPlace(AppliedView view, Pending pending) {
     if (checkedIndex == view.stateIndex()
         && checkedDirectory == pending.directoryId()
         && checkedListing == pending.listingIndex()) {
@@ -49,6 +43,9 @@ public final class PlaceCheck {
       checkedDirectory = pending.directoryId();
       checkedListing = pending.listingIndex();
       checkedRemoval = removalIndex(view, pending.directoryId());
+    }
+    if (!there) {
+      context.run().displace();
     }
     return there;
   }
@@ -93,34 +90,8 @@ public final class PlaceCheck {
   }
 
   /** Whether the directory of the entry that was just asked about lost one since its listing. */
-  boolean lostAnEntry(SyncWriter.Pending pending) {
+  boolean lostAnEntry(Pending pending) {
     return checkedRemoval > pending.listingIndex();
-  }
-
-  /**
-   * Whether another run may have compared the directory of this entry since it was listed: at the
-   * same index too, as time passes without entries. It may have seen what this run did not, and
-   * written nothing because nothing was to be changed.
-   */
-  boolean wasComparedSince(AppliedView view, SyncWriter.Pending pending) {
-    long directory = pending.directoryId();
-    if (comparedState != view.stateIndex() || comparedDirectory != directory) {
-      SyncRow journaled = SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(directory)));
-      compared =
-          Math.max(
-              Math.max(journaled.childrenIndex(), journaled.allIndex()),
-              Math.max(
-                  markIndex(directory, PutSyncMark.Depth.CHILDREN),
-                  markIndex(directory, PutSyncMark.Depth.ALL)));
-      comparedState = view.stateIndex();
-      comparedDirectory = directory;
-    }
-    return compared >= pending.listingIndex();
-  }
-
-  private long markIndex(long directoryId, PutSyncMark.Depth depth) {
-    MarkBuffer.Mark mark = context.marks().find(directoryId, depth);
-    return mark == null ? 0 : mark.index();
   }
 
   private static long reparentIndex(RowReader rows, long directoryId) {

@@ -1,6 +1,7 @@
 package io.cadastre.server.sync.write;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -12,8 +13,8 @@ import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.write.SyncWriter.Pending;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.StoreLookup;
 import java.util.ArrayList;
@@ -23,12 +24,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * Entries that were locked by somebody, or that have to be confirmed: the store is asked anew about
- * each, under its lock. Those whose locks can be had at once are written together, for as long as
- * nobody has to wait for them noticeably; each of the others waits for its lock, alone: whoever
- * waits holds no other lock. Used by one thread.
+ * Settles the entries whose order is in doubt, by a new lookup under the entry's lock. That lookup
+ * is newer than everything that was compared or written before the lock. Entries whose locks are
+ * free are journaled in batches. Each of the others waits for its lock while no other lock is held.
+ * Used by one thread.
  */
 final class SecondPass {
   /** How long an entry stays locked while others are looked up to be written with it. */
@@ -37,14 +39,23 @@ final class SecondPass {
   private final SyncContext context;
   private final PlaceCheck places;
   private final DecisionRecords decisions;
+  private final EvidenceRecords evidence;
   private final EntriesInFlight inFlight;
+  private final Consumer<Pending> deletes;
   private final List<JournalRecord> records = new ArrayList<>();
   private final List<LockedPaths> held = new ArrayList<>();
   private final Set<Long> directories = new HashSet<>();
   private long heldSinceNanos;
 
   SecondPass(
-      SyncContext context, PlaceCheck places, DecisionRecords decisions, EntriesInFlight inFlight) {
+      SyncContext context,
+      PlaceCheck places,
+      DecisionRecords decisions,
+      EvidenceRecords evidence,
+      EntriesInFlight inFlight,
+      Consumer<Pending> deletes) {
+    this.evidence = evidence;
+    this.deletes = deletes;
     this.context = context;
     this.places = places;
     this.decisions = decisions;
@@ -58,7 +69,10 @@ final class SecondPass {
     try {
       for (Pending pending : entries) {
         Optional<LockedPaths> locks =
-            context.leadership().locks().tryAcquire(LockRequest.forWrite(pending.path()));
+            context
+                .leadership()
+                .locks()
+                .tryAcquire(LockRequest.forWrite(pending.path()), context.run());
         if (locks.isPresent()) {
           decide(pending, locks.get());
         } else {
@@ -104,7 +118,7 @@ final class SecondPass {
     directories.clear();
   }
 
-  /** Waits for the entry's lock; empty if it was not to be had. */
+  /** Waits for the entry's lock; empty if it is not granted. */
   private Optional<LockedPaths> await(Pending pending) throws InterruptedException {
     NamespacePath path = pending.path();
     if (context.skipsForLengthyChange(path)) {
@@ -114,9 +128,13 @@ final class SecondPass {
     long wait = TimeUnit.MILLISECONDS.toNanos(context.settings().busyWaitMillis());
     try {
       return Optional.of(
-          context.leadership().locks().await(LockRequest.forWrite(path), System.nanoTime() + wait));
+          context
+              .leadership()
+              .locks()
+              .await(LockRequest.forWrite(path), System.nanoTime() + wait, context.run()));
     } catch (ExecutionException e) {
       MetadataException cause = MetadataExceptions.unwrap(e);
+      context.checkLeading(cause);
       leave(pending);
       context
           .progress()
@@ -157,25 +175,53 @@ final class SecondPass {
       context.fail(path, unknown);
       return List.of();
     }
+    context.publish(Observation.ofLookup(path, lookup));
     try (AppliedView view = context.leadership().view()) {
       if (!places.isInPlace(view, pending)) {
         leave(pending);
         return List.of();
       }
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), path.name()));
-      Optional<SyncDecision> decision = decision(view, pending, row, lookup);
-      if (decision.isEmpty()) {
+      Optional<SyncDecision> decision =
+          decision(view, pending, row, lookup)
+              .filter(found -> context.how().refresh() || found instanceof SyncDecision.Create);
+      List<JournalRecord> made = new ArrayList<>();
+      if (decision.isPresent()) {
+        made.addAll(plan(view, pending, decision.get(), index, row));
+      } else {
         context.progress().skipped.increment();
-        return List.of();
       }
-      if (!allowed(pending.decision(), decision.get())
-          || EntryCounter.staysForIncomplete(view, decision.get(), row)) {
-        leave(pending);
-        return List.of();
+      if (hasReturned(pending, row, lookup)) {
+        made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));
       }
-      return decisions.of(
-          new Pending(pending.directory(), pending.directoryId(), decision.get(), index), row);
+      return made;
     }
+  }
+
+  private List<JournalRecord> plan(
+      AppliedView view, Pending pending, SyncDecision decision, long index, byte[] row) {
+    Pending revised = pending.revised(decision, index);
+    if (EntryCounter.staysForIncomplete(view, decision, row)) {
+      leave(pending);
+      return List.of();
+    }
+    if (decision.removes() && !pending.decision().removes()) {
+      // The mass-delete guard has not seen this removal. It is written after the directory's mark
+      // would be.
+      context.unsettled().add(pending.directoryId());
+      deletes.accept(revised);
+      return List.of();
+    }
+    return decisions.of(view, revised, row);
+  }
+
+  /** Whether a directory that was to be removed stays, because the store has one there again. */
+  private static boolean hasReturned(Pending pending, byte[] row, StoreLookup lookup) {
+    return pending.decision().removes()
+        && row != null
+        && InodeRow.isDirectory(row)
+        && lookup instanceof StoreLookup.Present present
+        && present.status().isDirectory();
   }
 
   private Optional<SyncDecision> decision(
@@ -188,14 +234,6 @@ final class SecondPass {
           : Decider.inBoth(present.status(), row, mount, DecisionRecords.holds(pending));
     }
     return row == null ? Optional.empty() : Decider.onlyInNamespace(path.name(), row, mount);
-  }
-
-  /** What takes entries away has passed the mass-delete guard, or is left to the next sync. */
-  private boolean allowed(SyncDecision before, SyncDecision now) {
-    if (!context.how().refresh()) {
-      return now instanceof SyncDecision.Create;
-    }
-    return before.removes() || !now.removes();
   }
 
   /** The entry stays as it is, so no mark may say that its directory was compared. */

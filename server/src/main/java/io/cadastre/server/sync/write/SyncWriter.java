@@ -15,6 +15,7 @@ import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -25,37 +26,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
- * Writes decisions, many in a journal entry, several entries in flight. A sync never undoes
- * anything: each decision is looked at again under its entry's lock, just before it is written.
- * What changed after the listing's index, whoever changed it, is decided about again by a fresh
- * lookup, unless it says the same: the change may be of a run that has asked the store before this
- * one. So is a create if the directory lost an entry after that index, a delete of a file if its
- * directory was compared again, and every delete or replacement of a directory. Locks are only
- * tried, and only when a batch is written; busy entries and those to be confirmed are done in a
- * {@link SecondPass}. Used by one thread at a time.
+ * Journals decisions in batches, with several entries in flight. It checks each decision again
+ * under the entry's lock, and writes it only if nothing newer is known about the entry. A newer
+ * change is in the entry's row, and a newer response that found no difference is in {@link
+ * Overlaps}. All other decisions, and those whose lock is taken, go to the {@link SecondPass}. Used
+ * by one thread at a time.
  */
 public final class SyncWriter {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */
   public static final int MAX_UNSETTLED = 1_000;
 
-  /** What is decided about one entry, and the state index read before the store was asked. */
-  public record Pending(
-      SyncTarget directory, long directoryId, SyncDecision decision, long listingIndex) {
-
-    NamespacePath path() {
-      return directory.path().child(decision.name());
-    }
-  }
-
   /** Bytes that one append may take, well below what an operation may have. */
   private static final int MAX_APPEND_BYTES = JournalWriter.MAX_OPERATION_BYTES / 2;
 
-  /**
-   * Decisions in an entry of a run that gives way. A page's thousand take three replicas some 10 ms
-   * of all processors at one go, and whoever wakes up meanwhile waits for that.
-   */
+  /** Decisions in a journal entry of a throttled run. 1,000 keep three replicas busy for 10 ms. */
   private static final int FEW_DECISIONS = 700;
 
   /** Of a row and its place in a record, without name and link target. */
@@ -70,28 +58,67 @@ public final class SyncWriter {
 
   private final SyncContext context;
   private final SyncPace.Worker pace;
-  // Without locks: the store may take its time between two pages, and nobody may wait for that.
+  // These hold no locks, because the next page can take long.
   private final List<Pending> batch = new ArrayList<>();
   private final List<Pending> busy = new ArrayList<>();
   private final PlaceCheck places;
   private final DecisionRecords records;
   private final EntriesInFlight inFlight;
   private final SecondPass secondPass;
+  private final Overlaps overlaps;
+  private final EvidenceRecords evidence;
 
   /**
    * @param pace of the thread that uses it; null if it does not rest by itself
+   * @param deletes receives the removals that a second lookup finds, for the mass-delete guard
    */
-  public SyncWriter(SyncContext context, SyncPace.Worker pace) {
+  public SyncWriter(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
+    this.overlaps = new Overlaps(context);
+    this.evidence = new EvidenceRecords(context);
     this.context = context;
     this.pace = pace;
     this.places = new PlaceCheck(context);
-    this.records = new DecisionRecords(context);
+    this.records = new DecisionRecords(context, evidence);
     this.inFlight =
         new EntriesInFlight(
             context.leadership()::append,
             context.settings().batchesInFlight(),
             context.unsettled());
-    this.secondPass = new SecondPass(context, places, records, inFlight);
+    this.secondPass = new SecondPass(context, places, records, evidence, inFlight, deletes);
+  }
+
+  /**
+   * Takes note of a response. Call it before reading the rows to compare the response with.
+   *
+   * @param any a path of the run's mount
+   * @param index the state index before the request
+   */
+  public void received(SyncTarget any, Observation observation, long index)
+      throws InterruptedException {
+    if (!context.how().dryRun()) {
+      Overlaps.Conflicts conflicts = overlaps.received(any, observation, index);
+      busy.addAll(conflicts.lookups());
+      send(conflicts.invalidations());
+    }
+  }
+
+  /** A directory that the store lacked exists again, so its subtree has to be compared anew. */
+  public void returned(NamespacePath path, long directoryId) throws InterruptedException {
+    List<JournalRecord> outdated;
+    try (AppliedView view = context.leadership().view()) {
+      outdated = evidence.ofReturned(view, path, directoryId);
+    }
+    if (!context.how().dryRun()) {
+      send(outdated);
+    }
+  }
+
+  /** Waits for the journal, because a mark that follows must never be valid without these. */
+  private void send(List<JournalRecord> unlocked) throws InterruptedException {
+    if (!unlocked.isEmpty()) {
+      inFlight.send(unlocked, List.of(), Set.of(), () -> {});
+      inFlight.drain();
+    }
   }
 
   /** Takes a decision; journals a batch when it is full. */
@@ -129,7 +156,7 @@ public final class SyncWriter {
     return inFlight.takeWritten();
   }
 
-  /** Whether all that was decided about this directory is written, or overtaken by the cluster. */
+  /** Whether every decision about this directory is written or superseded. */
   public boolean isSettled(long directoryId) {
     return !context.unsettled().contains(directoryId);
   }
@@ -173,7 +200,7 @@ public final class SyncWriter {
     inFlight.drain();
   }
 
-  /** What is on its way holds locks: it is waited for first. */
+  /** Waits for the entries in flight first, because they hold locks. */
   private void secondPasses() throws InterruptedException {
     inFlight.drain();
     List<Pending> again = List.copyOf(busy);
@@ -279,7 +306,8 @@ public final class SyncWriter {
 
   /** Locks a run; if one of it is busy, what of it is not. */
   private void lockRun(List<Pending> run, Deque<Locked> locked) {
-    Optional<LockedPaths> locks = context.leadership().locks().tryAcquire(lockRequest(run));
+    Optional<LockedPaths> locks =
+        context.leadership().locks().tryAcquire(lockRequest(run), context.run());
     if (locks.isPresent()) {
       locked.add(new Locked(run, locks.get()));
     } else if (run.size() == 1) {
@@ -297,7 +325,7 @@ public final class SyncWriter {
         run.get(0).directory().path(), run.stream().map(one -> one.decision().name()).toList());
   }
 
-  /** The decisions again, under their locks; no records for those that are overtaken. */
+  /** Checks decisions under their locks, and plans those that still hold. */
   private List<JournalRecord> recheck(AppliedView view, AbsentRange absent, List<Pending> run) {
     Pending first = run.get(0);
     if (!places.isInPlace(view, first)) {
@@ -313,17 +341,18 @@ public final class SyncWriter {
   private List<JournalRecord> recheckCreates(
       AppliedView view, AbsentRange absent, List<Pending> run) {
     List<Pending> creates = new ArrayList<>(run.size());
+    BiPredicate<Pending, byte[]> disputed = overlaps.disputes(run.get(0));
     for (Pending pending : run) {
       byte[] key = KeyLayout.child(pending.directoryId(), pending.decision().name());
       if (!absent.isAbsent(key)) {
         recheckMade(view, pending, view.get(Family.CHILDREN, key));
-      } else if (places.lostAnEntry(pending)) {
+      } else if (places.lostAnEntry(pending) || disputed.test(pending, null)) {
         busy.add(pending);
       } else {
         creates.add(pending);
       }
     }
-    return records.ofCreates(creates, view.formatLevel());
+    return records.ofCreates(view, creates);
   }
 
   private List<JournalRecord> recheck(AppliedView view, Pending pending) {
@@ -340,14 +369,14 @@ public final class SyncWriter {
     // A directory's row changes with its entries too, and perhaps by this very run.
     if (hasChanged(row, pending)
         || InodeRow.isDirectory(row) && !decision.isUpdate()
-        || decision instanceof SyncDecision.Delete && places.wasComparedSince(view, pending)) {
+        || overlaps.disputes(pending).test(pending, row)) {
       busy.add(pending);
       return List.of();
     }
-    return records.of(pending, row);
+    return records.of(view, pending, row);
   }
 
-  /** Somebody has made meanwhile what was to be made. */
+  /** The entry was created meanwhile. */
   private void recheckMade(AppliedView view, Pending pending, byte[] row) {
     UfsStatus status = ((SyncDecision.Create) pending.decision()).status();
     boolean same =

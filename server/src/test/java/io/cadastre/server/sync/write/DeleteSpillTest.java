@@ -34,15 +34,14 @@ class DeleteSpillTest {
         ROOT, new SyncSettings(100, 1, 1, 1, inMemory, mostBytes, directory, 1, 100, 1, 0));
   }
 
-  private static SyncWriter.Pending delete(int i) {
+  private static Pending delete(int i) {
     SyncTarget parent = ROOT.at(NamespacePath.of("/m/d\u00e4" + i % 7));
-    return new SyncWriter.Pending(
+    return new Pending(
         parent, i, new SyncDecision.Delete("\ud83d\ude00" + i, i + 1L, i % 2 == 0), 40L + i);
   }
 
-  private static List<SyncWriter.Pending> read(DeleteSpill spill, long from)
-      throws InterruptedException {
-    List<SyncWriter.Pending> found = new ArrayList<>();
+  private static List<Pending> read(DeleteSpill spill, long from) throws InterruptedException {
+    List<Pending> found = new ArrayList<>();
     spill.forEach(from, found::add);
     return found;
   }
@@ -50,7 +49,7 @@ class DeleteSpillTest {
   @Test
   void whatGoesInComesOutInOrderFromAnyPlaceAndMayBeTakenBack() throws Exception {
     for (int inMemory : new int[] {1, 3, 10, 1_000}) {
-      List<SyncWriter.Pending> expected = new ArrayList<>();
+      List<Pending> expected = new ArrayList<>();
       try (DeleteSpill spill = spill(inMemory, Long.MAX_VALUE)) {
         for (int i = 0; i < 100; i++) {
           spill.add(delete(i));
@@ -80,8 +79,7 @@ class DeleteSpillTest {
   void aReplacementKeepsWhatTheStoreSaid() throws Exception {
     UfsStatus status =
         new UfsStatus("n", UfsStatus.Kind.SYMLINK, 5, -7, "o", "g", 0644, "print", "to");
-    SyncWriter.Pending replace =
-        new SyncWriter.Pending(ROOT, 3, new SyncDecision.Replace(status, 9, true), 4);
+    Pending replace = new Pending(ROOT, 3, new SyncDecision.Replace(status, 9, true), 4);
     try (DeleteSpill spill = spill(1, 1_000)) {
       spill.add(replace);
       assertThat(spill.spilledBytes()).isPositive();

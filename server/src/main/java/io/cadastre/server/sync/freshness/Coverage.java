@@ -1,0 +1,64 @@
+package io.cadastre.server.sync.freshness;
+
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.transaction.Resolution;
+
+/**
+ * What a sync, or a check that found no need for one, has established about a path. It enforces the
+ * answer rule: a read is answered only from a view in which its coverage still holds.
+ *
+ * @param index the state index up to which renames, arrivals and evidence were taken into account
+ * @param directoryId the directory that was listed at the path; 0 if there was none
+ */
+public record Coverage(NamespacePath path, long index, long directoryId) {
+  /** A sync that has covered nothing, because its directory was replaced meanwhile. */
+  public static Coverage none(NamespacePath path) {
+    return new Coverage(path, 0, 0);
+  }
+
+  /**
+   * Whether a read of this depth may be answered from a view.
+   *
+   * @param target the path in that view; null if it lies below a file
+   */
+  public boolean holds(
+      AppliedView view,
+      DirectoryFacts facts,
+      Freshness freshness,
+      Resolution target,
+      SyncDepth depth) {
+    if (index == 0 || target == null) {
+      return index != 0;
+    }
+    for (DirectoryEntry above : target.directories()) {
+      if (isReplaced(facts.state(view, above.id()), depth)) {
+        return false;
+      }
+    }
+    if (depth == SyncDepth.SELF || !target.isDirectory()) {
+      return true;
+    }
+    if (target.id() != directoryId || isReplaced(facts.state(view, directoryId), depth)) {
+      return false;
+    }
+    if (depth == SyncDepth.CHILDREN
+        || SyncRow.of(view, directoryId).evidence().arrivalIndex() <= index) {
+      return true;
+    }
+    // Arrivals in the mounts below are recorded here too, but those have their own coverage.
+    return view.mounts().holdsMountBelow(path)
+        && new Gaps(view, index, id -> freshness.listing(view, id).exists(), gap -> {})
+                .below(path, directoryId)
+            == 0;
+  }
+
+  private boolean isReplaced(DirectoryState directory, SyncDepth depth) {
+    return directory.reparentIndex() > index
+        || (depth != SyncDepth.SELF && directory.outdatedSubtreeIndex() > index);
+  }
+}

@@ -1,0 +1,167 @@
+package io.cadastre.server.sync.run;
+
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsFlatListing;
+import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * One response of a store: a lookup, or a page of a listing. It says what exists in a range of keys
+ * below a directory, and so also what does not. Immutable.
+ */
+public final class Observation {
+  private final NamespacePath directory;
+  private final NamespacePath subject;
+  private final boolean flat;
+  private final String from;
+  private final String to;
+  private final List<UfsFlatListing.Entry> entries;
+
+  /**
+   * @param from the first key of the range
+   * @param to the last key of the range; null if it has no end
+   * @param entries in key order; null if they were dropped to save memory
+   */
+  private Observation(
+      NamespacePath directory,
+      NamespacePath subject,
+      boolean flat,
+      String from,
+      String to,
+      List<UfsFlatListing.Entry> entries) {
+    this.directory = directory;
+    this.subject = subject;
+    this.flat = flat;
+    this.from = from;
+    this.to = to;
+    this.entries = entries;
+  }
+
+  /** A lookup that has found the path present or absent. */
+  public static Observation ofLookup(NamespacePath path, StoreLookup lookup) {
+    List<UfsFlatListing.Entry> entries =
+        lookup instanceof StoreLookup.Present found
+            ? List.of(new UfsFlatListing.Entry(path.name(), found.status()))
+            : List.of();
+    return new Observation(path.parent(), path, false, path.name(), path.name(), entries);
+  }
+
+  /**
+   * A page of a directory's listing.
+   *
+   * @param after the last name of the pages before it; empty for the first
+   */
+  public static Observation ofPage(NamespacePath directory, String after, UfsListing.Page page) {
+    List<UfsFlatListing.Entry> entries =
+        page.entries().stream().map(one -> new UfsFlatListing.Entry(one.name(), one)).toList();
+    return new Observation(
+        directory,
+        directory,
+        false,
+        after + '\0',
+        page.last() ? null : lastKey(entries, after),
+        entries);
+  }
+
+  /**
+   * A page of a flat listing.
+   *
+   * @param after the last key of the pages before it, or the start of the range
+   * @param endAt the end of the range; null if it has none
+   */
+  public static Observation ofKeys(
+      NamespacePath top, String after, String endAt, UfsFlatListing.Page page) {
+    return new Observation(
+        top,
+        top,
+        true,
+        after + '\0',
+        page.last() ? endAt : lastKey(page.entries(), after),
+        page.entries());
+  }
+
+  private static String lastKey(List<UfsFlatListing.Entry> entries, String ifEmpty) {
+    return entries.isEmpty() ? ifEmpty : entries.get(entries.size() - 1).key();
+  }
+
+  /** The directory that the keys are relative to. */
+  NamespacePath directory() {
+    return directory;
+  }
+
+  /** The path that was looked up or listed. */
+  public NamespacePath subject() {
+    return subject;
+  }
+
+  /** The number of entries that it holds in memory. */
+  int size() {
+    return entries == null ? 0 : entries.size();
+  }
+
+  /** The same range without its entries. It confirms everything in that range. */
+  Observation withoutEntries() {
+    return new Observation(directory, subject, flat, from, to, null);
+  }
+
+  /**
+   * Whether this response agrees with what the namespace has at a path. In doubt it does, which
+   * costs one lookup.
+   *
+   * @param row null if the namespace has nothing there
+   * @param isSame whether a status equals the row
+   */
+  public boolean confirms(NamespacePath path, byte[] row, Predicate<UfsStatus> isSame) {
+    if (path.depth() <= directory.depth() || !directory.isPrefixOf(path)) {
+      return false;
+    }
+    String key = path.relativeTo(directory);
+    if (!flat && path.depth() > directory.depth() + 1) {
+      // Nothing exists below a name that is not a directory.
+      String name = path.component(directory.depth());
+      return row == null
+          && covers(name)
+          && (entries == null || at(name).filter(UfsStatus::isDirectory).isEmpty());
+    }
+    String inside = key + "/";
+    if (entries != null
+        && flat
+        && first(inside).filter(next -> next.key().startsWith(inside)).isPresent()) {
+      return row != null && InodeRow.isDirectory(row);
+    }
+    if (!covers(key) && !(flat && covers(inside))) {
+      return false;
+    }
+    return entries == null
+        || at(key).map(status -> row != null && isSame.test(status)).orElse(row == null);
+  }
+
+  private boolean covers(String key) {
+    return NamespacePath.compareNames(from, key) <= 0
+        && (to == null || NamespacePath.compareNames(key, to) <= 0);
+  }
+
+  private Optional<UfsStatus> at(String key) {
+    return first(key).filter(entry -> entry.key().equals(key)).map(UfsFlatListing.Entry::status);
+  }
+
+  /** The first entry at or after a key. */
+  private Optional<UfsFlatListing.Entry> first(String key) {
+    int low = 0;
+    int high = entries.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (NamespacePath.compareNames(entries.get(middle).key(), key) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low == entries.size() ? Optional.empty() : Optional.of(entries.get(low));
+  }
+}

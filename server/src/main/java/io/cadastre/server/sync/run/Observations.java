@@ -1,0 +1,160 @@
+package io.cadastre.server.sync.run;
+
+import io.cadastre.core.path.NamespacePath;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The responses that running syncs have received. The journal records only responses that changed
+ * something, so this is how a slow sync learns that another one has found no difference.
+ *
+ * <p>A response is kept only while a sync that could be affected by it is running. Past the memory
+ * bounds, old responses lose their entries and then their ranges, and syncs send more lookups.
+ * Thread-safe; belongs to one leadership.
+ */
+public final class Observations {
+  /** About 40 MB of heap. */
+  private static final int MAX_ENTRIES = 100_000;
+
+  /** About 20 MB of heap. */
+  private static final int MAX_RESPONSES = 50_000;
+
+  /** A response, with the state index at which its run received it. */
+  private static final class Received {
+    final Object run;
+    final long number;
+    final long index;
+    Observation observation;
+
+    Received(Object run, long number, long index, Observation observation) {
+      this.run = run;
+      this.number = number;
+      this.index = index;
+      this.observation = observation;
+    }
+  }
+
+  /** A running sync, and the number of the first response that was received after its start. */
+  private record Running(NamespacePath path, long first) {}
+
+  private final int maxEntries;
+  private final int maxResponses;
+  private final Map<Object, Running> running = new LinkedHashMap<>();
+  private final Deque<Received> all = new ArrayDeque<>();
+  private final Deque<Received> withEntries = new ArrayDeque<>();
+  private final Map<NamespacePath, Deque<Received>> byDirectory = new HashMap<>();
+  private long next;
+  private long entries;
+  private long newestIndex;
+
+  /** The newest response that was dropped while it was still needed. */
+  private Received lost;
+
+  public Observations() {
+    this(MAX_ENTRIES, MAX_RESPONSES);
+  }
+
+  Observations(int maxEntries, int maxResponses) {
+    this.maxEntries = maxEntries;
+    this.maxResponses = maxResponses;
+  }
+
+  /** A run is about to send its first request. */
+  public synchronized void begin(Object run, NamespacePath path) {
+    running.put(run, new Running(path, next));
+  }
+
+  public synchronized void end(Object run) {
+    running.remove(run);
+    long needed = running.isEmpty() ? next : running.values().iterator().next().first();
+    while (!all.isEmpty() && all.getFirst().number < needed) {
+      dropOldest();
+    }
+  }
+
+  /** A run has received a response at this state index. */
+  public synchronized void add(Object run, Observation observation, long index) {
+    if (!concernsOthers(run, observation.subject())) {
+      return;
+    }
+    newestIndex = Math.max(newestIndex, index);
+    Received received = new Received(run, next++, newestIndex, observation);
+    all.add(received);
+    withEntries.add(received);
+    byDirectory.computeIfAbsent(observation.directory(), path -> new ArrayDeque<>(1)).add(received);
+    entries += observation.size();
+    while (entries > maxEntries) {
+      dropOldestEntries();
+    }
+    if (all.size() > maxResponses) {
+      lost = dropOldest();
+    }
+  }
+
+  private boolean concernsOthers(Object run, NamespacePath subject) {
+    for (Map.Entry<Object, Running> other : running.entrySet()) {
+      NamespacePath path = other.getValue().path();
+      if (!other.getKey().equals(run) && (path.isPrefixOf(subject) || subject.isPrefixOf(path))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void dropOldestEntries() {
+    Received oldest = withEntries.removeFirst();
+    entries -= oldest.observation.size();
+    oldest.observation = oldest.observation.withoutEntries();
+  }
+
+  private Received dropOldest() {
+    Received oldest = all.removeFirst();
+    if (oldest.equals(withEntries.peekFirst())) {
+      dropOldestEntries();
+    }
+    Deque<Received> siblings = byDirectory.get(oldest.observation.directory());
+    siblings.removeFirst();
+    if (siblings.isEmpty()) {
+      byDirectory.remove(oldest.observation.directory());
+    }
+    return oldest;
+  }
+
+  /**
+   * What other runs have received about a directory's entries since a request of this run.
+   *
+   * @param index the state index before that request
+   * @return empty if that is no longer known
+   */
+  public synchronized Optional<List<Observation>> since(
+      Object run, NamespacePath directory, long index) {
+    long first = running.get(run).first();
+    if (lost != null && lost.number >= first && lost.index >= index) {
+      return Optional.empty();
+    }
+    List<Observation> found = new ArrayList<>(0);
+    for (int depth = directory.depth(); depth >= 0 && !all.isEmpty(); depth--) {
+      Deque<Received> responses = byDirectory.get(directory.ancestor(depth));
+      Iterator<Received> newestFirst =
+          responses == null ? Collections.emptyIterator() : responses.descendingIterator();
+      while (newestFirst.hasNext()) {
+        Received received = newestFirst.next();
+        if (received.number < first || received.index < index) {
+          break;
+        }
+        if (!received.run.equals(run)) {
+          found.add(received.observation);
+        }
+      }
+    }
+    return Optional.of(found);
+  }
+}

@@ -1,0 +1,44 @@
+package io.cadastre.server.sync.run;
+
+/**
+ * What the threads of one run know about the run as a whole. Its identity stands for the run in the
+ * lock table and in {@link Observations}. Thread-safe.
+ */
+public final class RunState {
+  private volatile long beginIndex;
+  private volatile long beginMillis;
+  private volatile boolean listsAll;
+  private volatile boolean displaced;
+
+  /**
+   * Called before the first request to the store.
+   *
+   * @param everyDirectory whether the run lists a whole subtree and skips nothing
+   */
+  public void begin(long index, long millis, boolean everyDirectory) {
+    beginIndex = index;
+    beginMillis = millis;
+    listsAll = everyDirectory;
+  }
+
+  public long beginIndex() {
+    return beginIndex;
+  }
+
+  public long beginMillis() {
+    return beginMillis;
+  }
+
+  public boolean listsAll() {
+    return listsAll;
+  }
+
+  /** A decision was dropped, because its directory was renamed or deleted meanwhile. */
+  public void displace() {
+    displaced = true;
+  }
+
+  public boolean isDisplaced() {
+    return displaced;
+  }
+}

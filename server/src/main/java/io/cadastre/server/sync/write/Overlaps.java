@@ -1,0 +1,125 @@
+package io.cadastre.server.sync.write;
+
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.run.Observation;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.Failpoints;
+import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.Resolution;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Enforces the order rule between a response and the changes that overlap it. The two sides exclude
+ * each other: a sync publishes its response and then checks the locks, and a writer takes its lock
+ * and then checks the published responses. So at least one of them notices the other, and looks the
+ * entry up again under its lock. Used by one thread.
+ */
+final class Overlaps {
+  private final SyncContext context;
+  private final boolean ignored;
+
+  /**
+   * What a response requires because of the changes that are under way.
+   *
+   * @param lookups entries that another sync is changing
+   * @param invalidations for invalid entries that a client is changing
+   */
+  record Conflicts(List<Pending> lookups, List<JournalRecord> invalidations) {}
+
+  Overlaps(SyncContext context) {
+    this.context = context;
+    this.ignored = context.failpoints().skips(Failpoints.Point.SYNC_ORDER);
+  }
+
+  /**
+   * Publishes a response, and finds the locked entries that it confirms. Without this, the response
+   * would count as a comparison, and an older one could be applied after it.
+   *
+   * @param index the state index before the request
+   */
+  Conflicts received(SyncTarget any, Observation observation, long index) {
+    Conflicts conflicts = new Conflicts(new ArrayList<>(0), new ArrayList<>(0));
+    if (ignored) {
+      return conflicts;
+    }
+    context.publish(observation);
+    NamespacePath subject = observation.subject();
+    for (LockedPaths held :
+        context.leadership().locks().heldByOthers(any.mount().path(), context.run())) {
+      for (NamespacePath locked : held.request().exclusiveAround(subject)) {
+        if (subject.isPrefixOf(locked) || held.hasOwner()) {
+          SyncTarget entry = any.at(subject.isPrefixOf(locked) ? locked : subject);
+          check(entry, held.hasOwner(), observation, index, conflicts);
+        }
+      }
+    }
+    return conflicts;
+  }
+
+  private void check(
+      SyncTarget entry, boolean bySync, Observation observation, long index, Conflicts conflicts) {
+    NamespacePath path = entry.path();
+    try (AppliedView view = context.leadership().view()) {
+      Resolution known =
+          context.resolver().resolveUnlessBelowFile(view, path, context.caller()).orElse(null);
+      if (known == null
+          || !known.parentExists()
+          || entry.isRoot()
+          || !entry.isOn(view.mounts())
+          || !observation.confirms(path, known.row(), sameAs(entry, known.row()))) {
+        return;
+      }
+      if (bySync) {
+        SyncDecision verify = new SyncDecision.Verify(path.name(), known.exists() ? known.id() : 0);
+        conflicts
+            .lookups()
+            .add(new Pending(entry.at(path.parent()), known.parentId(), verify, index));
+      } else if (context.leadership().intents().lengthyHolder(LockRequest.forWrite(path)).isEmpty()
+          && context
+              .freshness()
+              .covering(view, known, entry.mount().path(), SyncDepth.SELF)
+              .invalidated()) {
+        // A client's change can wait long for its store, so the entry stays invalid instead. A
+        // lengthy change invalidates its own paths when it ends.
+        conflicts.invalidations().addAll(Invalidations.ofFile(view, known));
+      }
+    }
+  }
+
+  /**
+   * Tests whether another run has confirmed an entry since the request of this decision. The test
+   * takes a decision of the same directory and request, and the entry's row or null. The caller
+   * must hold the locks.
+   */
+  BiPredicate<Pending, byte[]> disputes(Pending first) {
+    NamespacePath directory = first.directory().path();
+    Optional<List<Observation>> others =
+        context.observations().since(context.run(), directory, first.listingIndex());
+    if (ignored || others.isEmpty() || others.get().isEmpty()) {
+      return (pending, row) -> !ignored && others.isEmpty();
+    }
+    return (pending, row) -> {
+      NamespacePath path = pending.path();
+      Predicate<UfsStatus> isSame = sameAs(pending.directory(), row);
+      return others.get().stream().anyMatch(other -> other.confirms(path, row, isSame));
+    };
+  }
+
+  private static Predicate<UfsStatus> sameAs(SyncTarget any, byte[] row) {
+    return status -> Decider.isSame(status, row, InodeRow.body(row), Decider.Holds.of(any.store()));
+  }
+}

@@ -1,0 +1,88 @@
+package io.cadastre.server.transaction;
+
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.WriteLease;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.WriteLeaseRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Plans and reads write leases, which enforce the upload rule: while a client uploads a key, every
+ * access syncs that key, whatever marks exist. So the object appears even if its writer dies before
+ * the commit. Below format level 7 there are no leases.
+ */
+public final class WriteLeases {
+  private WriteLeases() {}
+
+  public static List<JournalRecord> begin(AppliedView view, NamespacePath file) {
+    return view.formatLevel() < FormatVersion.WRITE_LEASES
+        ? List.of()
+        : List.of(Records.writeLease(WriteLease.Step.BEGIN, file, 0));
+  }
+
+  /** Ends one upload. The caller must look the key up in the store after it has taken this view. */
+  public static List<JournalRecord> end(AppliedView view, NamespacePath file) {
+    return isHeld(view, file)
+        ? List.of(Records.writeLease(WriteLease.Step.END, file, 0))
+        : List.of();
+  }
+
+  /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */
+  public static List<JournalRecord> expire(AppliedView view, NamespacePath file, long begunMillis) {
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(Records.writeLease(WriteLease.Step.EXPIRE, file, begunMillis));
+    Optional<MountResolution> mount =
+        view.mounts().resolve(file).filter(on -> !on.mount().inactive());
+    if (mount.isPresent()) {
+      records.add(Invalidations.ofPath(view, file));
+      records.addAll(
+          ChangedPlaces.of(view, mount.get().mount().mountId(), mount.get().relativePath()));
+    }
+    return records;
+  }
+
+  public static boolean isHeld(AppliedView view, NamespacePath path) {
+    return view.leaseCount() > 0
+        && !path.isRoot()
+        && view.get(Family.LEASES, WriteLeaseRow.key(path)) != null;
+  }
+
+  /** The leased paths in a directory, or anywhere below it, by their parents. */
+  public static Map<NamespacePath, List<NamespacePath>> in(
+      AppliedView view, NamespacePath directory, boolean recursive) {
+    if (view.leaseCount() == 0) {
+      return Map.of();
+    }
+    Map<NamespacePath, List<NamespacePath>> paths = new TreeMap<>();
+    collect(WriteLeaseRow.scanEntries(view, directory), paths);
+    if (recursive) {
+      collect(WriteLeaseRow.scanDeeper(view, directory), paths);
+    }
+    return paths;
+  }
+
+  private static void collect(RowCursor rows, Map<NamespacePath, List<NamespacePath>> paths) {
+    try (rows) {
+      for (; rows.valid(); rows.next()) {
+        NamespacePath path = WriteLeaseRow.path(rows.key());
+        paths.computeIfAbsent(path.parent(), parent -> new ArrayList<>()).add(path);
+      }
+    }
+  }
+
+  /** The options with which a leased path is synced. */
+  public static SyncOptions due(SyncOptions options) {
+    return options.toBuilder().setIntervalMillis(0).build();
+  }
+}

@@ -1,0 +1,341 @@
+package io.cadastre.server.sync;
+
+import static io.cadastre.server.sync.SyncFixture.ALL;
+import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
+import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.testing.Gate;
+import io.cadastre.ufs.testing.StoreOperation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of order, completeness, answers and evidence, with another writer in the store. */
+class SyncRulesTest {
+  private static final ReadOptions AN_HOUR = ReadOptions.DEFAULT.withSyncIntervalMillis(3_600_000);
+  private static final ReadOptions NEVER = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
+
+  private SyncFixture sync;
+
+  @BeforeEach
+  void create(@TempDir Path directory) {
+    sync =
+        new SyncFixture(directory)
+            .with("cadastre.master.ufs.deadline", "60s")
+            .with("cadastre.master.metadata.sync.invalidated.rate", "0");
+    // Older than every sync, like the files of a lake.
+    sync.store.clock(() -> 1_000_000);
+    sync.store.write("t/keep", 1);
+    sync.store.write("t/day/old", 1);
+    sync.store.write("next/deep/new", 1);
+  }
+
+  @AfterEach
+  void stop() {
+    sync.store.faults().clear();
+    sync.close();
+  }
+
+  private void start(boolean bucket) {
+    sync.store.setFlat(bucket).setDirectories(!bucket).setOwnership(!bucket);
+    sync.start(MountOptions.DEFAULT.withWritable(true));
+  }
+
+  private List<String> files(String path, ReadOptions options) {
+    List<String> files = new ArrayList<>();
+    try (ListStream pages =
+        sync.client.list(path, ListOptions.DEFAULT.withRecursive(true).withRead(options))) {
+      pages.forEachRemaining(
+          page ->
+              page.entries().stream()
+                  .filter(entry -> entry.getKind() == InodeKind.FILE)
+                  .forEach(entry -> files.add(entry.getName())));
+    }
+    return files;
+  }
+
+  private List<String> files(String path) {
+    return files(path, ReadOptions.DEFAULT);
+  }
+
+  private Gate holdResponse(StoreOperation operation, String path) {
+    return sync.store.faults().on(operation).at(path).times(1).pauseAfter();
+  }
+
+  private long requests() {
+    return Arrays.stream(StoreOperation.values()).mapToLong(sync.store::requests).sum();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSlowListingDoesNotBringBackAFileThatALaterSyncFoundAbsent(boolean bucket) throws Exception {
+    start(bucket);
+    sync.names("/m/t");
+    sync.store.write("t/tmp", 1);
+    Gate slow = holdResponse(StoreOperation.PAGE, "t");
+    CompletableFuture<List<String>> older = supplyAsync(() -> sync.names("/m/t", AT_ONCE));
+    slow.awaitArrival();
+    sync.store.remove("t/tmp");
+    sync.load("/m", ALL_AGAIN);
+    slow.release();
+    older.get(60, SECONDS);
+
+    assertThat(sync.names("/m/t", NEVER)).containsExactly("day", "keep");
+  }
+
+  @Test
+  void aSlowLookupDoesNotDeleteAFileThatALaterLookupFoundPresent() throws Exception {
+    start(false);
+    long id = sync.stat("/m/t/keep").getId();
+    sync.store.move("t/keep", "away");
+    Gate slow = holdResponse(StoreOperation.STATUS, "t/keep");
+    CompletableFuture<?> older = supplyAsync(() -> sync.client.exists("/m/t/keep", AT_ONCE));
+    slow.awaitArrival();
+    sync.store.move("away", "t/keep");
+    assertThat(sync.names("/m/t", AT_ONCE)).contains("keep");
+    sync.client.getStatus("/m/t/keep", AN_HOUR.withSyncIntervalMillis(1));
+    slow.release();
+    older.get(60, SECONDS);
+
+    assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getId()).isEqualTo(id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anUnloadedDirectoryThatIsRenamedIntoALoadedSubtreeShowsItsFiles(boolean bucket) {
+    start(bucket);
+    files("/m/t");
+    sync.client.rename("/m/next", "/m/t/next", false);
+
+    assertThat(sync.client.count("/m/t").value().getFiles()).isEqualTo(3);
+    assertThat(files("/m/t")).containsExactlyInAnyOrder("keep", "old", "new");
+    long before = requests();
+    files("/m/t");
+    assertThat(requests()).isEqualTo(before);
+  }
+
+  @Test
+  void aDirectoryThatAListingDiscoversShowsItsFilesInRecursiveReadsAbove() {
+    start(false);
+    files("/m");
+    sync.store.write("t/later/sub/part", 1);
+    sync.names("/m/t", AT_ONCE);
+
+    assertThat(files("/m")).containsExactlyInAnyOrder("keep", "old", "new", "part");
+  }
+
+  @Test
+  void aDirectoryThatIsRenamedBehindARunningSyncIsListed() throws Exception {
+    start(false);
+    Gate slow = holdResponse(StoreOperation.PAGE, "t/day");
+    CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    slow.awaitArrival();
+    sync.client.rename("/m/next", "/m/t/next", false);
+    slow.release();
+
+    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old", "new");
+  }
+
+  @Test
+  void aDirectoryThatIsRewrittenDuringASyncLosesItsOldFiles() throws Exception {
+    start(true);
+    files("/m");
+    sync.store.remove("t/day");
+    // The run looks at the root before it deletes anything.
+    Gate beforeDeletes = holdResponse(StoreOperation.PAGE, "");
+    CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    beforeDeletes.awaitArrival();
+    sync.store.write("t/day/rewritten", 1);
+    beforeDeletes.release();
+
+    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "rewritten");
+    assertThat(files("/m/t", AN_HOUR)).containsExactlyInAnyOrder("keep", "rewritten");
+  }
+
+  @Test
+  void aListingOfADirectoryThatIsSwappedDuringItsSyncIsNotEmpty() throws Exception {
+    start(false);
+    Gate slow = holdResponse(StoreOperation.PAGE, "t");
+    CompletableFuture<List<String>> read = supplyAsync(() -> sync.names("/m/t"));
+    slow.awaitArrival();
+    sync.client.rename("/m/t", "/m/previous", false);
+    sync.client.rename("/m/next", "/m/t", false);
+    slow.release();
+
+    assertThat(read.get(60, SECONDS)).containsExactly("deep");
+  }
+
+  @Test
+  void aFileThatTheSecondLookupFindsDeletedIsNotAnswered() throws Exception {
+    start(false);
+    sync.names("/m/t");
+    sync.store.write("t/keep", 2);
+    Gate listing = holdResponse(StoreOperation.PAGE, "t");
+    CompletableFuture<?> older = supplyAsync(() -> sync.names("/m/t", AT_ONCE));
+    listing.awaitArrival();
+    sync.store.write("t/keep", 3);
+    Gate lookup = holdResponse(StoreOperation.STATUS, "t/keep");
+    CompletableFuture<Boolean> exists =
+        supplyAsync(() -> sync.client.exists("/m/t/keep", AT_ONCE).value());
+    lookup.awaitArrival();
+    listing.release();
+    older.get(60, SECONDS);
+    sync.store.remove("t/keep");
+    lookup.release();
+
+    assertThat(exists.get(60, SECONDS)).isFalse();
+  }
+
+  @Test
+  void aLookupThatFindsANewFileOutdatesOnlyThatListing() {
+    start(false);
+    files("/m");
+    sync.store.write("t/a", 1);
+    sync.store.write("t/b", 1);
+    sync.store.write("t/day/unseen", 1);
+    sync.stat("/m/t/a");
+
+    long before = requests();
+    assertThat(files("/m", NEVER)).containsExactlyInAnyOrder("keep", "old", "new", "a");
+    assertThat(sync.names("/m/t", NEVER)).containsExactly("a", "day", "keep");
+    assertThat(requests()).isEqualTo(before);
+    assertThat(files("/m")).containsExactlyInAnyOrder("keep", "old", "new", "a", "b");
+    before = requests();
+    sync.names("/m/t");
+    assertThat(requests()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewOrRewrittenSuccessFileOutdatesTheSubtree(boolean byListing) {
+    start(true);
+    files("/m");
+    String part = "old";
+    for (int job = 1; job <= 2; job++) {
+      sync.store.write("t/day/part-" + job, 1);
+      sync.store.remove("t/day/" + part);
+      part = "part-" + job;
+      sync.store.write("t/_SUCCESS", job);
+      if (byListing) {
+        sync.names("/m/t", AT_ONCE);
+      } else {
+        sync.client.getStatus("/m/t/_SUCCESS", AT_ONCE);
+      }
+
+      assertThat(sync.names("/m/t/day")).containsExactly(part);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFirstLoadIsNotRepeatedForItsSuccessFiles(boolean byRead) {
+    sync.store.write("t/_SUCCESS", 0);
+    sync.store.write("t/day/_SUCCESS", 0);
+    start(true);
+    if (byRead) {
+      files("/m");
+    } else {
+      sync.load("/m", ALL);
+    }
+    long before = requests();
+
+    assertThat(files("/m")).hasSize(5);
+    assertThat(sync.names("/m/t/day")).hasSize(2);
+    assertThat(requests()).isEqualTo(before);
+  }
+
+  @Test
+  void aDirectoryThatAnotherProgramHasReplacedIsListedAgain() {
+    start(false);
+    files("/m");
+    sync.store.move("next", "t/day");
+    sync.names("/m/t", AT_ONCE);
+
+    assertThat(files("/m/t")).containsExactlyInAnyOrder("keep", "new");
+  }
+
+  @Test
+  void evidenceDoesNotPassTheMassDeleteGuard() {
+    sync.with("cadastre.master.metadata.sync.delete.guard.count", "5");
+    for (int i = 0; i < 30; i++) {
+      sync.store.write("t/day/" + i, 1);
+    }
+    start(false);
+    files("/m");
+    sync.store.remove("t/day");
+    sync.store.write("t/day/_SUCCESS", 0);
+    sync.stat("/m/t/day/_SUCCESS");
+
+    assertThat(sync.names("/m/t/day")).hasSize(32);
+  }
+
+  @Test
+  void anUpgradeListsADirectoryAgainWhenItIsRead() {
+    upgradeAfterAnOutsideWrite();
+    long before = requests();
+
+    assertThat(sync.names("/m/t/day", NEVER)).containsExactly("old");
+    assertThat(requests()).isEqualTo(before);
+    assertThat(files("/m/t")).containsExactlyInAnyOrder("keep", "old", "missed");
+    before = requests();
+    files("/m/t");
+    sync.names("/m/t/day");
+    assertThat(requests()).isEqualTo(before);
+  }
+
+  @Test
+  void afterAnUpgradeACountOfALargeSubtreeListsOnlyWhatWasNeverListed() {
+    for (int i = 0; i < 1_100; i++) {
+      sync.store.write("t/p" + i + "/part", 1);
+    }
+    upgradeAfterAnOutsideWrite();
+    long before = sync.store.requests(StoreOperation.PAGE);
+
+    // With the file of the renamed directory, and without the one that was missed.
+    assertThat(sync.client.count("/m/t").value().getFiles()).isEqualTo(1_103);
+    assertThat(sync.store.requests(StoreOperation.PAGE) - before).isEqualTo(2);
+    assertThat(files("/m/t/day")).containsExactlyInAnyOrder("old", "missed");
+  }
+
+  /** The large tree also has the wrong ALL mark that a rename leaves at format level 6. */
+  private void upgradeAfterAnOutsideWrite() {
+    sync.master.withFormatLevel(FormatVersion.SYNC_EVIDENCE - 1);
+    start(false);
+    if (files("/m/t").size() > 2) {
+      sync.client.rename("/m/next", "/m/t/next", false);
+    }
+    await().atMost(TestMaster.PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    sync.store.write("t/day/missed", 1);
+    sync.master.withFormatLevel(FormatVersion.LEVEL).restart();
+    sync.client = sync.master.client();
+    await()
+        .atMost(TestMaster.PATIENCE)
+        .until(
+            () -> {
+              try (AppliedView view = sync.master.view()) {
+                return view.evidenceFrom() > 0;
+              }
+            });
+  }
+}

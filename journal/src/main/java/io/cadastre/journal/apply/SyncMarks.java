@@ -98,10 +98,12 @@ final class SyncMarks {
     switch (mark.getDepth()) {
       case CHILDREN -> put(id, compared(id, row.withChildren(mark.getMillis(), index), mark));
       case ALL -> {
-        SyncRow marked =
-            row.withChildren(mark.getMillis(), index)
-                .withAll(mark.getMillis(), index, mark.getCompleteIndex());
-        put(id, compared(id, marked, mark));
+        // A listing from before the upgrade stays recognizable until it is repeated.
+        boolean old = row.childrenIndex() > 0 && row.childrenIndex() < state.evidenceFrom;
+        SyncRow listed = old ? row : row.withChildren(mark.getMillis(), index);
+        put(
+            id,
+            compared(id, listed.withAll(mark.getMillis(), index, mark.getCompleteIndex()), mark));
       }
       case INVALIDATED -> {
         state.invalidatedIndex = Math.max(state.invalidatedIndex, index);

@@ -316,6 +316,9 @@ class SyncRulesTest {
     assertThat(sync.client.count("/m/t").value().getFiles()).isEqualTo(1_103);
     assertThat(sync.store.requests(StoreOperation.PAGE) - before).isEqualTo(2);
     assertThat(files("/m/t/day")).containsExactlyInAnyOrder("old", "missed");
+    await().atMost(TestMaster.PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    sync.store.write("t/late", 1);
+    assertThat(sync.names("/m/t")).contains("late");
   }
 
   /** The large tree also has the wrong ALL mark that a rename leaves at format level 6. */

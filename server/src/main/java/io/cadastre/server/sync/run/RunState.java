@@ -1,5 +1,9 @@
 package io.cadastre.server.sync.run;
 
+import io.cadastre.core.path.NamespacePath;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
  * What the threads of one run know about the run as a whole. Its identity stands for the run in the
  * lock table and in {@link Observations}. Thread-safe.
@@ -9,6 +13,7 @@ public final class RunState {
   private volatile long beginMillis;
   private volatile boolean listsAll;
   private volatile boolean displaced;
+  private final AtomicReference<NamespacePath> returned = new AtomicReference<>();
 
   /**
    * Called before the first request to the store.
@@ -36,6 +41,16 @@ public final class RunState {
   /** A decision was dropped, because its directory was renamed or deleted meanwhile. */
   public void displace() {
     displaced = true;
+  }
+
+  /** A directory was absent and then present, so it has to be compared again. */
+  public void returned(NamespacePath directory) {
+    returned.set(directory);
+  }
+
+  /** The last such directory since the previous call. */
+  public Optional<NamespacePath> takeReturned() {
+    return Optional.ofNullable(returned.getAndSet(null));
   }
 
   public boolean isDisplaced() {

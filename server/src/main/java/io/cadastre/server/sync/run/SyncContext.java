@@ -132,6 +132,14 @@ public record SyncContext(
     }
   }
 
+  /** Reports a directory that was replaced faster than the run could compare it. */
+  public void failReplaced(NamespacePath path) {
+    progress.fail(
+        path.toString(),
+        ErrorCode.BUSY.name(),
+        "The directory was replaced during the sync; sync it again");
+  }
+
   /** Reports a path whose lookup has failed. */
   public void fail(NamespacePath path, StoreLookup.Unknown unknown) {
     String code = unknown.cause().kind().errorCode().name();

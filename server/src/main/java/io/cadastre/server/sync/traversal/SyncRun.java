@@ -418,9 +418,11 @@ public final class SyncRun {
       if (gaps == 0) {
         return index;
       }
+      Optional<NamespacePath> returned = context.run().takeReturned();
       if (context.how().onAccess()
           ? System.nanoTime() - context.how().deadlineNanos() >= 0
           : pass == MAX_BACKGROUND_PASSES) {
+        returned.ifPresent(context::failReplaced);
         break;
       }
       compareQueued();

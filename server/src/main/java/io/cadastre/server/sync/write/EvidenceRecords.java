@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.write;
 
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -115,14 +114,10 @@ final class EvidenceRecords {
       return List.of();
     }
     if (Invalidations.hasEvidence(view)) {
+      context.run().returned(path);
       return List.of(subtree(directoryId, 0));
     }
-    context
-        .progress()
-        .fail(
-            path.toString(),
-            ErrorCode.BUSY.name(),
-            "The directory was replaced during the sync; sync it again");
+    context.failReplaced(path);
     return List.of();
   }
 }

@@ -5,7 +5,9 @@
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
+  [gcc]="the model of the sync rules"
   [jq]="verifying a backup without Cadastre"
+  [libc6-dev]="the model of the sync rules"
   [lz4]="verifying a backup without Cadastre"
   [mypy]="types of the Python client"
   [node-typescript]="types of the web page's scripts"
@@ -15,6 +17,7 @@ declare -A TEST_TOOLS=(
   [python3-pytest]="the Python client with the oldest supported fsspec"
   [python3-yaml]="the Kubernetes manifests"
   [shellcheck]="lint of the shell scripts"
+  [spin]="the model of the sync rules"
   [systemd]="the systemd unit"
   [util-linux]="file permissions, when the tests run as root"
 )
@@ -36,6 +39,7 @@ has_tool() {
   case $1 in
     chromium) command -v chromium || command -v chromium-browser ;;
     jq | lz4) [ -x "/usr/bin/$1" ] ;;
+    libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;
     node-typescript) command -v tsc ;;
     prometheus) command -v promtool ;;
     python-env)

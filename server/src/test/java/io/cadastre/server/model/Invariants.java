@@ -53,6 +53,12 @@ final class Invariants {
     NO_FALSE_CONFLICT("Without another writer, no call is refused because the store has changed."),
     RETRIES("Without another writer, a transient error does not make a change fail."),
     TERMINATION("Every change ends once the faults are over."),
+    FRESH(
+        "Each entry or absence in a response was true in the store at a time that the read's"
+            + " interval allows."),
+    ANNOUNCED("A read shows nothing older than a change that was announced before it began."),
+    MONOTONIC("A read shows nothing older than an earlier read of the same mount has shown."),
+    AVAILABLE("A read of a healthy store does not fail because of concurrent changes."),
     MASTERS("No master halts.");
 
     private final String sentence;
@@ -69,6 +75,9 @@ final class Invariants {
   /** Only a conservation run checks these. */
   static final Set<Invariant> OF_CONSERVATION =
       EnumSet.range(Invariant.CONSERVATION, Invariant.TERMINATION);
+
+  /** Only a freshness run checks these. */
+  static final Set<Invariant> OF_FRESHNESS = EnumSet.range(Invariant.FRESH, Invariant.AVAILABLE);
 
   /** An invariant that did not hold. */
   static final class Broken extends AssertionError {

@@ -52,9 +52,15 @@ record SeedResult(
   }
 
   private static Run start(Scheduler scheduler, SimulationProcess.Job job, Path directory) {
-    if (job.conservation()) {
-      return startConservation(scheduler, job, directory);
-    }
+    return switch (job.kind()) {
+      case MODEL -> startModel(scheduler, job, directory);
+      case CONSERVATION -> startConservation(scheduler, job, directory);
+      case FRESHNESS ->
+          new FreshnessRun(scheduler, job.seed(), job.operations(), directory, job.bug());
+    };
+  }
+
+  private static Run startModel(Scheduler scheduler, SimulationProcess.Job job, Path directory) {
     return BucketRun.takes(job.seed(), job.bug())
         ? new BucketRun(scheduler, job.seed(), job.operations(), directory)
         : new ModelRun(

@@ -2,6 +2,7 @@ package io.cadastre.server.model;
 
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.SimulationProcess.Job;
+import io.cadastre.server.model.SimulationProcess.Kind;
 import io.cadastre.server.model.SimulationProcess.Report;
 import io.cadastre.server.simulation.agent.SimulationJvm;
 import java.io.IOException;
@@ -68,6 +69,12 @@ public final class Simulate implements Callable<Integer> {
       description = "Run the S3 store on an in-memory bucket, and check that no contents are lost.")
   private boolean conservation;
 
+  @Option(
+      names = "--freshness",
+      description =
+          "Run concurrent readers and writers of one store, and check that no read is stale.")
+  private boolean freshness;
+
   @Option(names = "--log", description = "Print the logs of the masters and clients.")
   private boolean log;
 
@@ -100,7 +107,7 @@ public final class Simulate implements Callable<Integer> {
       try (SimulationProcess process = new SimulationProcess(HISTORIES, log ? "INFO" : "OFF")) {
         boolean alive;
         do {
-          alive = run(process, new Job(first + ran, operations, bug, conservation, seed != null));
+          alive = run(process, new Job(first + ran, operations, bug, kind(), seed != null));
         } while (alive
             && ran % SEEDS_PER_JVM != 0
             && ran < count
@@ -118,6 +125,10 @@ public final class Simulate implements Callable<Integer> {
     return failed == 0 ? 0 : 1;
   }
 
+  private Kind kind() {
+    return conservation ? Kind.CONSERVATION : freshness ? Kind.FRESHNESS : Kind.MODEL;
+  }
+
   private void validate() {
     require(
         Runtime.version().feature() == SimulationJvm.JDK,
@@ -125,9 +136,10 @@ public final class Simulate implements Callable<Integer> {
     require(
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
+    require(!conservation || !freshness, "Use either --conservation or --freshness");
     require(
         !conservation || bug == PlantedBug.NONE,
-        "Only the model finds planted bugs; use --plant without --conservation");
+        "A conservation run finds no planted bugs; use --plant without --conservation");
     require(seeds == null || seeds > 0, "--seeds must be at least 1");
     require(minutes == null || minutes > 0, "--minutes must be greater than 0");
     require(

@@ -42,7 +42,20 @@ final class SimulatedCluster implements AutoCloseable {
 
   private static final long MAX_WALL_SKEW_MILLIS = 2_000;
 
-  private static final Map<String, String> SETTINGS =
+  /** Whether the masters' clocks differ. */
+  enum Clocks {
+    EXACT,
+    SKEWED;
+
+    /** The maximum difference between two wall clocks, at a virtual time. */
+    long maxDifferenceNanos(long nanos) {
+      return this == EXACT
+          ? 0
+          : 2 * (MAX_WALL_SKEW_MILLIS * 1_000_000 + (long) (MAX_CLOCK_DRIFT * nanos));
+    }
+  }
+
+  static final Map<String, String> SETTINGS =
       Map.ofEntries(
           Map.entry("cadastre.security.superuser", Namespace.USER),
           Map.entry("cadastre.security.supergroup", Namespace.GROUP),
@@ -73,6 +86,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final Path directory;
   private final PlantedBug bug;
   private final Map<String, String> overrides;
+  private final Clocks clocks;
   private final Member[] members = new Member[SIZE];
   private final List<String> halted = new ArrayList<>();
 
@@ -85,6 +99,7 @@ final class SimulatedCluster implements AutoCloseable {
       Path directory,
       PlantedBug bug,
       Map<String, String> overrides,
+      Clocks clocks,
       int firstFormatLevel) {
     this.scheduler = scheduler;
     this.network = network;
@@ -92,6 +107,7 @@ final class SimulatedCluster implements AutoCloseable {
     this.directory = directory;
     this.bug = bug;
     this.overrides = overrides;
+    this.clocks = clocks;
     for (int member = 0; member < SIZE; member++) {
       NodeIdentity.format(storage(member), name(member), CLUSTER_ID, CLUSTER_ID, false, false);
     }
@@ -155,10 +171,12 @@ final class SimulatedCluster implements AutoCloseable {
 
   private void start(int member, int formatLevel) {
     Machine machine =
-        scheduler.addMachine(
-            name(member),
-            1 + scheduler.random().nextDouble(-MAX_CLOCK_DRIFT, MAX_CLOCK_DRIFT),
-            scheduler.random().nextLong(-MAX_WALL_SKEW_MILLIS, MAX_WALL_SKEW_MILLIS));
+        clocks == Clocks.EXACT
+            ? scheduler.addMachine(name(member), 1, 0)
+            : scheduler.addMachine(
+                name(member),
+                1 + scheduler.random().nextDouble(-MAX_CLOCK_DRIFT, MAX_CLOCK_DRIFT),
+                scheduler.random().nextLong(-MAX_WALL_SKEW_MILLIS, MAX_WALL_SKEW_MILLIS));
     network.attach(machine);
     PlantedBug planted = bug == PlantedBug.SKIPPED_APPLY && member != 0 ? PlantedBug.NONE : bug;
     InProcessMaster master =

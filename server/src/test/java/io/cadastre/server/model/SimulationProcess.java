@@ -37,34 +37,45 @@ final class SimulationProcess implements AutoCloseable {
       rootLogger.appenderRef.out.ref = out
       rootLogger.level =\s""";
 
+  /** The kinds of run. Each but the first has an option of its name. */
+  enum Kind {
+    MODEL,
+    CONSERVATION,
+    FRESHNESS;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /** One run. Its history is saved if it fails, or if {@code savesHistory} is set. */
-  record Job(
-      long seed, int operations, PlantedBug bug, boolean conservation, boolean savesHistory) {
+  record Job(long seed, int operations, PlantedBug bug, Kind kind, boolean savesHistory) {
     static Job parse(String line) {
       String[] fields = line.split(" ", -1);
       return new Job(
           Long.parseLong(fields[0]),
           Integer.parseInt(fields[1]),
           PlantedBug.valueOf(fields[2]),
-          Boolean.parseBoolean(fields[3]),
+          Kind.valueOf(fields[3]),
           Boolean.parseBoolean(fields[4]));
     }
 
     String format() {
-      return seed + " " + operations + " " + bug + " " + conservation + " " + savesHistory;
+      return seed + " " + operations + " " + bug + " " + kind + " " + savesHistory;
     }
 
     /** The command that repeats this run. */
     String command() {
       return "scripts/simulate --seed "
           + seed
-          + (conservation ? " --conservation" : "")
+          + (kind == Kind.MODEL ? "" : " --" + kind.label())
           + (operations == DEFAULT_OPERATIONS ? "" : " --operations " + operations)
           + (bug == PlantedBug.NONE ? "" : " --plant " + bug);
     }
 
     String historyFile() {
-      return (conservation ? "conservation-" : "seed-")
+      return (kind == Kind.MODEL ? "seed" : kind.label())
+          + "-"
           + seed
           + (bug == PlantedBug.NONE ? "" : "-" + bug)
           + ".txt";

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.model.SimulationProcess.Job;
+import io.cadastre.server.model.SimulationProcess.Kind;
 import io.cadastre.server.model.SimulationProcess.Report;
 import io.cadastre.server.simulation.agent.SimulationJvm;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class SimulationTest {
   }
 
   private static Job job(long seed, PlantedBug bug) {
-    return new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, bug, false, false);
+    return new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, bug, Kind.MODEL, false);
   }
 
   @Test
@@ -83,6 +84,7 @@ class SimulationTest {
         .containsAll(
             Arrays.stream(Invariant.values())
                 .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
+                .filter(invariant -> !Invariants.OF_FRESHNESS.contains(invariant))
                 .map(Enum::name)
                 .toList())
         .containsAll(Arrays.stream(Fault.Kind.values()).map(Enum::name).toList());

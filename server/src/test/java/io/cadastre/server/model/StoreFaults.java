@@ -16,7 +16,7 @@ final class StoreFaults {
 
   private static final int PERCENT_OF_REQUESTS = 15;
 
-  private static final StoreOperation[] CHANGES = {
+  static final StoreOperation[] CHANGES = {
     StoreOperation.CREATE_DIRECTORY,
     StoreOperation.CREATE_FILE,
     StoreOperation.DELETE,
@@ -59,6 +59,11 @@ final class StoreFaults {
   /** Removes the rules that a step has added to a store, and leaves only these faults. */
   void reset(MemoryStore store) {
     store.faults().clear();
+    addTo(store);
+  }
+
+  /** Adds these faults after the rules that a store has. */
+  void addTo(MemoryStore store) {
     store.faults().on().run(() -> delay(scheduler.random().nextLong(MAX_LATENCY_NANOS)));
     store
         .faults()
@@ -83,7 +88,7 @@ final class StoreFaults {
    * the whole pause would break the product's documented assumption that requests do not arrive
    * long after their deadline.
    */
-  private void delay(long nanos) {
+  void delay(long nanos) {
     neverPaused.run(() -> scheduler.sleep(nanos));
   }
 

@@ -85,6 +85,17 @@ final class World implements AutoCloseable {
       PlantedBug bug,
       Map<String, String> settings,
       boolean mayUpgrade) {
+    this(scheduler, seed, directory, bug, settings, mayUpgrade, SimulatedCluster.Clocks.SKEWED);
+  }
+
+  World(
+      Scheduler scheduler,
+      long seed,
+      Path directory,
+      PlantedBug bug,
+      Map<String, String> settings,
+      boolean mayUpgrade,
+      SimulatedCluster.Clocks clocks) {
     this.scheduler = scheduler;
     this.history = new History(scheduler);
     this.network = Network.install(scheduler);
@@ -102,6 +113,7 @@ final class World implements AutoCloseable {
             directory,
             bug,
             settings,
+            clocks,
             upgrades ? RELEASED_LEVEL : FormatVersion.LEVEL);
     this.client =
         cluster.client(ReadFrom.values()[scheduler.random().nextInt(ReadFrom.values().length)]);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.SimulationProcess.Job;
+import io.cadastre.server.model.SimulationProcess.Kind;
 import io.cadastre.server.model.SimulationProcess.Report;
 import io.cadastre.server.simulation.agent.SimulationJvm;
 import java.io.IOException;
@@ -35,6 +36,7 @@ class ConservationTest {
   }
 
   private static Job job(long seed) {
-    return new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, true, false);
+    return new Job(
+        seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, Kind.CONSERVATION, false);
   }
 }

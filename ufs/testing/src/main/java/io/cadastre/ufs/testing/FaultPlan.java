@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -148,6 +149,12 @@ public final class FaultPlan {
     /** Runs before the request, for example to change the store. */
     public FaultPlan run(Runnable action) {
       return add((path, deadline) -> action.run());
+    }
+
+    /** Runs with the request's path after the request has succeeded, and delays its response. */
+    public FaultPlan runAfter(Consumer<String> action) {
+      after = true;
+      return add((path, deadline) -> action.accept(path));
     }
 
     private FaultPlan add(Effect what) {

@@ -1,0 +1,256 @@
+package io.cadastre.server.model;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.cadastre.client.Answer;
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.Page;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.client.Served;
+import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.config.ReadFrom;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.model.FreshnessOracle.Read;
+import io.cadastre.server.model.Invariants.Invariant;
+import io.cadastre.server.model.SharedStore.Mount;
+import io.cadastre.ufs.spi.UfsPath;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads the mounts of a {@link SharedStore}, and passes each response to the mount's oracle. Used
+ * by several simulated threads.
+ */
+final class MountReader {
+  /** Marks have whole milliseconds. */
+  private static final long ROUNDING_NANOS = MILLISECONDS.toNanos(2);
+
+  enum Request {
+    STAT,
+    LIST,
+    LIST_RECURSIVE,
+    COUNT
+  }
+
+  private final World world;
+  private final SharedStore store;
+  private final Dice dice;
+  private final SimulatedCluster.Clocks clocks;
+  private final long storeFaultsBefore;
+  private boolean faults;
+  private int reads;
+
+  MountReader(World world, SharedStore store, Dice dice, SimulatedCluster.Clocks clocks) {
+    this.world = world;
+    this.store = store;
+    this.dice = dice;
+    this.clocks = clocks;
+    this.storeFaultsBefore = world.storeFaults.injected();
+  }
+
+  /** From now on, a read may fail because the cluster is unavailable. */
+  void expectFaults() {
+    faults = true;
+  }
+
+  /** Performs one random read, sometimes after waiting for the peer cluster. */
+  void act(Mount mount, long intervalMillis) {
+    if (dice.chance(20)) {
+      awaitPeer(mount);
+    }
+    if (dice.chance(3)) {
+      load(mount);
+    }
+    Request request =
+        dice.oneOf(
+            Request.STAT, Request.LIST, Request.LIST_RECURSIVE, dice.oneOf(Request.values()));
+    String path =
+        request == Request.STAT && dice.chance(70)
+            ? store.paths.file()
+            : dice.chance(5) ? "" : store.paths.directory();
+    read(mount, request, path, intervalMillis);
+  }
+
+  void awaitPeer(Mount mount) {
+    try {
+      store.awaitPeer(mount.site());
+    } catch (MetadataException e) {
+      world.history.note("await in " + mount.site().name() + ": " + e.getMessage());
+    }
+  }
+
+  /** A load has no response to judge, but it competes with the syncs of reads. */
+  private void load(Mount mount) {
+    String path = mount.resolve(store.paths.directory());
+    LoadOptions options = LoadOptions.DEFAULT.withRecursive(true).withForce(dice.chance(60));
+    world.history.note("load " + path + (options.force() ? ", forced" : ""));
+    try {
+      mount.site().client().loadMetadata(path, options, progress -> {});
+      world.history.note("load " + path + " is done");
+    } catch (MetadataException e) {
+      world.history.note("load " + path + ": " + e.getMessage());
+    }
+  }
+
+  void read(Mount mount, Request request, String path, long intervalMillis) {
+    String what =
+        "read "
+            + ++reads
+            + ", "
+            + request
+            + " "
+            + mount.resolve(path)
+            + " at interval "
+            + intervalMillis;
+    // Retries would hide an error that other clients report.
+    MetadataClient client =
+        mount
+            .site()
+            .client()
+            .withReadFrom(dice.oneOf(ReadFrom.values()))
+            .withRetries(faults && dice.chance(50))
+            .withReadOptions(options(intervalMillis));
+    store.collectEvents();
+    world.history.note(what);
+    Read read = mount.oracle().beginRead(maxAgeNanos(intervalMillis));
+    Map<String, StoreValue> shown = new TreeMap<>();
+    covered(request, path).forEach(covered -> shown.put(covered, StoreValue.ABSENT));
+    try {
+      boolean judged =
+          switch (request) {
+            case STAT -> stat(client, mount, path, shown, what);
+            case LIST, LIST_RECURSIVE -> {
+              ListOptions options =
+                  ListOptions.DEFAULT
+                      .withRead(options(intervalMillis))
+                      .withRecursive(request == Request.LIST_RECURSIVE);
+              yield list(client, mount, path, options, shown, what);
+            }
+            case COUNT -> {
+              count(client, mount, path, read, what);
+              yield false;
+            }
+          };
+      if (judged) {
+        mount.oracle().check(read, shown, what);
+      }
+    } catch (MetadataException e) {
+      world.history.note(what + ": " + e.code() + " " + e.getMessage());
+      boolean absent = e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.NOT_A_DIRECTORY;
+      world.invariants.check(
+          Invariant.AVAILABLE,
+          absent || mayFail(e.code()),
+          what + ": " + e.code() + " " + e.getMessage());
+      if (absent) {
+        mount.oracle().check(read, Map.of(path, StoreValue.ABSENT), what);
+      }
+    }
+  }
+
+  private static ReadOptions options(long intervalMillis) {
+    return ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withSyncIntervalMillis(intervalMillis);
+  }
+
+  private long maxAgeNanos(long intervalMillis) {
+    if (intervalMillis <= 0) {
+      return intervalMillis == 0 ? 0 : FreshnessOracle.ANY_AGE;
+    }
+    return MILLISECONDS.toNanos(intervalMillis)
+        + ROUNDING_NANOS
+        + clocks.maxDifferenceNanos(world.scheduler.now());
+  }
+
+  private static List<String> covered(Request request, String path) {
+    return switch (request) {
+      case STAT -> List.of(path);
+      case LIST -> TablePaths.withChildren(path);
+      case LIST_RECURSIVE, COUNT -> TablePaths.subtree(path);
+    };
+  }
+
+  private boolean mayFail(ErrorCode code) {
+    return code.fault() == ErrorCode.Fault.STORE
+        ? world.storeFaults.injected() > storeFaultsBefore
+        : faults && World.isPassing(code);
+  }
+
+  private boolean stat(
+      MetadataClient client, Mount mount, String path, Map<String, StoreValue> shown, String what) {
+    Answer<FileStatus> answer = client.getStatus(mount.resolve(path));
+    shown.put(path, StoreValue.of(answer.value()));
+    return isJudged(answer.served(), what + ": " + shown.get(path));
+  }
+
+  private boolean list(
+      MetadataClient client,
+      Mount mount,
+      String path,
+      ListOptions options,
+      Map<String, StoreValue> shown,
+      String what) {
+    Map<String, StoreValue> entries = new TreeMap<>();
+    Served served = null;
+    try (ListStream pages = client.list(mount.resolve(path), options)) {
+      while (pages.hasNext()) {
+        Page page = pages.next();
+        served = served == null ? page.served() : served;
+        page.entries()
+            .forEach(entry -> entries.put(pathOf(mount, path, entry), StoreValue.of(entry)));
+      }
+    }
+    // The listing of a file has that file as its only entry.
+    shown.put(path, StoreValue.DIRECTORY);
+    shown.putAll(entries);
+    return isJudged(served, what + ": " + entries);
+  }
+
+  private static String pathOf(Mount mount, String listed, FileStatus entry) {
+    if (!entry.getPath().isEmpty()) {
+      return entry.getPath().substring(mount.point().length() + 1);
+    }
+    // No directory has an entry with its own name.
+    return entry.getName().equals(UfsPath.name(listed))
+        ? listed
+        : UfsPath.child(listed, entry.getName());
+  }
+
+  private void count(MetadataClient client, Mount mount, String path, Read read, String what) {
+    Answer<CountResult> answer = client.count(mount.resolve(path));
+    CountResult count = answer.value();
+    if (isJudged(answer.served(), what + ": " + count.getFiles() + " files")) {
+      List<String> paths = TablePaths.subtree(path);
+      FreshnessOracle oracle = mount.oracle();
+      oracle.checkSum(
+          read, paths, value -> value.isFile() ? 1 : 0, count.getFiles(), what + ": files");
+      oracle.checkSum(
+          read,
+          paths,
+          value -> value.isDirectory() ? 1 : 0,
+          count.getDirectories(),
+          what + ": directories");
+      oracle.checkSum(read, paths, StoreValue::size, count.getBytes(), what + ": bytes");
+    }
+  }
+
+  /** Only a fault may give a response a stale reason, which exempts it from the oracle. */
+  private boolean isJudged(Served served, String response) {
+    String text =
+        response
+            + " from "
+            + served.node()
+            + " at "
+            + served.stateIndex()
+            + " "
+            + served.staleReason();
+    world.history.note(text);
+    world.invariants.check(Invariant.AVAILABLE, faults || served.staleReason().isEmpty(), text);
+    return served.staleReason().isEmpty();
+  }
+}

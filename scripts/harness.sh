@@ -131,12 +131,13 @@ target() { # what, command...
 ONLY_TESTS=(-Dmaven.main.skip -Dspotless.check.skip)
 
 # Runs test classes with Maven; fails if one of them fails or does not run. Maven's output is in $WORK/out.
+# Lines that a test prints with the prefix PROGRESS appear immediately.
 run_tests() { # modules, classes or patterns separated by commas, options of Maven...
   local modules=$1 tests=$2 class code=0
   shift 2
   build_checks
   maven -B -pl "$modules" -am test "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false "${ONLY_TESTS[@]}" \
-    "-Dsurefire.reportNameSuffix=$REPORT_SUFFIX" "$@" >"$WORK/out" 2>&1 || code=$?
+    "-Dsurefire.reportNameSuffix=$REPORT_SUFFIX" "$@" 2>&1 | tee "$WORK/out" | sed -un 's/^PROGRESS /  /p' || code=$?
   find "$ROOT" -path "*/target/surefire-reports/*-$REPORT_SUFFIX.*" -exec mv -f {} "$WORK" \;
   if [ "$code" -ne 0 ]; then
     grep -E 'ERROR|FAIL' "$WORK/out" | head -n 40

@@ -68,7 +68,7 @@ class Copier:
         if in_bucket:
             self._writer.upload(destination, lambda uri: self._reader.copy_object(entry, uri, options), original)
             return
-        with self._reader.open(entry, {}) as old:
+        with self._reader.open(entry, {}, whole=True) as old:
             with NewFile(*self._writer.open(destination, exclusive, autocommit, options, original), autocommit) as new:
                 if deferred is not None:
                     deferred.append(new)

@@ -27,6 +27,8 @@ from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
 from .writing import Writer, is_listed
 
+_WHOLE = "_reads_whole_file"  # fsspec passes the arguments of `get_file` on to `open`.
+
 
 class CadastreFileSystem(AbstractFileSystem):
     """`masters` are their HTTP ports, as host:port,host:port. docs/clients/python.md describes the other options."""
@@ -37,19 +39,16 @@ class CadastreFileSystem(AbstractFileSystem):
     def __init__(self, masters: Union[str, list[str]] = "", token: str = "", tls_ca: str = "", user: str = "",
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
                  timeout: Union[float, str] = 30, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
-                 **kwargs: Any) -> None:
+                 length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         # Options from environment variables and INI files are strings.
         tables, gzip = _flag("sync_tables", sync_tables), _flag("list_gzip", list_gzip)
-        try:
-            seconds = float(timeout)
-        except (TypeError, ValueError):
-            raise ValueError(f"timeout: expected a number of seconds, got {timeout!r}") from None
+        seconds = _seconds("timeout", timeout)
         addresses = masters if isinstance(masters, str) else ",".join(masters)
         interval = "" if sync_interval is None else str(sync_interval)
         self._namespace = Namespace(Masters(addresses, token, tls_ca, user, seconds), interval, tables, gzip)
         drivers = Drivers(store_options or {})
-        self._reader = Reader(self._namespace, drivers)
+        self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait))
         self._writer = Writer(self._namespace, drivers)
         self._copier = Copier(self._namespace, self._reader, self._writer)
 
@@ -243,7 +242,8 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
-            return self._reader.open(self._namespace.status(normalize(path)), kwargs)
+            whole = kwargs.pop(_WHOLE, False)
+            return self._reader.open(self._namespace.status(normalize(path)), kwargs, whole)
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
         return NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
@@ -281,6 +281,9 @@ class CadastreFileSystem(AbstractFileSystem):
         rpath, lpath = pair_literally(self, rpath, lpath, LocalFileSystem().isdir, recursive, maxdepth)
         super().get(rpath, lpath, recursive, callback or NoOpCallback(), **_depth(maxdepth), **kwargs)
 
+    def get_file(self, rpath: PathLike, lpath: Any, *args: Any, **kwargs: Any) -> None:
+        super().get_file(rpath, lpath, *args, **kwargs, **{_WHOLE: True})
+
     def copy(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None,
              on_error: Optional[str] = None, **kwargs: Any) -> None:
         path1, path2 = pair_literally(self, path1, path2, self.isdir, recursive, maxdepth)
@@ -297,6 +300,13 @@ class CadastreFileSystem(AbstractFileSystem):
 def _depth(maxdepth: Optional[int]) -> dict[str, int]:
     """Old versions of fsspec do not know this argument."""
     return {} if maxdepth is None else {"maxdepth": maxdepth}
+
+
+def _seconds(option: str, value: Union[float, str]) -> float:
+    try:
+        return float(value)
+    except (TypeError, ValueError):
+        raise ValueError(f"{option}: expected a number of seconds, got {value!r}") from None
 
 
 def _flag(option: str, value: Union[bool, str]) -> bool:

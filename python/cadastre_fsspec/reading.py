@@ -1,7 +1,9 @@
-"""Reads return the bytes that the store has now. The size that the cluster knows never limits a read."""
+"""Reads return the bytes that the store has now. A read that a stale size could cut short fails instead."""
 
 import os
+import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from typing import Any, Callable, Optional, TypeVar, Union
 
 from .links import check_target
@@ -12,6 +14,7 @@ T = TypeVar("T")
 # Masters of earlier releases delete a file before they rename another over it. Each further attempt needs another such rename.
 _MAX_ATTEMPTS = 10
 _MAX_CONCURRENT_RANGES = 16
+_MAX_PAUSE_SECONDS = 0.2
 
 
 def is_absent(entry: Entry) -> bool:
@@ -22,23 +25,53 @@ def is_absent(entry: Entry) -> bool:
 class Reader:
     """Reads files by the store's driver, and refreshes an entry that turns out to differ from its store."""
 
-    def __init__(self, namespace: Namespace, drivers: Drivers) -> None:
+    def __init__(self, namespace: Namespace, drivers: Drivers, checks_length: bool, commit_wait_seconds: float) -> None:
         self._namespace = namespace
         self._drivers = drivers
+        self._checks_length = checks_length
+        self._commit_wait_seconds = commit_wait_seconds
 
-    def open(self, entry: Entry, options: dict[str, Any]) -> Any:
+    def open(self, entry: Entry, options: dict[str, Any], whole: bool = False) -> Any:
+        """Fails if the size has changed, unless the caller reads the `whole` file. Others may have split it by its listed size."""
+        checked = self._checks_length and not whole
+        planned = options.get("size")
         # With a size from the caller, s3fs would neither look the object up nor pin its ETag.
         options = {name: value for name, value in options.items() if name != "size"}
 
         def attempt(driver: Any, path: str, file: Entry) -> Any:
-            opened = driver.open(path, "rb", **options)
-            size = getattr(opened, "size", None)
-            etag = opened.details.get("ETag", "").strip('"') if _etag(file) else ""
-            if isinstance(size, int) and _is_stale(file, size) or not etag.startswith(_etag(file)):
-                self._namespace.try_refresh(file["name"])
-            return opened
+            with ExitStack() as on_failure:
+                opened = on_failure.enter_context(driver.open(path, "rb", **options))
+                size = getattr(opened, "size", None)
+                size = size if isinstance(size, int) else driver.size(path)
+                etag = opened.details.get("ETag", "").strip('"') if _etag(file) else ""
+                if checked and _is_stale(file, size):
+                    self._check_replaced_by_cluster(file)
+                elif _is_stale(file, size) or not etag.startswith(_etag(file)):
+                    self._namespace.try_refresh(file["name"])
+                if checked and planned not in (None, size) and file["type"] == "file":
+                    raise _replaced(file, planned, size)
+                on_failure.pop_all()
+                return opened
 
         return self.in_store(entry, attempt)
+
+    def _check_replaced_by_cluster(self, file: Entry) -> None:
+        """Returns if this read has only raced with a writer of the cluster, as it could in the store itself."""
+        if is_object(file["storeUri"]) and self._awaits_commit(file):
+            return
+        # Other writers rename a new inode over the file, and the refresh waits for that rename.
+        now = self._namespace.refresh(file["name"])
+        if now and now["id"] == file["id"] and now["size"] != file["size"]:
+            raise _replaced(file, file["size"], now["size"])
+
+    def _awaits_commit(self, file: Entry) -> bool:
+        end, pause = time.monotonic() + self._commit_wait_seconds, 0.005
+        while self._namespace.status(file["name"])["changeIndex"] == file["changeIndex"]:
+            if time.monotonic() >= end:
+                return False
+            time.sleep(pause)
+            pause = min(_MAX_PAUSE_SECONDS, 2 * pause)
+        return True
 
     def read(self, entry: Entry, start: Optional[int], end: Optional[int], options: dict[str, Any]) -> bytes:
         """Fetches exactly one range. Negative offsets count from the end."""
@@ -124,6 +157,11 @@ def readable(entry: Entry) -> Entry:
     if entry["type"] == "symlink":
         check_target(path, entry["storeUri"])
     return entry
+
+
+def _replaced(file: Entry, listed: object, actual: int) -> OSError:
+    return OSError(f"{file['name']} was replaced in its store: it was listed with {listed} bytes and has {actual}. The listing is "
+                   "up to date now; run the job again. For files that keep growing, set length_check=False")
 
 
 def _is_stale(file: Entry, size_in_store: int) -> bool:

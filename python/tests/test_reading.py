@@ -1,10 +1,12 @@
 """Reads fetch what was asked for, from the file that the store has now."""
 
+from pathlib import Path
 from typing import Any, Callable, Optional
 
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.namespace import Entry, Namespace
 from conftest import Place, S3Calls, fill
 
 DIGITS = b"0123456789"
@@ -40,20 +42,73 @@ def test_a_range_fetches_only_its_bytes(fs: CadastreFileSystem, bucket: Place, s
 
 
 def read_by_open(fs: CadastreFileSystem, name: str) -> bytes:
-    with fs.open(name, size=fs.size(name)) as file:
-        return bytes(file.read())
+    size = fs.size(name)
+    with fs.open(name) as file:
+        return bytes(file.read(size))
 
 
-@pytest.mark.parametrize("read", [CadastreFileSystem.cat_file, read_by_open, lambda fs, name: fs.cat_file(name, 0, 100)])
-@pytest.mark.parametrize("old", [b"", b"old", DIGITS * 2])
-def test_a_file_that_was_replaced_in_the_store_is_read_whole(
-        fs: CadastreFileSystem, place: Place, read: Callable[[CadastreFileSystem, str], bytes], old: bytes) -> None:
+def read_by_range(fs: CadastreFileSystem, name: str) -> bytes:
+    return fs.cat_file(name, 0, fs.size(name))
+
+
+def read_by_ranges(fs: CadastreFileSystem, name: str) -> bytes:
+    return bytes(fs.cat_ranges([name], 0, fs.size(name), on_error="raise")[0])
+
+
+def replace_in_store(fs: CadastreFileSystem, place: Place, old: bytes = b"old") -> str:
     name = place.path + "/a"
     fs.pipe_file(name, old)
     place.store.pipe_file(place.store_path + "/a", DIGITS)
     assert fs.size(name) == len(old)
+    return name
+
+
+@pytest.mark.parametrize("read", [read_by_open, read_by_range, read_by_ranges])
+@pytest.mark.parametrize("old", [b"", b"old", DIGITS * 2])
+def test_a_file_that_was_replaced_in_the_store_is_never_cut_to_its_listed_size(
+        options: dict[str, Any], place: Place, read: Callable[[CadastreFileSystem, str], bytes], old: bytes) -> None:
+    fs = CadastreFileSystem(**options, commit_wait=0)
+    name = replace_in_store(fs, place, old)
+    with pytest.raises(OSError, match=f"was listed with {len(old)} bytes and has 10"):
+        read(fs, name)
     assert read(fs, name) == DIGITS
+    with pytest.raises(OSError, match="was replaced in its store"):
+        fs.open(name, size=len(old))
+
+
+def test_a_call_that_reads_the_whole_file_needs_no_listed_size(fs: CadastreFileSystem, place: Place, tmp_path: Path) -> None:
+    name = replace_in_store(fs, place)
+    assert fs.cat_file(name) == DIGITS
     assert fs.size(name) == len(DIGITS)
+    fs.get(replace_in_store(fs, place), str(tmp_path / "a"))
+    assert (tmp_path / "a").read_bytes() == DIGITS
+    fs.copy(replace_in_store(fs, place), place.path + "/b")
+    assert fs.cat_file(place.path + "/b") == DIGITS
+
+
+def test_without_the_length_check_a_changed_file_is_read_and_its_entry_refreshed(options: dict[str, Any], place: Place) -> None:
+    fs = CadastreFileSystem(**options, length_check=False)
+    name = replace_in_store(fs, place)
+    with fs.open(name, size=3) as file:
+        assert file.read() == DIGITS
+    assert fs.size(name) == len(DIGITS)
+
+
+def test_an_overwrite_through_the_cluster_does_not_fail_a_concurrent_open(
+        fs: CadastreFileSystem, place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    name = place.path + "/a"
+    fs.pipe_file(name, b"old")
+    status = Namespace.status
+
+    def overwrite_afterwards(namespace: Namespace, path: str) -> Entry:
+        monkeypatch.setattr(Namespace, "status", status)
+        entry = status(namespace, path)
+        fs.pipe_file(name, DIGITS)
+        return entry
+
+    monkeypatch.setattr(Namespace, "status", overwrite_afterwards)
+    with fs.open(name) as file:
+        assert file.read() == DIGITS
 
 
 @pytest.mark.s3

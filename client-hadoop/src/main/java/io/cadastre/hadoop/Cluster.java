@@ -147,7 +147,7 @@ final class Cluster {
       parameters.put("recursive", "true");
     }
     if (after != null) {
-      // Masters of earlier releases know only this name of startAfter.
+      // Unlike startAfter, this does not sync again.
       parameters.put("after", after.path());
     }
     return parameters;

@@ -62,6 +62,10 @@ final class Entry {
     return fingerprint.substring(fingerprint.indexOf('-') + 1);
   }
 
+  long id() {
+    return number("id");
+  }
+
   long size() {
     return number("size");
   }

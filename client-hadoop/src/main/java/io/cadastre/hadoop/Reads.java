@@ -18,7 +18,8 @@ import org.apache.hadoop.util.functional.FutureIO;
 /**
  * Opens files in their stores. The cluster's entry may be stale, so the stream is opened with the
  * store's own status: it has the true length, and s3a pins its etag. An entry that differs is
- * refreshed. Thread-safe.
+ * refreshed. If its length differs, the open fails: the caller may have split the file by that
+ * length, and would lose the rest without an error. Thread-safe.
  *
  * <p>That costs one HEAD, as s3a's own {@code open} does. Passing the cached etag instead would not
  * do: s3a sends no request for an empty file or at the cached end, and its change detection can be
@@ -38,6 +39,7 @@ final class Reads {
   private final MoveGuard moves;
   private final long commitWaitNanos;
   private final boolean checksIceberg;
+  private final boolean checksLength;
 
   Reads(Cluster cluster, Stores stores, MoveGuard moves, Configuration configuration) {
     this.cluster = cluster;
@@ -45,6 +47,7 @@ final class Reads {
     this.moves = moves;
     commitWaitNanos = TimeUnit.MILLISECONDS.toNanos(Settings.commitWaitMillis(configuration));
     checksIceberg = Settings.checksIceberg(configuration);
+    checksLength = Settings.checksLength(configuration);
   }
 
   /** Returns the entry, or throws if it has no bytes to read. */
@@ -88,20 +91,21 @@ final class Reads {
     if (actual.isDirectory()) {
       throw new FileNotFoundException(file.path() + " is a directory in its store");
     }
-    boolean object = Stores.isObjectStore(file.storeUri());
     long length = file.size();
     if (!isSameVersion(file, actual)) {
-      if (object && actual.getLen() != file.size()) {
+      if (actual.getLen() == file.size() || !mustMatch(store, place)) {
+        cluster.tryRefresh(file.path());
+      } else if (Stores.isObjectStore(file.storeUri())) {
         awaitCommit(file);
       } else {
-        cluster.tryRefresh(file.path());
+        checkReplacedByCluster(file);
       }
       actual = store.getFileStatus(place);
       length = actual.getLen();
     }
-    FileStatus planned = parameters.getStatus();
-    if (object && planned != null && planned.getLen() != length) {
-      throw replaced(file, planned.getLen(), length);
+    long planned = plannedLength(parameters, length);
+    if (planned != length && mustMatch(store, place)) {
+      throw replaced(file, planned, length);
     }
     FutureDataInputStreamBuilder builder = store.openFile(place).withFileStatus(actual);
     for (Map.Entry<String, String> option : parameters.getOptions()) {
@@ -115,6 +119,45 @@ final class Reads {
       }
     }
     return FutureIO.awaitFuture(builder.build());
+  }
+
+  /** The length that the caller expects. Hadoop allows a length option that is too large. */
+  private static long plannedLength(OpenFileParameters parameters, long length) {
+    if (parameters.getStatus() != null) {
+      return parameters.getStatus().getLen();
+    }
+    String option = parameters.getOptions().getTrimmed(LENGTH, "");
+    return option.matches("[0-9]{1,18}") ? Math.min(length, Long.parseLong(option)) : length;
+  }
+
+  /**
+   * Whether a changed length is an error. It is not while a writer has the file open in HDFS: the
+   * store's own client also lists a length that is out of date by then.
+   */
+  private boolean mustMatch(FileSystem store, Path place) throws IOException {
+    if (!checksLength) {
+      return false;
+    }
+    try {
+      // Hadoop 3.3.4 has this method only in DistributedFileSystem.
+      return (Boolean) store.getClass().getMethod("isFileClosed", Path.class).invoke(store, place);
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof IOException) {
+        throw (IOException) e.getCause();
+      }
+      return true;
+    }
+  }
+
+  /**
+   * The file has another length than its entry. A writer of the cluster renames a new inode over
+   * the file, and the refresh waits for that rename: this read has then only raced with the write.
+   */
+  private void checkReplacedByCluster(Entry file) throws IOException {
+    Entry now = cluster.refresh(file.path());
+    if (now.id() == file.id() && now.size() != file.size()) {
+      throw replaced(file, file.size(), now.size());
+    }
   }
 
   /** By etag where both have one: an object that s3a has encrypted is longer than its content. */
@@ -158,6 +201,8 @@ final class Reads {
             + listed
             + " bytes and has "
             + actual
-            + ". The listing is up to date now; run the job again");
+            + ". The listing is up to date now; run the job again. For files that keep growing, set "
+            + Settings.LENGTH_CHECK
+            + "=false");
   }
 }

@@ -23,6 +23,7 @@ final class Settings {
   static final String COMMIT_WAIT = "fs.cadastre.commit.wait";
   static final String LIST_GZIP = "fs.cadastre.list.gzip";
   static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
+  static final String LENGTH_CHECK = "fs.cadastre.length.check";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
   private static final long TIMEOUT_MILLIS = 30_000;
@@ -116,6 +117,10 @@ final class Settings {
   /** Whether {@link IcebergCheck} is on. */
   static boolean checksIceberg(Configuration configuration) {
     return configuration.getBoolean(ICEBERG_CHECK, true);
+  }
+
+  static boolean checksLength(Configuration configuration) {
+    return configuration.getBoolean(LENGTH_CHECK, true);
   }
 
   /** How long a reader waits for the commit of an object that is newer than its entry. */

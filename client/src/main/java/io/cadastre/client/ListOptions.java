@@ -20,6 +20,9 @@ import java.util.OptionalLong;
  *     without {@code hasTotals()}: the master leaves out totals that would need a walk
  * @param skipOlderThanMillis the master may leave out entries that were modified before this time.
  *     It skips the directories that hold nothing newer, so the caller must still filter
+ * @param startAfter begin after this entry, which need not exist: a path below the directory,
+ *     absolute or relative; empty: from the start. The listing syncs like any other. It fails with
+ *     UNSUPPORTED if a master of an earlier release sends the entries before it
  */
 public record ListOptions(
     ReadOptions read,
@@ -29,13 +32,37 @@ public record ListOptions(
     ByteString resumeToken,
     boolean allowNewerView,
     boolean totals,
-    OptionalLong skipOlderThanMillis) {
+    OptionalLong skipOlderThanMillis,
+    String startAfter) {
   public static final ListOptions DEFAULT =
       new ListOptions(ReadOptions.DEFAULT, false, 0, 0, ByteString.EMPTY, false);
 
   public ListOptions {
     Checks.require(pageEntries >= 0, "pageEntries", "0 (the master's choice) or more expected");
     Checks.require(limit >= 0, "limit", "0 (no limit) or more expected");
+    Checks.require(startAfter != null, "startAfter", "a path or an empty string expected");
+  }
+
+  /** A listing that begins at the first entry or at a token. */
+  public ListOptions(
+      ReadOptions read,
+      boolean recursive,
+      int pageEntries,
+      long limit,
+      ByteString resumeToken,
+      boolean allowNewerView,
+      boolean totals,
+      OptionalLong skipOlderThanMillis) {
+    this(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis,
+        "");
   }
 
   /** A listing of all entries, without totals. */
@@ -66,7 +93,8 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         totals,
-        skipOlderThanMillis);
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withRecursive(boolean newRecursive) {
@@ -78,7 +106,8 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         totals,
-        skipOlderThanMillis);
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withPageEntries(int newPageEntries) {
@@ -90,7 +119,8 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         totals,
-        skipOlderThanMillis);
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withLimit(long newLimit) {
@@ -102,17 +132,34 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         totals,
-        skipOlderThanMillis);
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withResumeToken(ByteString newToken) {
     return new ListOptions(
-        read, recursive, pageEntries, limit, newToken, allowNewerView, totals, skipOlderThanMillis);
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        newToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withAllowNewerView(boolean newAllow) {
     return new ListOptions(
-        read, recursive, pageEntries, limit, resumeToken, newAllow, totals, skipOlderThanMillis);
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        newAllow,
+        totals,
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withTotals(boolean newTotals) {
@@ -124,7 +171,8 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         newTotals,
-        skipOlderThanMillis);
+        skipOlderThanMillis,
+        startAfter);
   }
 
   public ListOptions withSkipOlderThanMillis(long millis) {
@@ -136,6 +184,20 @@ public record ListOptions(
         resumeToken,
         allowNewerView,
         totals,
-        OptionalLong.of(millis));
+        OptionalLong.of(millis),
+        startAfter);
+  }
+
+  public ListOptions withStartAfter(String newStartAfter) {
+    return new ListOptions(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis,
+        newStartAfter);
   }
 }

@@ -7,6 +7,8 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.StartAfter;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -103,11 +105,29 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
     if (page.hasError()) {
       throw ErrorInfos.toException(page.getError());
     }
+    checkStart(page);
     Served served = Served.of(page.getServed(), "");
     engine.saw(page.getServed(), call);
     stream.delivered(served);
     return new Page(
         page.getEntriesList(), served, page.getResumeToken(), page.getNewerView(), page.getLast());
+  }
+
+  /** A master of an earlier release ignores the field, and begins at the first entry. */
+  private void checkStart(ListPage page) {
+    if (options.startAfter().isEmpty() || !token.isEmpty() || page.getEntriesCount() == 0) {
+      return;
+    }
+    NamespacePath directory = NamespacePath.of(path);
+    NamespacePath after = StartAfter.resolve(directory, options.startAfter(), "startAfter");
+    NamespacePath first =
+        page.getEntries(0).getPath().isEmpty()
+            ? directory.child(page.getEntries(0).getName())
+            : NamespacePath.of(page.getEntries(0).getPath());
+    if (first.compareTo(after) <= 0) {
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED, "This master does not support startAfter; upgrade the cluster");
+    }
   }
 
   private ListRequest request() {
@@ -122,6 +142,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
             .setAnyMaster(stream.anyMaster())
             .setPageEntries(options.pageEntries())
             .setResumeToken(token)
+            .setStartAfter(options.startAfter())
             .setAllowNewerView(options.allowNewerView())
             .setTimeoutMillis((int) Math.min(call.timeout().toMillis(), Integer.MAX_VALUE))
             .setTotals(options.totals())

@@ -16,11 +16,13 @@ import io.cadastre.ufs.s3.StoredObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +36,11 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class AbstractMountedBucketTest {
   static final long LARGE = 2L << 30;
 
-  final MemoryBucket bucket = new MemoryBucket();
+  /** How far the bucket's clock is ahead. */
+  final AtomicLong skewSeconds = new AtomicLong();
+
+  final MemoryBucket bucket =
+      new MemoryBucket(true, 404, () -> Instant.now().plusSeconds(skewSeconds.get()));
   final MemoryS3 s3 = new MemoryS3(bucket);
   final Map<String, String> options =
       new HashMap<>(

@@ -137,6 +137,52 @@ abstract class AbstractReplaceByHadoopTest {
     assertThat(read(bare, inStore(file))).isEqualTo(size);
   }
 
+  final FileSystem with(String key, String value) throws Exception {
+    Configuration changed = new Configuration(configuration);
+    changed.set(key, value);
+    return asAdmin(() -> FileSystem.newInstance(CADASTRE, changed));
+  }
+
+  @Test
+  void aFileThatWasReplacedInTheStoreIsNeverCutToItsCachedLength() throws Exception {
+    Path file = new Path("/m/stale/f");
+    try (FileSystem impatient = with("fs.cadastre.commit.wait", "0ms")) {
+      for (int cached : new int[] {0, 8, 30}) {
+        write(file, cached);
+        FileStatus listed = files.listStatus(file.getParent())[0];
+        writeInStore(file, 18);
+
+        assertThatThrownBy(() -> read(impatient, file))
+            .hasMessageContaining("was listed with " + cached + " bytes and has 18");
+        assertHolds(file, 18);
+        assertThat(files.openFile(file).withFileStatus(listed).build()).isCompletedExceptionally();
+      }
+    }
+  }
+
+  @Test
+  void aLengthOptionThatWouldCutTheFileIsRefused() throws Exception {
+    Path file = new Path("/m/option/f");
+    write(file, 18);
+    String length = "fs.option.openfile.length";
+    assertThat(files.openFile(file).opt(length, "8").build()).isCompletedExceptionally();
+    for (String harmless : List.of("18", "30", "-1", "1e3")) {
+      assertThat(read(files.openFile(file).opt(length, harmless).build().get())).isEqualTo(18);
+    }
+  }
+
+  @Test
+  void withoutTheLengthCheckAChangedFileIsReadAndItsEntryRefreshed() throws Exception {
+    Path file = new Path("/m/unchecked/f");
+    write(file, 8);
+    FileStatus listed = files.listStatus(file.getParent())[0];
+    writeInStore(file, 18);
+    try (FileSystem unchecked = with("fs.cadastre.length.check", "false")) {
+      assertThat(read(unchecked.openFile(file).withFileStatus(listed).build().get())).isEqualTo(18);
+    }
+    assertHolds(file, 18);
+  }
+
   @Test
   void aReaderBesideOverwritesGetsWholeVersions() throws Exception {
     Path file = new Path("/m/overwritten/f");

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.util.EnumSet;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.hdfs.client.HdfsDataOutputStream;
 import org.apache.hadoop.security.AccessControlException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +44,7 @@ class HdfsByHadoopTest {
           assertThat(in.readAllBytes()).containsExactly(7);
         }
         checkFailedWritersDeleteOnlyTheirOwnFiles(store, files);
+        checkOnlyAFileThatIsStillWrittenMayGrow(store, files);
       }
       assertThat(copies(store, "/usual")).isEqualTo(3);
       assertThat(copies(store, "/two")).isEqualTo(2);
@@ -60,6 +63,27 @@ class HdfsByHadoopTest {
     assertThatThrownBy(overtaken::close).isInstanceOf(IOException.class);
     try (InputStream in = files.open(file)) {
       assertThat(in.readAllBytes()).hasSize(6);
+    }
+  }
+
+  private static void checkOnlyAFileThatIsStillWrittenMayGrow(
+      HdfsStoreFixture store, FileSystem files) throws Exception {
+    Path file = new Path("/data/log");
+    Path inStore = new Path(URI.create(store.uri()).getPath() + "/log");
+    try (HdfsDataOutputStream out =
+        (HdfsDataOutputStream) store.cluster().files().create(inStore)) {
+      FileStatus listed = files.getFileStatus(file);
+      out.write(new byte[3]);
+      out.hsync(EnumSet.of(HdfsDataOutputStream.SyncFlag.UPDATE_LENGTH));
+      try (InputStream in = files.openFile(file).withFileStatus(listed).build().get()) {
+        assertThat(in.readAllBytes()).hasSize(3);
+      }
+      out.write(new byte[2]);
+    }
+    assertThatThrownBy(() -> files.open(file))
+        .hasMessageContaining("was listed with 3 bytes and has 5");
+    try (InputStream in = files.open(file)) {
+      assertThat(in.readAllBytes()).hasSize(5);
     }
   }
 

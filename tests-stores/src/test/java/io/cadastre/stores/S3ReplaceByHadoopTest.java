@@ -8,7 +8,6 @@ import io.cadastre.ufs.s3.S3Server;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
-import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
@@ -47,28 +46,6 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
   boolean isErrorOfTheStore(IOException error, boolean renaming) {
     return error.getClass().getSimpleName().equals("RemoteFileChangedException")
         || (renaming && error instanceof FileNotFoundException);
-  }
-
-  private FileSystem with(String key, String value) throws Exception {
-    Configuration changed = new Configuration(configuration);
-    changed.set(key, value);
-    return asAdmin(() -> FileSystem.newInstance(CADASTRE, changed));
-  }
-
-  @Test
-  void anObjectThatWasReplacedInTheBucketIsNeverCutToItsCachedLength() throws Exception {
-    Path file = new Path("/m/stale/f");
-    try (FileSystem impatient = with("fs.cadastre.commit.wait", "0ms")) {
-      for (int cached : new int[] {0, 8, 30}) {
-        write(file, cached);
-        FileStatus listed = files.listStatus(file.getParent())[0];
-        writeInStore(file, 18);
-        assertThatThrownBy(() -> read(impatient, file))
-            .hasMessageContaining("was listed with " + cached + " bytes and has 18");
-        assertHolds(file, 18);
-        assertThat(files.openFile(file).withFileStatus(listed).build()).isCompletedExceptionally();
-      }
-    }
   }
 
   @Test

@@ -66,9 +66,14 @@ final class FileRoutes {
                 optional(
                         "startAfter",
                         Field.Type.TEXT,
-                        "Resumes after this entry, given as a name or an absolute path. A resumed"
-                            + " listing does not sync the directory.")
-                    .alsoNamed("after", "start-after"),
+                        "Begins after this entry, given as a name or an absolute path. The listing syncs"
+                            + " like any other.")
+                    .alsoNamed("start-after"),
+                optional(
+                    "after",
+                    Field.Type.TEXT,
+                    "Like `startAfter`, but resumes a listing that has synced already, and"
+                        + " does not sync again."),
                 optional(
                     "fields",
                     Field.Type.TEXT,

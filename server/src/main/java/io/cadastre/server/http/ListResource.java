@@ -6,6 +6,7 @@ import io.cadastre.core.config.NearestName;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.StartAfter;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.transaction.Caller;
 import java.util.List;
@@ -76,7 +77,14 @@ final class ListResource implements Route.Resource {
             .setBoundMillis(level.boundMillis())
             .setTimeoutMillis(ReadFields.timeoutMillis(arguments))
             .setAnyMaster(true);
-    String after = arguments.text("startAfter");
+    String start = arguments.text("startAfter");
+    String after = arguments.text("after");
+    if (!start.isEmpty() && !after.isEmpty()) {
+      throw MetadataException.invalid("after", "cannot be combined with startAfter; remove one");
+    }
+    if (!start.isEmpty()) {
+      request.setStartAfter(below(path, start, arguments.sentName("startAfter")));
+    }
     if (!after.isEmpty()) {
       // As if another master had begun it, whose view is gone.
       request
@@ -85,7 +93,7 @@ final class ListResource implements Route.Resource {
               ListToken.newBuilder()
                   .setPath(path.toString())
                   .setRecursive(request.getRecursive())
-                  .setAfter(below(path, after, arguments.sentName("startAfter")))
+                  .setAfter(below(path, after, "after"))
                   .build()
                   .toByteString());
     }
@@ -94,11 +102,6 @@ final class ListResource implements Route.Resource {
 
   /** The path relative to the directory, whichever of the two was given. */
   private static String below(NamespacePath directory, String after, String field) {
-    String parent = directory.isRoot() ? "/" : directory + "/";
-    String whole = NamespacePath.of(after.startsWith("/") ? after : parent + after).toString();
-    if (!whole.startsWith(parent) || whole.equals(parent)) {
-      throw MetadataException.invalid(field, after + " is not below " + directory);
-    }
-    return whole.substring(parent.length());
+    return StartAfter.resolve(directory, after, field).relativeTo(directory);
   }
 }

@@ -158,7 +158,8 @@ final class ListResponse implements RunningCalls.Cancellable {
         open.listing().checkLive();
       }
       throw new MetadataException(
-          ErrorCode.VIEW_EXPIRED, "The listing's view has expired; resume it with startAfter");
+          ErrorCode.VIEW_EXPIRED,
+          "The listing's view has expired; resume it with the parameter `after`");
     }
     close(open);
     resumed = true;

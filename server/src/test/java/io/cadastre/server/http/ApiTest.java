@@ -137,7 +137,7 @@ class ApiTest {
     "loadType, load-type",
     "allowStale, allow-stale",
     "readLevel, read-level",
-    "startAfter, after"
+    "startAfter, start-after"
   })
   void aFieldIsReadUnderItsReleasedNameToo(String name, String released) throws Exception {
     for (String sent : List.of(name, released)) {

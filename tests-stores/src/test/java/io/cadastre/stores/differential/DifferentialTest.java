@@ -20,6 +20,8 @@ class DifferentialTest {
   /** Enough to meet the rarest documented difference. */
   private static final int SEEDS_FOR_ALL_DIFFERENCES = 500;
 
+  private static final int SEEDS_BETWEEN_REPORTS = 10;
+
   static List<Setup> setups() {
     return STORE.isEmpty() ? List.of(Setup.values()) : List.of(Setup.named(STORE));
   }
@@ -34,6 +36,9 @@ class DifferentialTest {
       Search search = new Search(setup, testbed);
       for (int i = 0; i < SEEDS; i++) {
         search.run(FIRST_SEED + i);
+        if ((i + 1) % SEEDS_BETWEEN_REPORTS == 0) {
+          System.out.printf("PROGRESS %s: %d of %d seeds%n", setup, i + 1, SEEDS);
+        }
       }
 
       System.out.printf(

@@ -10,6 +10,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.StartAfter;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.transaction.Caller;
@@ -175,7 +176,11 @@ public final class ListService {
 
   private static ListToken token(ListRequest request, NamespacePath path) {
     if (request.getResumeToken().isEmpty()) {
-      return ListToken.getDefaultInstance();
+      if (request.getStartAfter().isEmpty()) {
+        return ListToken.getDefaultInstance();
+      }
+      NamespacePath after = StartAfter.resolve(path, request.getStartAfter(), "start_after");
+      return ListToken.newBuilder().setAfter(after.relativeTo(path)).build();
     }
     try {
       ListToken token = ListToken.parseFrom(request.getResumeToken());

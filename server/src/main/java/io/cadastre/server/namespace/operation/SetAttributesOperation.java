@@ -104,7 +104,7 @@ public final class SetAttributesOperation implements Operation {
     if (request.hasSize() && (mount.isPresent() || body.getKind() != InodeKind.FILE)) {
       throw MetadataException.invalid("size", "can be set only on files outside mounts");
     }
-    InodeBody changed = changed(body);
+    InodeBody changed = changed(body, mount.isPresent());
     UfsAttributes attributes = storeAttributes();
     if (mount.isPresent() && !attributes.isEmpty()) {
       MountResolution writable = MountRules.writable(context.view().mounts(), path).orElseThrow();
@@ -119,7 +119,7 @@ public final class SetAttributesOperation implements Operation {
         Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 
-  private InodeBody changed(InodeBody body) {
+  private InodeBody changed(InodeBody body, boolean mounted) {
     InodeBody.Builder changed = body.toBuilder();
     if (request.hasOwner()) {
       changed.setOwner(request.getOwner());
@@ -132,6 +132,9 @@ public final class SetAttributesOperation implements Operation {
     }
     if (request.hasMtimeMillis()) {
       changed.setMtimeZero(request.getMtimeMillis() == 0);
+      if (mounted && body.getKind() != InodeKind.DIRECTORY) {
+        changed.setMtimeFromStore(false);
+      }
     }
     if (request.hasSize()) {
       changed.setSize(request.getSize());

@@ -4,10 +4,12 @@ import io.cadastre.core.api.proto.RestoreOutcome;
 import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -133,8 +135,12 @@ final class StoreProbe implements AutoCloseable {
           .setOwner(status.owner().isEmpty() ? body.getOwner() : status.owner())
           .setGroup(status.group().isEmpty() ? body.getGroup() : status.group());
     }
-    if (changed || store.supportsModificationTimes()) {
+    byte[] row = InodeRow.encode(entry.getMtimeMillis(), entry.getCtimeMillis(), entry.getBody());
+    if (changed || Decider.hasOtherTime(status, row, entry.getBody(), Decider.Holds.of(store))) {
       merged.setMtimeMillis(status.mtimeMillis());
+      if (!status.isDirectory()) {
+        body.setMtimeFromStore(true);
+      }
     }
     return merged.build();
   }

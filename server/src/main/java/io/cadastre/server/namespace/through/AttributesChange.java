@@ -130,10 +130,15 @@ final class AttributesChange implements StoreChange {
 
   private byte[] row(UfsStatus status, UnderFileSystem store) {
     byte[] row = StoreRows.row(planned, status, store.supportsOwnership());
-    return store.supportsModificationTimes()
-        ? row
-        : InodeRow.withBody(
-            row, InodeRow.mtimeMillis(planned), InodeRow.ctimeMillis(planned), InodeRow.body(row));
+    if (store.supportsModificationTimes()) {
+      return row;
+    }
+    InodeBody.Builder stored = InodeRow.body(row).toBuilder().clearMtimeFromStore();
+    if (body.hasMtimeFromStore()) {
+      stored.setMtimeFromStore(body.getMtimeFromStore());
+    }
+    return InodeRow.withBody(
+        row, InodeRow.mtimeMillis(planned), InodeRow.ctimeMillis(planned), stored.build());
   }
 
   @Override

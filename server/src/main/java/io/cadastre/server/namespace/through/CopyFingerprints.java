@@ -8,6 +8,7 @@ import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
@@ -15,8 +16,8 @@ import java.util.List;
 
 /**
  * Lists the destination of a directory rename page by page, and plans updates for the files whose
- * copies have new fingerprints. Their rows are still below the locked source. A new leader can
- * start again from the first page. Used by one thread at a time.
+ * copies have new fingerprints or times. Their rows are still below the locked source. A new leader
+ * can start again from the first page. Used by one thread at a time.
  */
 final class CopyFingerprints {
   /** Leaves room in the journal operation for one more row and the step's position. */
@@ -41,7 +42,7 @@ final class CopyFingerprints {
           return updates;
         }
         SubtreeRows.Entry known = rows.find(view, copy.path()).orElse(null);
-        if (known != null && hasNewFingerprint(InodeRow.body(known.row()), copy.status())) {
+        if (known != null && differs(known.row(), copy.status(), Decider.Holds.of(store.raw()))) {
           byte[] row = StoreRows.row(known.row(), copy.status(), false);
           JournalRecord update =
               Records.update(known.parentId(), known.name(), InodeRow.id(row), row);
@@ -66,10 +67,12 @@ final class CopyFingerprints {
     }
   }
 
-  private static boolean hasNewFingerprint(InodeBody known, UfsStatus copy) {
+  private static boolean differs(byte[] row, UfsStatus copy, Decider.Holds holds) {
+    InodeBody known = InodeRow.body(row);
     return copy.isFile()
         && known.getKind() == InodeKind.FILE
         && !known.getIncomplete()
-        && !known.getFingerprint().equals(copy.fingerprint());
+        && (!known.getFingerprint().equals(copy.fingerprint())
+            || Decider.hasOtherTime(copy, row, known, holds));
   }
 }

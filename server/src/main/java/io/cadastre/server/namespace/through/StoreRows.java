@@ -25,6 +25,9 @@ final class StoreRows {
     InodeBody.Builder changed = body.toBuilder();
     if (isSameKind(body, status)) {
       changed.setFingerprint(status.fingerprint());
+      if (!status.isDirectory()) {
+        changed.setMtimeFromStore(true);
+      }
       if (!body.getIncomplete() && !status.isDirectory()) {
         changed.setSize(status.size());
       }

@@ -65,9 +65,29 @@ public final class Decider {
         && !body.getOwner().isEmpty()
         && body.getFingerprint().equals(status.fingerprint())
         && body.getSize() == size(status)
-        && (!holds.times() || InodeRow.mtimeMillis(row) == status.mtimeMillis())
+        && !hasOtherTime(status, row, body, holds)
         && (!holds.ownership() || isSameOwnership(status, body))
         && body.getLinkTarget().equals(status.linkTarget());
+  }
+
+  /**
+   * Whether the store's modification time must replace the row's. A store that cannot set times
+   * still reports when each file was written, and only a time that a user has set overrides that.
+   */
+  public static boolean hasOtherTime(UfsStatus status, byte[] row, InodeBody body, Holds holds) {
+    if (InodeRow.mtimeMillis(row) == status.mtimeMillis()) {
+      return false;
+    }
+    if (holds.times()) {
+      return true;
+    }
+    if (status.isDirectory() || status.mtimeMillis() == 0) {
+      return false;
+    }
+    // A user may have set the time in a row of an earlier release, but not after its last change.
+    return body.hasMtimeFromStore()
+        ? body.getMtimeFromStore()
+        : status.mtimeMillis() > InodeRow.ctimeMillis(row);
   }
 
   private static boolean isSameOwnership(UfsStatus status, InodeBody body) {
@@ -102,6 +122,9 @@ public final class Decider {
   }
 
   private static InodeBody.Builder said(InodeBody.Builder body, UfsStatus status) {
+    if (!status.isDirectory()) {
+      body.setMtimeFromStore(true);
+    }
     return body.setKind(kind(status))
         .setSize(size(status))
         .setFingerprint(status.fingerprint())

@@ -72,7 +72,7 @@ final class Differences {
       UfsStatus status,
       Decider.Holds holds) {
     field(difference, "size", body.getSize(), Decider.size(status));
-    if (holds.times()) {
+    if (Decider.hasOtherTime(status, row, body, holds)) {
       field(difference, "modified", InodeRow.mtimeMillis(row), status.mtimeMillis());
     }
     if (holds.ownership()) {

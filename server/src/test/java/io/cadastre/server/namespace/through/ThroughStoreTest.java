@@ -158,6 +158,23 @@ class ThroughStoreTest {
   }
 
   @Test
+  void doesNotDeleteADirectoryThatWasReplacedWhileItWasCompared() {
+    mount.file("/data/swapped/d/known", 1);
+    Runnable replace =
+        () -> {
+          mount.store.remove("swapped/d");
+          mount.store.write("swapped/d/stranger", 9);
+        };
+    mount.store.faults().on(StoreOperation.PAGE).at("swapped/d").times(1).run(replace);
+
+    assertThat(code(() -> mount.client.delete("/data/swapped", RECURSIVE)))
+        .isEqualTo(ErrorCode.OUT_OF_SYNC);
+
+    assertThat(mount.store.exists("swapped/d/stranger")).isTrue();
+    mount.client.delete("/data/swapped", RECURSIVE.withUnchecked(true));
+  }
+
+  @Test
   void deletesASubtreeOnlyIfTheStoreHoldsNothingElse() {
     mount.file("/data/tree/a/one", 1);
     mount.file("/data/tree/a/two", 2);

@@ -33,14 +33,20 @@ class DeciderTest {
   }
 
   @Test
-  void modeOwnerAndTimeCountOnlyWhereTheStoreHoldsThem() {
+  void modeAndOwnerCountOnlyWhereTheStoreHoldsThem() {
     assertThat(differs(status(10, 1_000, "", 0600, "etag"), ALL)).isFalse();
     assertThat(differs(status(10, 1_000, "", 0644, "etag"), ALL)).isTrue();
     assertThat(differs(status(10, 1_000, "bob", 0600, "etag"), ALL)).isTrue();
     assertThat(differs(status(10, 2_000, "", 0600, "etag"), ALL)).isTrue();
-    assertThat(differs(status(10, 2_000, "bob", 0644, "etag"), NOTHING)).isFalse();
+    assertThat(differs(status(10, 1_000, "bob", 0644, "etag"), NOTHING)).isFalse();
     assertThat(differs(status(11, 1_000, "", 0600, "etag"), NOTHING)).isTrue();
     assertThat(differs(status(10, 1_000, "", 0600, "other"), NOTHING)).isTrue();
+  }
+
+  @Test
+  void aRowOfAnEarlierReleaseTakesTheTimeOfAnObjectThatIsNewerThanTheRow() {
+    assertThat(differs(status(10, 500, "", 0600, "etag"), NOTHING)).isFalse();
+    assertThat(differs(status(10, 2_000, "", 0600, "etag"), NOTHING)).isTrue();
   }
 
   @Test

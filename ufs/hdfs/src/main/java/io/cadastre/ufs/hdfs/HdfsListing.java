@@ -76,12 +76,6 @@ final class HdfsListing implements UfsListing {
 
   private void begin() {
     DirectoryListing first = list(new byte[0]);
-    HdfsFileStatus[] children = first.getPartialListing();
-    if (children.length == 1 && children[0].isEmptyLocalName()) {
-      throw children[0].isSymlink()
-          ? tree.throughLink(path)
-          : new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + tree.uriOf(path));
-    }
     if (first.hasMore()) {
       directoryId = look().getFileId();
       order = new NameOrder<>(after -> batch(list(after)));
@@ -120,31 +114,42 @@ final class HdfsListing implements UfsListing {
 
   private DirectoryListing list(byte[] after) {
     ClientProtocol nameNode = connection.nameNode();
+    HdfsTree.Request<DirectoryListing> request =
+        () -> nameNode.getListing(tree.absolute(path), after, false);
     DirectoryListing listing;
     try {
-      listing =
-          tree.ask(
-              "list", path, deadline, () -> nameNode.getListing(tree.absolute(path), after, false));
+      listing = tree.read(path, deadline, () -> tree.ask("list", path, deadline, request));
     } catch (UfsException e) {
-      throw begun ? e : tree.explain(e, path, deadline);
+      if (begun) {
+        throw e.kind() == Kind.NOT_A_DIRECTORY ? changed() : e;
+      }
+      throw e.kind() == Kind.DENIED ? tree.explain(e, path, deadline) : e;
     }
-    if (listing == null) {
-      throw begun ? changed() : tree.explainAbsent(path, deadline);
+    HdfsFileStatus[] children = listing.getPartialListing();
+    if (children.length == 1 && children[0].isEmptyLocalName()) {
+      if (order != null) {
+        throw changed();
+      }
+      throw children[0].isSymlink()
+          ? tree.throughLink(path)
+          : new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + tree.uriOf(path));
     }
     return listing;
   }
 
   private HdfsFileStatus look() {
-    HdfsFileStatus now = tree.look(path, deadline);
-    if (now == null || !now.isDirectory()) {
+    HdfsFileStatus now = tree.read(path, deadline, () -> tree.look(path, deadline));
+    if (!now.isDirectory()) {
       throw changed();
     }
     return now;
   }
 
+  /** Throws instead if the root is gone, because that explains the change. */
   private UfsException changed() {
+    tree.root(deadline);
     return new UfsException(
-        Kind.UNKNOWN,
+        path.isEmpty() ? Kind.UNKNOWN : Kind.ABSENT,
         "Cannot list " + tree.uriOf(path) + ": it was deleted or replaced during the listing");
   }
 

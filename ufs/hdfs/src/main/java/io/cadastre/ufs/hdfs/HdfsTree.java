@@ -8,10 +8,15 @@ import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsPath;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /** Paths below the root, single looks at them, and why something was not found. Thread-safe. */
 final class HdfsTree {
+  /** A healthy name node never loses so many races in a row, so the last failure is its own. */
+  private static final int MAX_ATTEMPTS = 20;
+
   private final UfsLocation location;
   private final HdfsConnection connection;
 
@@ -151,9 +156,7 @@ final class HdfsTree {
     try {
       root = look("", deadline);
     } catch (UfsException e) {
-      throw e.kind() == Kind.NOT_A_DIRECTORY || e.kind() == Kind.ABSENT
-          ? noRoot("does not exist", e)
-          : e;
+      throw isBelowFile(e) || e.kind() == Kind.ABSENT ? noRoot("does not exist", e) : e;
     }
     if (root == null) {
       throw noRoot("does not exist", null);
@@ -173,6 +176,47 @@ final class HdfsTree {
    * is not.
    */
   UfsException explainAbsent(String path, StoreDeadline deadline) {
+    return obstacle(path, deadline).orElseGet(() -> reappeared(path));
+  }
+
+  private UfsException reappeared(String path) {
+    return new UfsException(
+        Kind.UNKNOWN, uriOf(path) + " was not found, but exists now (it changed concurrently)");
+  }
+
+  /**
+   * Sends a read, and repeats it if the reason for its failure is gone by the time of the check.
+   *
+   * @param request returns null if nothing is at the path
+   * @throws UfsException ABSENT or NOT_A_DIRECTORY only if the root exists
+   */
+  <T> T read(String path, StoreDeadline deadline, Supplier<T> request) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        T found = request.get();
+        if (found != null) {
+          return found;
+        }
+      } catch (UfsException e) {
+        if (e.kind() != Kind.ABSENT && !isBelowFile(e)) {
+          throw e;
+        }
+      }
+      Optional<UfsException> obstacle = obstacle(path, deadline);
+      if (obstacle.isPresent() || attempt == MAX_ATTEMPTS) {
+        throw obstacle.orElseGet(() -> reappeared(path));
+      }
+    }
+  }
+
+  /** The name node refuses a path below a file as if for lack of permission. */
+  static boolean isBelowFile(UfsException failure) {
+    return failure.kind() == Kind.NOT_A_DIRECTORY
+        || (failure.kind() == Kind.DENIED && failure.getMessage().endsWith("(is not a directory)"));
+  }
+
+  /** Why the path cannot be reached now; empty if it exists. */
+  private Optional<UfsException> obstacle(String path, StoreDeadline deadline) {
     try {
       root(deadline);
       for (int end = path.indexOf('/'); !path.isEmpty(); end = path.indexOf('/', end + 1)) {
@@ -180,23 +224,28 @@ final class HdfsTree {
         String above = whole ? path : path.substring(0, end);
         HdfsFileStatus found = look(above, deadline);
         if (found == null) {
-          return new UfsException(Kind.ABSENT, "No such file or directory: " + uriOf(above));
+          return Optional.of(
+              new UfsException(Kind.ABSENT, "No such file or directory: " + uriOf(above)));
         }
         if (whole) {
           break;
         }
         if (found.isSymlink()) {
-          return throughLink(above);
+          return Optional.of(throughLink(above));
         }
         if (!found.isDirectory()) {
-          return new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + uriOf(above));
+          return Optional.of(notADirectory(above));
         }
       }
-      return new UfsException(
-          Kind.UNKNOWN, uriOf(path) + " was not found, but exists now (it changed concurrently)");
+      return Optional.empty();
     } catch (UfsException e) {
-      return e;
+      // A file can take an ancestor's place during the walk.
+      return Optional.of(isBelowFile(e) ? notADirectory(UfsPath.parent(path)) : e);
     }
+  }
+
+  private UfsException notADirectory(String path) {
+    return new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + uriOf(path));
   }
 
   /**

@@ -81,14 +81,15 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
           ? absentIfRooted(deadline)
           : StoreLookup.present(StatusReader.status(UfsPath.name(path), found));
     } catch (UfsException e) {
-      UfsException failure = e.kind() == Kind.DENIED ? tree.explain(e, path, deadline) : e;
+      UfsException failure =
+          e.kind() == Kind.DENIED && !isAbsence(e) ? tree.explain(e, path, deadline) : e;
       return isAbsence(failure) ? absentIfRooted(deadline) : StoreLookup.unknown(failure);
     }
   }
 
   /** Below a file nothing is; nor is something under a name that HDFS cannot have. */
   private static boolean isAbsence(UfsException failure) {
-    return failure.kind() == Kind.NOT_A_DIRECTORY
+    return HdfsTree.isBelowFile(failure)
         || failure.kind() == Kind.ABSENT
         || HdfsErrors.isInvalidName(failure);
   }

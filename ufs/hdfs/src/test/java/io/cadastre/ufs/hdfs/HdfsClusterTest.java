@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What only a name node does: other users, safe mode, going away, short pages, its own names. */
 class HdfsClusterTest {
@@ -92,18 +94,31 @@ class HdfsClusterTest {
     }
   }
 
-  @Test
-  void aDirectoryThatIsReplacedWhileItIsListedIsNotBelieved() throws IOException {
+  @ParameterizedTest
+  @CsvSource({
+    "p/d, p/d, directory, ABSENT",
+    "p/d, p/d, file, ABSENT",
+    "p/d, p/d, nothing, ABSENT",
+    "p/d, p, file, ABSENT",
+    "p/d, '', nothing, UNKNOWN",
+    "'', '', directory, UNKNOWN"
+  })
+  void aDirectoryThatIsReplacedWhileItIsListedEndsTheListing(
+      String listed, String replaced, String replacement, Kind expected) throws IOException {
     for (int i = 0; i < 10; i++) {
-      cluster.files().mkdirs(path("d/" + i));
+      cluster.files().mkdirs(path(listed + "/" + i));
     }
     try (UnderFileSystem store = cluster.open(root, Map.of());
-        UfsListing listing = store.list("d", null, soon())) {
+        UfsListing listing = store.list(listed, null, soon())) {
       assertThat(listing.next(soon()).entries()).isNotEmpty();
-      cluster.files().delete(path("d"), true);
-      cluster.files().mkdirs(path("d/x"));
+      cluster.files().delete(path(replaced), true);
+      if (replacement.equals("directory")) {
+        cluster.files().mkdirs(path(replaced + "/x"));
+      } else if (replacement.equals("file")) {
+        store.createFile(replaced, UfsAttributes.NONE, soon());
+      }
       assertFails(
-          Kind.UNKNOWN,
+          expected,
           () -> {
             while (!listing.next(soon()).last()) {
               // Nothing to do with a page here.

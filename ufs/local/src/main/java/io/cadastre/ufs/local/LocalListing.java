@@ -12,6 +12,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotLinkException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -105,6 +106,8 @@ final class LocalListing implements UfsListing {
       ended = page.last();
       return page;
     } catch (DirectoryIteratorException e) {
+      // NFS refuses to read a directory that another host has deleted.
+      checkSameDirectory();
       throw failedMidway(e.getCause());
     } catch (IOException e) {
       throw failedMidway(e);
@@ -176,27 +179,41 @@ final class LocalListing implements UfsListing {
       return new Look(null, new UnreadableEntry(name, false, "name is not UTF-8"));
     }
     Path entry = source.directory.resolve(name);
-    try {
-      return new Look(reader.status(name, FileAttributes.of(entry), entry), null);
-    } catch (UnreadableException e) {
-      return new Look(null, new UnreadableEntry(name, true, e.getMessage()));
-    } catch (NoSuchFileException e) {
-      return new Look(null, null);
-    } catch (IOException e) {
-      return new Look(null, new UnreadableEntry(name, true, StoreErrors.reasonOf(e)));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return new Look(reader.status(name, FileAttributes.of(entry), entry), null);
+      } catch (UnreadableException e) {
+        return new Look(null, new UnreadableEntry(name, true, e.getMessage()));
+      } catch (NoSuchFileException e) {
+        // A link that a file has replaced while it was read still has its name.
+        if (!(e.getCause() instanceof NotLinkException)
+            || attempt == ConcurrentChangeException.MAX_ATTEMPTS) {
+          return new Look(null, null);
+        }
+      } catch (IOException e) {
+        return new Look(null, new UnreadableEntry(name, true, StoreErrors.reasonOf(e)));
+      }
     }
   }
 
-  private void checkSameDirectory() throws IOException {
-    FileAttributes now;
+  private void checkSameDirectory() {
     try {
-      now = source.look();
-    } catch (NoSuchFileException e) {
-      throw new IOException("the directory was deleted during the listing", e);
+      FileAttributes now = source.look();
+      if (now.isDirectory() && now.sameFile(opened)) {
+        return;
+      }
+    } catch (IOException e) {
+      Kind kind = StoreErrors.kindOf(e);
+      if (kind != Kind.ABSENT && kind != Kind.NOT_A_DIRECTORY) {
+        throw failedMidway(e);
+      }
     }
-    if (!now.isDirectory() || !now.sameFile(opened)) {
-      throw new IOException("the directory was replaced during the listing");
-    }
+    boolean absent = !source.path.isEmpty() && source.tree.isOnFileSystemOf(source.path, opened);
+    throw new UfsException(
+        absent ? Kind.ABSENT : Kind.UNKNOWN,
+        "Cannot list "
+            + source.tree.uriOf(source.path)
+            + ": it was deleted or replaced during the listing");
   }
 
   @Override

@@ -128,6 +128,10 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   }
 
   private UfsStatus read(String path) {
+    return ConcurrentChangeException.retrying(() -> readOnce(path));
+  }
+
+  private UfsStatus readOnce(String path) {
     if (path.isEmpty()) {
       FileAttributes attributes = tree.rootAttributes();
       try {
@@ -160,6 +164,10 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
     UfsPath.check(path);
     begin(deadline);
+    return ConcurrentChangeException.retrying(() -> openListing(path, startAfter));
+  }
+
+  private UfsListing openListing(String path, String startAfter) {
     Path directory = tree.locateToRead(path);
     return LocalListing.open(
         new LocalListing.Source(tree, path, directory, startAfter == null ? "" : startAfter),

@@ -47,7 +47,7 @@ final class StatusReader {
     try {
       target = Files.readSymbolicLink(path);
     } catch (NotLinkException e) {
-      // Replaced since it was looked at; as good as gone for this look.
+      // Replaced since its attributes were read. The caller reads them again.
       NoSuchFileException gone = new NoSuchFileException(path.toString());
       gone.initCause(e);
       throw gone;

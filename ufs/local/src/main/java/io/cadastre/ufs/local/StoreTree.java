@@ -112,7 +112,7 @@ final class StoreTree {
     } catch (IOException e) {
       throw explainWay(directory, e);
     }
-    throw explainWay(directory, new IOException("it changed while it was being read"));
+    throw explainWay(directory, new ConcurrentChangeException(null));
   }
 
   /**
@@ -176,8 +176,32 @@ final class StoreTree {
   private static UfsException asUnknownIfAbsent(UfsException failure) {
     return failure.kind() == Kind.ABSENT
         ? new UfsException(
-            Kind.UNKNOWN, failure.getMessage() + " (it changed concurrently)", failure.getCause())
+            Kind.UNKNOWN,
+            failure.getMessage() + " (it changed concurrently)",
+            new ConcurrentChangeException(failure.getCause()))
         : failure;
+  }
+
+  /**
+   * Whether the path, or its nearest existing ancestor, is still on the file system of a directory
+   * that was there. After an unmount, the directory only seems to be deleted.
+   *
+   * @param path not the root
+   * @throws UfsException as {@link #rootAttributes}
+   */
+  boolean isOnFileSystemOf(String path, FileAttributes directory) {
+    FileAttributes root = rootAttributes();
+    for (String at = path; !at.isEmpty(); at = UfsPath.parent(at)) {
+      try {
+        return FileAttributes.of(pathOf(at)).device() == directory.device();
+      } catch (IOException e) {
+        Kind kind = StoreErrors.kindOf(e);
+        if (kind != Kind.ABSENT && kind != Kind.NOT_A_DIRECTORY) {
+          return false;
+        }
+      }
+    }
+    return root.device() == directory.device();
   }
 
   UfsException throughLink(String path) {

@@ -77,4 +77,9 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
 
     assertThat(names("")).containsExactly("b");
   }
+
+  @Override
+  protected int raceRounds() {
+    return 2_000;
+  }
 }

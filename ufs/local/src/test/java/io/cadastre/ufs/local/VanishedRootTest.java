@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,17 +14,19 @@ import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A root, or a directory, that goes away or is replaced is never taken for deletions. */
+/** A root or a directory that goes away or is replaced never gives a short listing. */
 class VanishedRootTest {
   @TempDir Path directory;
   private Path root;
@@ -72,25 +75,25 @@ class VanishedRootTest {
   }
 
   @Test
-  void aDirectoryMovedAwayWhileListedIsUnknown() throws IOException {
+  void aDirectoryMovedAwayWhileListedIsAbsent() throws IOException {
     try (UfsListing listing = store.list("d", null, soon())) {
       Files.move(root.resolve("d"), directory.resolve("aside"));
-      assertKind(Kind.UNKNOWN, () -> listing.next(soon()));
+      assertKind(Kind.ABSENT, () -> listing.next(soon()));
     }
   }
 
   @Test
-  void aDirectoryReplacedWhileListedIsUnknown() throws IOException {
+  void aDirectoryReplacedWhileListedIsAbsent() throws IOException {
     try (UfsListing listing = store.list("d", null, soon())) {
       Files.move(root.resolve("d"), directory.resolve("aside"));
       Files.createDirectory(root.resolve("d"));
-      assertKind(Kind.UNKNOWN, () -> listing.next(soon()));
+      assertKind(Kind.ABSENT, () -> listing.next(soon()));
     }
     assertThat(Listings.readAll(store, "d").entries()).isEmpty();
   }
 
   @Test
-  void aDirectoryReplacedBetweenTwoPagesIsUnknown() throws IOException {
+  void aDirectoryReplacedBetweenTwoPagesIsAbsent() throws IOException {
     try (UnderFileSystem byHundreds =
             new UnderFileSystems()
                 .open(root.toString(), UfsSettings.of(Map.of()).withListingPageEntries(100));
@@ -98,11 +101,61 @@ class VanishedRootTest {
       assertThat(listing.next(soon()).entries()).hasSize(100);
       Path aside = Files.move(root.resolve("d"), directory.resolve("aside"));
       Files.createDirectory(root.resolve("d"));
-      assertKind(Kind.UNKNOWN, () -> listing.next(soon()));
+      assertKind(Kind.ABSENT, () -> listing.next(soon()));
       Files.delete(root.resolve("d"));
       Files.move(aside, root.resolve("d"));
     }
     assertThat(Listings.readAll(store, "d").entries()).hasSize(1_000);
+  }
+
+  @Test
+  void aDirectoryWhoseParentBecomesAFileWhileListedIsAbsent() throws IOException {
+    Files.createDirectory(root.resolve("d/e"));
+    try (UfsListing listing = store.list("d/e", null, soon())) {
+      Files.move(root.resolve("d"), directory.resolve("aside"));
+      Files.createFile(root.resolve("d"));
+      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+    }
+  }
+
+  @Test
+  void aRootThatGoesAwayDuringAListingIsUnknown() throws IOException {
+    try (UfsListing ofRoot = store.list("", null, soon());
+        UfsListing below = store.list("d", null, soon())) {
+      Files.move(root, directory.resolve("aside"));
+      assertKind(Kind.UNKNOWN, () -> below.next(soon()));
+      Files.createDirectory(root);
+      assertKind(Kind.UNKNOWN, () -> ofRoot.next(soon()));
+    }
+  }
+
+  @Test
+  void aLinkThatIsReplacedByAFileIsNeverMissing() throws IOException {
+    Path name = Files.createFile(root.resolve("name"));
+    Path next = directory.resolve("next");
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              try {
+                for (int round = 0; round < 3_000; round++) {
+                  Files.move(Files.createSymbolicLink(next, root), name, ATOMIC_MOVE);
+                  Files.move(Files.createFile(next), name, ATOMIC_MOVE);
+                }
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            task -> new Thread(task, "writer").start());
+    try {
+      while (!writer.isDone()) {
+        assertThat(store.status("name", soon())).isInstanceOf(StoreLookup.Present.class);
+        try (UfsListing listing = store.list("", "d", soon())) {
+          assertThat(listing.next(soon()).entries()).hasSize(1);
+        }
+      }
+    } finally {
+      writer.join();
+    }
   }
 
   @Test

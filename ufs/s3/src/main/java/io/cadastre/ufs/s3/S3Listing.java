@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.HeldNames.Held;
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -20,16 +21,20 @@ final class S3Listing implements UfsListing {
   /** Most names held back before the store is asked; a few hundred bytes each. */
   private static final int HELD_NAMES = 5_000;
 
+  /** A healthy bucket never loses so many races in a row. */
+  private static final int MAX_ATTEMPTS = 20;
+
   private final S3Lookup lookup;
   private final String path;
   private final String prefix;
   private final String startAfter;
   private final int pageEntries;
-  private final KeyStream keys;
   private final HeldNames names;
   private final Deque<Held> ready = new ArrayDeque<>();
   private final List<UnreadableEntry> unreadable = new ArrayList<>();
+  private KeyStream keys;
   private boolean seen;
+  private int attempts;
   private boolean ended;
 
   S3Listing(S3Lookup lookup, String path, String startAfter, int pageEntries) {
@@ -62,10 +67,11 @@ final class S3Listing implements UfsListing {
       accept(item);
     }
     if (keys.ended()) {
-      names.end();
-      if (!seen) {
-        checkDirectory(deadline);
+      if (!seen && hasAppeared(deadline)) {
+        restart(deadline);
+        return;
       }
+      names.end();
     }
     release();
     while (names.size() > HELD_NAMES) {
@@ -100,12 +106,27 @@ final class S3Listing implements UfsListing {
     }
   }
 
-  /** Nothing was found: the directory may be empty, all of it before `startAfter`, or missing. */
-  private void checkDirectory(StoreDeadline deadline) {
-    boolean mayHaveMore = !startAfter.isEmpty() && lookup.isDirectory(path, deadline);
-    if (!path.isEmpty() && !mayHaveMore) {
-      throw lookup.explainMissing(path, deadline);
+  /**
+   * Nothing was found: the directory may be empty, all of it before `startAfter`, missing, or new.
+   *
+   * @throws UfsException if it is missing
+   */
+  private boolean hasAppeared(StoreDeadline deadline) {
+    if (path.isEmpty() || (!startAfter.isEmpty() && lookup.isDirectory(path, deadline))) {
+      return false;
     }
+    lookup.checkAppeared(path, deadline);
+    return true;
+  }
+
+  private void restart(StoreDeadline deadline) {
+    if (++attempts == MAX_ATTEMPTS) {
+      throw new UfsException(
+          UfsException.Kind.UNKNOWN,
+          "Lookups find " + lookup.bucket().uriOf(path) + ", but its listings have no keys");
+    }
+    keys = new KeyStream(lookup.bucket(), prefix, true, startAfter);
+    read(deadline);
   }
 
   private Page page() {

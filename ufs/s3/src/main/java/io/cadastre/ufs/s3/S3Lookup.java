@@ -136,30 +136,33 @@ final class S3Lookup {
     }
     try {
       if (!isDirectory(path, deadline)) {
-        throw explainMissing(path, deadline);
+        checkAppeared(path, deadline);
       }
     } catch (UfsException e) {
       throw e.beforeChange();
     }
   }
 
-  /** Why a path is no directory, found out from below: by the nearest thing above it that is. */
-  UfsException explainMissing(String path, StoreDeadline deadline) {
+  /**
+   * Checks a path below which no key was found. Returns if a directory has appeared there since.
+   *
+   * @throws UfsException ABSENT, or NOT_A_DIRECTORY if the nearest existing ancestor is a file
+   */
+  void checkAppeared(String path, StoreDeadline deadline) {
     String above = path;
     while (!above.isEmpty()) {
       Found found = find(above, deadline);
       if (found.file() != null) {
-        return new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + bucket.uriOf(above));
+        throw new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + bucket.uriOf(above));
       }
       if (found.directory()) {
         break;
       }
       above = UfsPath.parent(above);
     }
-    if (above.equals(path)) {
-      return new UfsException(Kind.UNKNOWN, bucket.uriOf(path) + " appeared during the lookup");
+    if (!above.equals(path)) {
+      throw absent(path);
     }
-    return absent(path);
   }
 
   UfsException absent(String path) {

@@ -12,6 +12,7 @@ import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Believes a store only while its root is the one that was mounted. Asks for the root's identity
@@ -56,11 +57,11 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   @Override
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
     checkRoot(deadline);
-    UfsListing listing = store.list(path, startAfter, deadline);
+    UfsListing listing = checkingAbsence(() -> store.list(path, startAfter, deadline), deadline);
     return new UfsListing() {
       @Override
       public Page next(StoreDeadline deadline) {
-        Page page = listing.next(deadline);
+        Page page = checkingAbsence(() -> listing.next(deadline), deadline);
         if (page.last()) {
           checkRoot(deadline);
         }
@@ -78,11 +79,12 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   public UfsFlatListing listFlat(
       String path, String startAfter, String endAt, StoreDeadline deadline) {
     checkRoot(deadline);
-    UfsFlatListing listing = store.listFlat(path, startAfter, endAt, deadline);
+    UfsFlatListing listing =
+        checkingAbsence(() -> store.listFlat(path, startAfter, endAt, deadline), deadline);
     return new UfsFlatListing() {
       @Override
       public Page next(StoreDeadline deadline) {
-        Page page = listing.next(deadline);
+        Page page = checkingAbsence(() -> listing.next(deadline), deadline);
         if (page.last()) {
           checkRoot(deadline);
         }
@@ -160,6 +162,18 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
     checkBeforeChange(deadline);
     return store.setAttributes(path, attributes, deadline);
+  }
+
+  /** Another root lacks the directory too, so a listing's ABSENT is valid only after a check. */
+  private <T> T checkingAbsence(Supplier<T> request, StoreDeadline deadline) {
+    try {
+      return request.get();
+    } catch (UfsException e) {
+      if (e.kind() == Kind.ABSENT || e.kind() == Kind.NOT_A_DIRECTORY) {
+        checkRoot(deadline);
+      }
+      throw e;
+    }
   }
 
   private void checkBeforeChange(StoreDeadline deadline) {

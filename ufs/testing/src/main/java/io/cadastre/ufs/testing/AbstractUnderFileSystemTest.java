@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -268,6 +269,43 @@ public abstract class AbstractUnderFileSystemTest {
     assertFails(Kind.ABSENT, () -> names("d/nothing"));
     assertFails(Kind.NOT_A_DIRECTORY, () -> names("f"));
     assertFails(Kind.NOT_A_DIRECTORY, () -> names("f/x"));
+  }
+
+  @Test
+  void aReadBesideDeletesAndRenamesFindsAnEntryOrItsAbsence() {
+    assumeTrue(store.supportsDirectories(), "a prefix cannot be replaced");
+    store.createDirectory("away", UfsAttributes.NONE, soon());
+    store.createDirectory("away/e", UfsAttributes.NONE, soon());
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int round = 0; round < raceRounds(); round++) {
+                store.rename("away", "d", null, soon());
+                store.rename("d", "away", null, soon());
+                store.createFile("d", UfsAttributes.NONE, soon());
+                store.delete("d", null, soon());
+              }
+            },
+            task -> new Thread(task, "writer").start());
+    try {
+      while (!writer.isDone()) {
+        for (String path : List.of("d", "d/e")) {
+          store.status(path, soon()).orThrow();
+          try {
+            readAll(store, path, null);
+          } catch (UfsException e) {
+            assertThat(e.kind()).as(e.getMessage()).isIn(Kind.ABSENT, Kind.NOT_A_DIRECTORY);
+          }
+        }
+      }
+    } finally {
+      writer.join();
+    }
+  }
+
+  /** How often a writer changes a path while a test reads it. */
+  protected int raceRounds() {
+    return 100;
   }
 
   @Test

@@ -38,7 +38,8 @@ final class MemoryListing implements UfsListing {
 
   private Page read() {
     if (files.find(path) != directory) {
-      throw files.failure(Kind.UNKNOWN, "Another directory took its place: ", path);
+      throw files.failure(
+          path.isEmpty() ? Kind.UNKNOWN : Kind.ABSENT, "Another directory took its place: ", path);
     }
     List<UfsStatus> entries = new ArrayList<>();
     List<UnreadableEntry> unreadable = new ArrayList<>();

@@ -3,11 +3,13 @@ package io.cadastre.ufs.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.ufs.spi.FilesOfStore;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -87,8 +89,33 @@ class MemoryStoreTest {
       listing.next(soon());
       store.remove("d");
       store.mkdirs("d");
-      assertKind(Kind.UNKNOWN, () -> listing.next(soon()));
+      assertKind(Kind.ABSENT, () -> listing.next(soon()));
     }
+  }
+
+  @Test
+  void aReplacedDirectoryOfARepositoryIsNotAnEmptyOne() {
+    store.write("d/a", 1);
+    Runnable replace =
+        () -> {
+          store.remove("d");
+          store.write("d/b", 1);
+        };
+    store.faults().on(StoreOperation.PAGE).times(1).run(replace);
+    UfsFiles repository =
+        new FilesOfStore(files) {
+          @Override
+          protected byte[] bytes(String file, int mostBytes, StoreDeadline deadline) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          protected boolean make(String file, byte[] content, StoreDeadline deadline) {
+            throw new UnsupportedOperationException();
+          }
+        };
+    assertKind(Kind.UNKNOWN, () -> repository.list("d", soon()));
+    assertThat(repository.list("nothing", soon())).isEmpty();
   }
 
   @Test

@@ -184,6 +184,19 @@ class WrappersTest {
   }
 
   @Test
+  void aDirectoryIsNotAbsentBecauseTheRootChangedDuringItsListing() {
+    store.write("d/a", 1);
+    for (StoreOperation operation : List.of(StoreOperation.LIST, StoreOperation.PAGE)) {
+      String identity = files.rootIdentity(soon());
+      store.faults().clear();
+      store.faults().on(operation).run(() -> store.setIdentity(identity + " replaced"));
+      store.faults().on(operation).fail(Kind.ABSENT);
+      UnderFileSystem guarded = new RootGuardUnderFileSystem(files, identity);
+      assertKind(Kind.ROOT_CHANGED, () -> AbstractUnderFileSystemTest.readAll(guarded, "d", null));
+    }
+  }
+
+  @Test
   void requestsAreCountedByKind() {
     store.write("a", 1);
     store.write("b", 1);

@@ -122,6 +122,7 @@ class KeyLayoutTest {
             "operations",
             "intents",
             "detached",
+            "leases",
             "tasks",
             "totals",
             "incomplete",

@@ -30,7 +30,15 @@ public enum PlantedBug {
   /** A follower serves reads without asking the leader for its state index. */
   NO_READ_BARRIER("cadastre.test.failpoints", "read-barrier=skip"),
   /** A follower may show a state that the leader does not show yet. */
-  NO_COMMIT_CAP("cadastre.test.failpoints", "commit-cap=skip");
+  NO_COMMIT_CAP("cadastre.test.failpoints", "commit-cap=skip"),
+  /** A subtree counts as loaded although an unlisted directory was moved into it. */
+  UNLISTED_ARRIVAL("cadastre.test.failpoints", "sync-arrival=skip"),
+  /** A directory that was deleted and rewritten during a sync keeps its old entries. */
+  REWRITTEN_DIRECTORY("cadastre.test.failpoints", "sync-returned=skip"),
+  /** A slow sync overrides a newer one that found no difference. */
+  LATE_SYNC("cadastre.test.failpoints", "sync-order=skip"),
+  /** A read is answered from a state that its sync did not cover. */
+  UNCOVERED_ANSWER("cadastre.test.failpoints", "sync-answer=skip");
 
   private final Supplier<MasterParts> parts;
 

@@ -29,7 +29,10 @@ final class Effects {
     // A known file has no entries, so a mark of the file itself covers every read of it.
     Inode known = namespace.find(read.path());
     SyncModel.Depth covered = known != null && !known.directory ? SyncModel.Depth.SELF : depth;
-    boolean due = marks.isDue(namespace, read.path(), covered);
+    boolean due =
+        marks.isDue(namespace, read.path(), covered)
+            || (read.freshness() != Freshness.KNOWN
+                && marks.isOutdated(namespace, read.path(), covered));
     boolean listsAll =
         read.freshness() == Freshness.LOAD_MISSING && covered != SyncModel.Depth.SELF;
     if (read.freshness() == Freshness.NOW || (due && listsAll)) {

@@ -33,6 +33,8 @@ final class FreshnessRun implements Run {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final long POLL_NANOS = MILLISECONDS.toNanos(20);
 
+  private static final long DISCOVERY_NANOS = MILLISECONDS.toNanos(1_500);
+
   private final World world;
   private final Dice dice;
   private final Faults injected;
@@ -115,6 +117,9 @@ final class FreshnessRun implements Run {
     if (peer.isPresent()) {
       join(home, List.of());
       join(peer.get().site, List.of(world.cluster.address(world.cluster.leader())));
+      // A mount is stale from the moment when a cluster learns that it is shared, until the first
+      // poll.
+      world.scheduler.sleep(DISCOVERY_NANOS);
       await(
           "the clusters do not connect",
           () -> isConnected(home, "/m0") && isConnected(peer.get().site, "/peer0"));

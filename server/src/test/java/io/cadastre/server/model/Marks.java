@@ -3,6 +3,7 @@ package io.cadastre.server.model;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.DirectoryRow;
+import io.cadastre.journal.store.Evidence;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What the journal says of comparisons with the stores while nothing is on its way, and the rule
@@ -25,7 +27,7 @@ import java.util.TreeSet;
  */
 final class Marks {
   /** Nothing was given up, so that nothing is due by itself. */
-  static final Marks NONE = new Marks(0);
+  static final Marks NONE = new Marks(0, 0, false);
 
   /** Time of a mark that says that something was loaded, not that it was compared. */
   private static final long LOADED_MILLIS = 1;
@@ -34,10 +36,15 @@ final class Marks {
    * When something was compared or loaded.
    *
    * @param index state index; 0: never
+   * @param complete the mark covers the directories that arrived up to this state index
    */
-  private record Mark(long millis, long index) {
+  private record Mark(long millis, long index, long complete) {
     static final Mark NEVER = new Mark(0, 0);
     static final Mark NOW = new Mark(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    Mark(long millis, long index) {
+      this(millis, index, index);
+    }
 
     boolean exists() {
       return index > 0;
@@ -65,8 +72,10 @@ final class Marks {
       long invalidated,
       Map<String, Long> names,
       long below,
-      long reparented) {
-    static final Entry NEW = new Entry(Mark.NEVER, Mark.NEVER, Mark.NEVER, 0, Map.of(), 0, 0);
+      long reparented,
+      Evidence evidence) {
+    static final Entry NEW =
+        new Entry(Mark.NEVER, Mark.NEVER, Mark.NEVER, 0, Map.of(), 0, 0, Evidence.NONE);
 
     /** Entries of which no listing since says that they are as known. */
     List<String> open() {
@@ -89,6 +98,26 @@ final class Marks {
 
     long entry;
     long inside;
+
+    /** Whether evidence outdates all of it, or only something below it. */
+    boolean allOutdated;
+
+    boolean outdatedInside;
+
+    /** Keeps only the valid marks, unless none is; returns whether any is. */
+    boolean keep(Predicate<Mark> valid) {
+      boolean any = marks.stream().anyMatch(valid);
+      marks.removeIf(mark -> any && !valid.test(mark));
+      return any;
+    }
+
+    boolean isDue() {
+      return isAllDue() || isEntryDue() || isInsideDue();
+    }
+
+    boolean isOutdated() {
+      return allOutdated || outdatedInside;
+    }
 
     boolean isAllDue() {
       return all > 0 && marks.stream().noneMatch(mark -> mark.isComparison(all));
@@ -118,13 +147,24 @@ final class Marks {
   /** State index of the last invalidation; 0: there was none. */
   private final long newestInvalidation;
 
-  private Marks(long newestInvalidation) {
+  /** Listings before this state index are from before the upgrade. */
+  private final long evidenceFrom;
+
+  private final boolean needed;
+
+  private Marks(long newestInvalidation, long evidenceFrom, boolean needed) {
+    this.evidenceFrom = evidenceFrom;
+    this.needed = needed;
     this.newestInvalidation = newestInvalidation;
   }
 
-  /** Reads all that a replica has of the entries of mounts, if it matters. */
-  static Marks read(AppliedView view, Namespace namespace) {
-    Marks marks = new Marks(sync(view, InodeRow.ROOT_ID).belowIndex());
+  /**
+   * Reads what a replica has about the entries of mounts.
+   *
+   * @param needed whether to read it even if nothing was ever invalidated
+   */
+  static Marks read(AppliedView view, Namespace namespace, boolean needed) {
+    Marks marks = new Marks(sync(view, InodeRow.ROOT_ID).belowIndex(), view.evidenceFrom(), needed);
     if (marks.matter()) {
       for (String mountPoint : namespace.stores.keySet()) {
         byte[] key = KeyLayout.child(InodeRow.ROOT_ID, Paths.name(mountPoint));
@@ -143,7 +183,7 @@ final class Marks {
   private long entry(AppliedView view, Inode node, String path, byte[] row) {
     Mark self = new Mark(InodeRow.syncedMillis(row), InodeRow.syncedIndex(row));
     if (!InodeRow.isDirectory(row)) {
-      put(node, new Entry(self, Mark.NEVER, Mark.NEVER, 0, Map.of(), 0, 0));
+      put(node, new Entry(self, Mark.NEVER, Mark.NEVER, 0, Map.of(), 0, 0, Evidence.NONE));
       return 0;
     }
     long id = InodeRow.id(row);
@@ -162,11 +202,15 @@ final class Marks {
         new Entry(
             self,
             new Mark(sync.childrenMillis(), sync.childrenIndex()),
-            new Mark(sync.allMillis(), sync.allIndex()),
+            new Mark(
+                sync.allMillis(),
+                sync.allIndex(),
+                Math.max(sync.allIndex(), sync.evidence().completeIndex())),
             sync.invalidatedIndex(),
             names,
             sync.belowIndex(),
-            reparented));
+            reparented,
+            sync.evidence()));
     long deeper = 0;
     try (RowCursor rows = view.children(id)) {
       for (; rows.valid(); rows.next()) {
@@ -188,8 +232,13 @@ final class Marks {
     }
   }
 
-  /** Whether anything was ever given up, so that something may be due by itself. */
+  /** Whether the marks of all entries were read. */
   boolean matter() {
+    return needed || hasInvalidations();
+  }
+
+  /** Whether anything was ever given up, so that something may be due by itself. */
+  boolean hasInvalidations() {
     return newestInvalidation > 0;
   }
 
@@ -216,14 +265,22 @@ final class Marks {
    */
   boolean isDue(Namespace namespace, String path, Depth depth) {
     Covering covering = matter() ? covering(namespace, path, depth) : null;
-    return covering != null
-        && (covering.isAllDue() || covering.isEntryDue() || covering.isInsideDue());
+    return covering != null && covering.isDue();
+  }
+
+  /** Whether evidence, or a new directory, makes a request due that may load. */
+  boolean isOutdated(Namespace namespace, String path, Depth depth) {
+    Covering covering = matter() ? covering(namespace, path, depth) : null;
+    return covering != null && covering.isOutdated();
   }
 
   /** What a comparison looks at that is made because the path is due. */
   SyncModel.Scope scope(Namespace namespace, String path, Depth depth) {
     Covering covering = covering(namespace, path, depth);
-    if (covering == null || covering.isAllDue() || !covering.isKnown()) {
+    if (covering == null
+        || covering.isAllDue()
+        || covering.allOutdated
+        || (covering.isDue() && !covering.isKnown())) {
       return directory -> isListed(namespace, directory) ? openIn(namespace, directory) : null;
     }
     boolean itself = isDue(namespace, path, Depth.SELF);
@@ -244,7 +301,8 @@ final class Marks {
         return depth == Depth.ALL
             && below != null
             && below.isKnown()
-            && !isDue(namespace, directory, Depth.ALL);
+            && !below.isDue()
+            && !below.isOutdated();
       }
 
       @Override
@@ -263,7 +321,7 @@ final class Marks {
    */
   private boolean isListed(Namespace namespace, String path) {
     Covering covering = covering(namespace, path, Depth.CHILDREN);
-    return covering != null && !covering.isAllDue() && covering.isKnown();
+    return covering != null && !covering.isAllDue() && !covering.allOutdated && covering.isKnown();
   }
 
   /**
@@ -278,6 +336,7 @@ final class Marks {
     }
     Covering found = new Covering();
     long reparented = 0;
+    long outdated = 0;
     boolean listed = true;
     String mountPoint = namespace.storeOf(path).mountPoint;
     String next = null;
@@ -310,11 +369,40 @@ final class Marks {
           }
         }
         found.all = Math.max(found.all, entry.invalidated());
+        if (!target || depth == Depth.ALL) {
+          outdated = Math.max(outdated, entry.evidence().subtreeIndex());
+        } else if (depth == Depth.CHILDREN) {
+          outdated = entry.evidence().listingIndex();
+        }
         reparented = Math.max(reparented, entry.reparented());
       }
       next = Paths.name(at);
     }
+    long since = outdated;
+    found.allOutdated = since > 0 && !found.keep(mark -> mark.isComparison(since));
+    Inode directory = namespace.find(path);
+    if (depth != Depth.SELF && directory != null && directory.directory && !found.allOutdated) {
+      checkListings(found, entries.getOrDefault(directory, Entry.NEW), depth);
+    }
     return found;
+  }
+
+  /** A listing must be from after the upgrade, and a subtree's mark must cover all arrivals. */
+  private void checkListings(Covering found, Entry entry, Depth depth) {
+    boolean old = entry.children().exists() && entry.children().index() < evidenceFrom;
+    Evidence below = entry.evidence();
+    if (depth == Depth.CHILDREN) {
+      found.allOutdated = old;
+    } else if (old) {
+      found.outdatedInside = true;
+    } else if (found.isKnown() || below.belowIndex() > 0) {
+      found.outdatedInside =
+          !found.keep(
+              mark ->
+                  mark.complete() >= below.arrivalIndex()
+                      && (below.belowIndex() == 0 || mark.isComparison(below.belowIndex()))
+                      && mark.index() >= evidenceFrom);
+    }
   }
 
   private static void ofTarget(Covering found, Entry entry, Depth depth) {
@@ -354,7 +442,8 @@ final class Marks {
               above.invalidated(),
               names,
               above.below(),
-              above.reparented()));
+              above.reparented(),
+              above.evidence()));
     }
     Inode node = namespace.find(path);
     if (node != null && namespace.storeOf(path).find(path) != null) {
@@ -368,7 +457,8 @@ final class Marks {
               entry.invalidated(),
               entry.names(),
               entry.below(),
-              entry.reparented()));
+              entry.reparented(),
+              entry.evidence()));
     }
   }
 }

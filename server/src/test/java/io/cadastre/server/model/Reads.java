@@ -47,7 +47,9 @@ final class Reads {
 
   /** Asks until there is somebody who answers, and looks at the answer. */
   void read(Step.Read step) {
-    Marks marks = world.marksFor(List.of(step.path()));
+    boolean loads =
+        step.freshness() == Freshness.LOAD_MISSING || step.freshness() == Freshness.LOAD_ONCE;
+    Marks marks = world.marksFor(List.of(step.path()), loads);
     Belief belief = belief(step, marks);
     if (belief == Belief.NO) {
       Effects.read(namespace, step, marks, false);
@@ -72,7 +74,10 @@ final class Reads {
    * the store may have been asked since, or not.
    */
   private Belief belief(Step.Read step, Marks marks) {
-    boolean due = marks.isDue(namespace, step.path(), SyncModel.Depth.SELF);
+    boolean due =
+        marks.isDue(namespace, step.path(), SyncModel.Depth.SELF)
+            || (step.freshness() != Freshness.KNOWN
+                && marks.isOutdated(namespace, step.path(), SyncModel.Depth.SELF));
     if (step.freshness() != Freshness.LOAD_ONCE && !(due && step.freshness() == Freshness.KNOWN)) {
       return Belief.NO;
     }

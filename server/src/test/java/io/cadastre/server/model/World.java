@@ -58,6 +58,7 @@ final class World implements AutoCloseable {
 
   private Marks marks = Marks.NONE;
   private boolean marksAreOld;
+  private volatile boolean needsAllMarks;
 
   /** Directories that were moved since the marks were read: an invalidation goes with them. */
   private final Set<Long> moved = new HashSet<>();
@@ -166,15 +167,22 @@ final class World implements AutoCloseable {
    * step does not wait for a leader before it begins.
    */
   Marks marksFor(List<String> paths) {
+    return marksFor(paths, false);
+  }
+
+  /** The same for a step that, if it {@code loads}, also heeds evidence. */
+  Marks marksFor(List<String> paths, boolean loads) {
     // Whoever reads all below the root reads mounts.
     if (paths.stream().allMatch(path -> !path.equals("/") && namespace.storeOf(path) == null)) {
       return Marks.NONE;
     }
     touchedMount = true;
-    if (marksAreOld && marks.matter()) {
+    if (loads || (marksAreOld && marks.hasInvalidations())) {
+      needsAllMarks = loads;
       readMarks();
+      needsAllMarks = false;
     }
-    return marks;
+    return loads || marks.hasInvalidations() ? marks : Marks.NONE;
   }
 
   /** The marks as they were read last. */
@@ -260,7 +268,7 @@ final class World implements AutoCloseable {
               try (RowCursor intents = view.scan(Family.INTENTS, new byte[0], null)) {
                 return intents.valid() || view.stateIndex() < invariants.newestIndex()
                     ? Optional.<Marks>empty()
-                    : Optional.of(Marks.read(view, namespace));
+                    : Optional.of(Marks.read(view, namespace, needsAllMarks));
               }
             })
         .flatMap(read -> read)

@@ -156,6 +156,9 @@ final class SubtreeComparison {
       }
       page = listing.next(store.deadline());
     } catch (UfsException e) {
+      if (e.kind() == Kind.REPLACED) {
+        return level.storePath + " was replaced during the comparison";
+      }
       if (e.kind() != Kind.ABSENT) {
         throw e;
       }

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.flat;
 
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -47,6 +46,8 @@ public final class FlatSync {
   // Directories that only the namespace has, and keeps for mounts below them; added by any thread.
   private final Set<NamespacePath> kept = ConcurrentHashMap.newKeySet();
 
+  private volatile boolean topIsLost;
+
   private FlatSync(SyncContext context, SyncRun run, long topId) {
     this.context = context;
     this.run = run;
@@ -77,7 +78,7 @@ public final class FlatSync {
               .flatMap(position -> FlatProgress.resume(context, run, topId, position))
               .orElseGet(() -> FlatProgress.begin(context, run, topId, splitPoints(wanted)));
     } catch (UfsException e) {
-      fail(e.kind().errorCode(), e.getMessage());
+      failed(e);
       return;
     }
     positions.track(mountId, flat::position);
@@ -88,7 +89,9 @@ public final class FlatSync {
       queue.add(new RangeSync(context, run, range, splitter.add(), flat, settings, kept::add));
     }
     work(queue);
-    if (run.isTrusted()) {
+    if (topIsLost) {
+      compareTop();
+    } else if (run.isTrusted()) {
       finish(flat.cuts());
     }
   }
@@ -124,13 +127,32 @@ public final class FlatSync {
     }
 
     RangeWorker worker() {
-      return new RangeWorker(context, run, queue, () -> crew.found());
+      return new RangeWorker(context, run, queue, () -> crew.found(), () -> topIsLost = true);
     }
   }
 
-  private void fail(ErrorCode code, String message) {
-    run.distrust();
-    context.progress().fail(target.path().toString(), code.name(), message);
+  private void failed(UfsException failure) throws InterruptedException {
+    if (failure.lostDirectory()) {
+      compareTop();
+    } else {
+      run.distrust();
+      context
+          .progress()
+          .fail(target.path().toString(), failure.kind().errorCode().name(), failure.getMessage());
+    }
+  }
+
+  /** The top directory was deleted or replaced during the run, so its own entry is looked up. */
+  private void compareTop() throws InterruptedException {
+    SyncWriter writer = run.newWriter(null);
+    run.deletes().discard();
+    PathSync.Outcome now = new PathSync(context, writer, run.deletes()).run(target);
+    writer.finish();
+    if (now == PathSync.Outcome.UNKNOWN) {
+      run.distrust();
+    } else if (now == PathSync.Outcome.DIRECTORY) {
+      writer.returned(target.path(), topId);
+    }
   }
 
   /** Decides about the directories that span ranges, after all ranges have succeeded. */
@@ -154,7 +176,7 @@ public final class FlatSync {
     queueKept();
   }
 
-  /** A run by directories finds those below others by itself. */
+  /** Queues only the topmost kept directories; the traversal finds the others. */
   private void queueKept() {
     for (NamespacePath path : kept) {
       boolean below =
@@ -166,7 +188,7 @@ public final class FlatSync {
     }
   }
 
-  /** Deletes in directories that go themselves, or of which something is not known. */
+  /** Drops the deletes in directories that are deleted themselves, or were listed only in part. */
   private void forget(CutDirectories cuts) throws InterruptedException {
     Set<Long> gone = new HashSet<>();
     Set<Long> unknown = new HashSet<>();
@@ -183,7 +205,7 @@ public final class FlatSync {
     run.deletes().dropOf(unknown);
   }
 
-  /** No range has seen it: if it is known, and what is above is there, it has gone. */
+  /** Deletes a known directory that no range has seen, if its parent still exists. */
   private void delete(CutDirectory cut) {
     CutDirectory above = cut.parent();
     boolean there = above.parent() == null || above.isSeen();
@@ -211,34 +233,21 @@ public final class FlatSync {
     }
   }
 
-  /** Nothing was listed: whether that means an empty directory. */
+  /** Whether a listing without keys means that the directory is empty. */
   private boolean isEmptyByRight() throws InterruptedException {
     if (target.isRoot()) {
       return context.how().overrideGuard() || isEmptyRootExplained();
     }
-    SyncWriter writer = run.newWriter(null);
     StoreLookup lookup = context.lookupWithRetries(target);
-    if (lookup instanceof StoreLookup.Present present && present.status().isDirectory()) {
-      try {
-        if (context.isListedEmpty(target)) {
-          return true;
-        }
-        run.deletes().discard();
-        writer.returned(target.path(), topId);
-      } catch (UfsException e) {
-        fail(e.kind().errorCode(), e.getMessage());
+    try {
+      if (lookup instanceof StoreLookup.Present present
+          && present.status().isDirectory()
+          && context.isListedEmpty(target)) {
+        return true;
       }
-      return false;
-    }
-    // It went between two requests: what is there now is found by comparing the path itself.
-    run.deletes().discard();
-
-    PathSync.Outcome now = new PathSync(context, writer, run.deletes()).run(target);
-    writer.finish();
-    if (now == PathSync.Outcome.UNKNOWN) {
-      run.distrust();
-    } else if (now == PathSync.Outcome.DIRECTORY) {
-      writer.returned(target.path(), topId);
+      compareTop();
+    } catch (UfsException e) {
+      failed(e);
     }
     return false;
   }

@@ -9,20 +9,23 @@ import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.UfsException;
 
 /**
- * What one thread of a flat run does: compares a page of a range, and puts the range back. A range
- * that fails says nothing of its rest, so the run takes nothing away. Used by one thread.
+ * One thread of a flat run: compares a page of a range, and puts the range back. After a range has
+ * failed, the run deletes nothing. Used by one thread.
  */
 final class RangeWorker implements Crew.Worker<RangeSync> {
   private final SyncContext context;
   private final SyncRun run;
   private final RangeQueue queue;
   private final Runnable found;
+  private final Runnable lost;
   private final SyncPace.Worker pace;
 
   /**
-   * @param found to be told that a range waits
+   * @param found called when a range is waiting
+   * @param lost called if the store has deleted or replaced the top directory
    */
-  RangeWorker(SyncContext context, SyncRun run, RangeQueue queue, Runnable found) {
+  RangeWorker(SyncContext context, SyncRun run, RangeQueue queue, Runnable found, Runnable lost) {
+    this.lost = lost;
     this.context = context;
     this.run = run;
     this.queue = queue;
@@ -50,6 +53,11 @@ final class RangeWorker implements Crew.Worker<RangeSync> {
         return more;
       }
     } catch (UfsException e) {
+      if (e.lostDirectory()) {
+        lost.run();
+        range.giveUp();
+        return false;
+      }
       fail(e.kind().errorCode().name(), e.getMessage());
     } catch (MetadataException e) {
       MetadataException cause = MetadataExceptions.unwrap(e);
@@ -67,11 +75,11 @@ final class RangeWorker implements Crew.Worker<RangeSync> {
 
   @Override
   public void settle() {
-    // A range sees to its own marks: another thread may go on with it.
+    // A range writes its own marks, because another thread may resume it.
   }
 
   @Override
   public void close() {
-    // Nothing is the thread's own.
+    // The thread holds no resources.
   }
 }

@@ -113,18 +113,25 @@ public final class SyncPool {
             }
           });
     } catch (RejectedExecutionException e) {
-      free(mountId);
+      release(mountId);
       throw e;
     }
   }
 
+  private synchronized void release(long mountId) {
+    busy--;
+    busyByMount.computeIfPresent(mountId, (id, count) -> count == 1 ? null : count - 1);
+  }
+
   private void free(long mountId) {
-    synchronized (this) {
-      busy--;
-      busyByMount.computeIfPresent(mountId, (id, count) -> count == 1 ? null : count - 1);
-    }
+    release(mountId);
     for (Waiting next = next(); next != null; next = next()) {
-      start(next.mountId(), next.run());
+      try {
+        start(next.mountId(), next.run());
+      } catch (RejectedExecutionException shutDown) {
+        // The master is stopping, and has already failed the calls that wait.
+        return;
+      }
     }
   }
 

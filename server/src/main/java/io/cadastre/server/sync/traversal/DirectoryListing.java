@@ -65,8 +65,7 @@ final class DirectoryListing implements AutoCloseable {
       }
       if (lookup instanceof StoreLookup.Present present && present.status().isDirectory()) {
         throw new UfsException(
-            UfsException.Kind.UNAVAILABLE,
-            "The directory reappeared during the sync; sync it again");
+            UfsException.Kind.REPLACED, "The directory reappeared during the sync");
       }
       return new UfsListing.Page(List.of(), List.of(), true);
     }

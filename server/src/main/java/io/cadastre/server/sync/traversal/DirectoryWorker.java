@@ -42,7 +42,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
     }
   }
 
-  /** Journals what was decided, marks what is done by that, and hands on what has become known. */
+  /** Journals the decisions, marks the finished directories, and queues the new ones. */
   @Override
   public void settle() throws InterruptedException {
     settledNanos = System.nanoTime();
@@ -62,7 +62,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
       return;
     }
     if (!run.isOnMount(path)) {
-      // Another store was mounted there since it was found: it is none of this one's.
+      // Another store was mounted there since the directory was queued.
       context.progress().skipped.increment();
       return;
     }
@@ -91,7 +91,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
         compareItself(path, id.get());
       }
     } catch (UfsException e) {
-      // A directory that is closed to us says nothing of the others; a store that fails does.
+      // A denied directory says nothing about the others, but a failing store does.
       if (e.kind() != UfsException.Kind.DENIED) {
         run.distrust();
       }
@@ -120,7 +120,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
     }
   }
 
-  /** Joins one directory with its listing; false if the store does not have it. */
+  /** Joins one directory with its listing. Returns false if the store has lost or replaced it. */
   private boolean join(NamespacePath path, long id, DirectoryListing listing)
       throws InterruptedException {
     DirectorySync.Outcome outcome;
@@ -129,7 +129,7 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
           new DirectorySync(context, writer, staged, run.deletes())
               .run(run.target().at(path), id, listing, new Below(path));
     } catch (UfsException e) {
-      if (e.kind() == UfsException.Kind.ABSENT || e.kind() == UfsException.Kind.NOT_A_DIRECTORY) {
+      if (e.lostDirectory()) {
         return false;
       }
       throw e;
@@ -158,12 +158,14 @@ final class DirectoryWorker implements Crew.Worker<DirectoryWindow.Found> {
       writer.returned(path, id);
     } else if (run.isKept(path)) {
       try (DirectoryListing nothing = DirectoryListing.ofNothing(context, directory)) {
-        join(path, id, nothing);
+        if (!join(path, id, nothing)) {
+          writer.returned(path, id);
+        }
       }
     }
   }
 
-  /** Takes the directories below one that is compared. */
+  /** Receives the subdirectories of the directory that is being compared. */
   private final class Below implements DirectorySync.Subdirectories {
     private final NamespacePath path;
 

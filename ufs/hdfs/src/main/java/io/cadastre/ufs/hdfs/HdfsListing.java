@@ -121,7 +121,7 @@ final class HdfsListing implements UfsListing {
       listing = tree.read(path, deadline, () -> tree.ask("list", path, deadline, request));
     } catch (UfsException e) {
       if (begun) {
-        throw e.kind() == Kind.NOT_A_DIRECTORY ? changed() : e;
+        throw e.lostDirectory() ? changed() : e;
       }
       throw e.kind() == Kind.DENIED ? tree.explain(e, path, deadline) : e;
     }
@@ -138,7 +138,12 @@ final class HdfsListing implements UfsListing {
   }
 
   private HdfsFileStatus look() {
-    HdfsFileStatus now = tree.read(path, deadline, () -> tree.look(path, deadline));
+    HdfsFileStatus now;
+    try {
+      now = tree.read(path, deadline, () -> tree.look(path, deadline));
+    } catch (UfsException e) {
+      throw e.lostDirectory() ? changed() : e;
+    }
     if (!now.isDirectory()) {
       throw changed();
     }
@@ -149,7 +154,7 @@ final class HdfsListing implements UfsListing {
   private UfsException changed() {
     tree.root(deadline);
     return new UfsException(
-        path.isEmpty() ? Kind.UNKNOWN : Kind.ABSENT,
+        path.isEmpty() ? Kind.UNKNOWN : Kind.REPLACED,
         "Cannot list " + tree.uriOf(path) + ": it was deleted or replaced during the listing");
   }
 

@@ -96,10 +96,10 @@ class HdfsClusterTest {
 
   @ParameterizedTest
   @CsvSource({
-    "p/d, p/d, directory, ABSENT",
-    "p/d, p/d, file, ABSENT",
-    "p/d, p/d, nothing, ABSENT",
-    "p/d, p, file, ABSENT",
+    "p/d, p/d, directory, REPLACED",
+    "p/d, p/d, file, REPLACED",
+    "p/d, p/d, nothing, REPLACED",
+    "p/d, p, file, REPLACED",
     "p/d, '', nothing, UNKNOWN",
     "'', '', directory, UNKNOWN"
   })

@@ -208,9 +208,9 @@ final class LocalListing implements UfsListing {
         throw failedMidway(e);
       }
     }
-    boolean absent = !source.path.isEmpty() && source.tree.isOnFileSystemOf(source.path, opened);
+    boolean replaced = !source.path.isEmpty() && source.tree.isOnFileSystemOf(source.path, opened);
     throw new UfsException(
-        absent ? Kind.ABSENT : Kind.UNKNOWN,
+        replaced ? Kind.REPLACED : Kind.UNKNOWN,
         "Cannot list "
             + source.tree.uriOf(source.path)
             + ": it was deleted or replaced during the listing");

@@ -75,25 +75,25 @@ class VanishedRootTest {
   }
 
   @Test
-  void aDirectoryMovedAwayWhileListedIsAbsent() throws IOException {
+  void aDirectoryMovedAwayWhileListedEndsTheListing() throws IOException {
     try (UfsListing listing = store.list("d", null, soon())) {
       Files.move(root.resolve("d"), directory.resolve("aside"));
-      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+      assertKind(Kind.REPLACED, () -> listing.next(soon()));
     }
   }
 
   @Test
-  void aDirectoryReplacedWhileListedIsAbsent() throws IOException {
+  void aDirectoryReplacedWhileListedEndsTheListing() throws IOException {
     try (UfsListing listing = store.list("d", null, soon())) {
       Files.move(root.resolve("d"), directory.resolve("aside"));
       Files.createDirectory(root.resolve("d"));
-      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+      assertKind(Kind.REPLACED, () -> listing.next(soon()));
     }
     assertThat(Listings.readAll(store, "d").entries()).isEmpty();
   }
 
   @Test
-  void aDirectoryReplacedBetweenTwoPagesIsAbsent() throws IOException {
+  void aDirectoryReplacedBetweenTwoPagesEndsTheListing() throws IOException {
     try (UnderFileSystem byHundreds =
             new UnderFileSystems()
                 .open(root.toString(), UfsSettings.of(Map.of()).withListingPageEntries(100));
@@ -101,7 +101,7 @@ class VanishedRootTest {
       assertThat(listing.next(soon()).entries()).hasSize(100);
       Path aside = Files.move(root.resolve("d"), directory.resolve("aside"));
       Files.createDirectory(root.resolve("d"));
-      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+      assertKind(Kind.REPLACED, () -> listing.next(soon()));
       Files.delete(root.resolve("d"));
       Files.move(aside, root.resolve("d"));
     }
@@ -109,12 +109,12 @@ class VanishedRootTest {
   }
 
   @Test
-  void aDirectoryWhoseParentBecomesAFileWhileListedIsAbsent() throws IOException {
+  void aDirectoryWhoseParentBecomesAFileWhileListedEndsTheListing() throws IOException {
     Files.createDirectory(root.resolve("d/e"));
     try (UfsListing listing = store.list("d/e", null, soon())) {
       Files.move(root.resolve("d"), directory.resolve("aside"));
       Files.createFile(root.resolve("d"));
-      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+      assertKind(Kind.REPLACED, () -> listing.next(soon()));
     }
   }
 

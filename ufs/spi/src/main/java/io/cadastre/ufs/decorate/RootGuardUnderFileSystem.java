@@ -169,7 +169,7 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
     try {
       return request.get();
     } catch (UfsException e) {
-      if (e.kind() == Kind.ABSENT || e.kind() == Kind.NOT_A_DIRECTORY) {
+      if (e.lostDirectory()) {
         checkRoot(deadline);
       }
       throw e;

@@ -34,7 +34,12 @@ public final class UfsException extends RuntimeException {
     /** The entry is not the one that the caller expected. */
     PRECONDITION(ErrorCode.INODE_CHANGED, false),
     /** This kind of store, or of entry, cannot do it. */
-    UNSUPPORTED(ErrorCode.STORE_REFUSED, false);
+    UNSUPPORTED(ErrorCode.STORE_REFUSED, false),
+    /**
+     * A directory was deleted, renamed or replaced during its listing. The path may hold another
+     * one.
+     */
+    REPLACED(ErrorCode.OUT_OF_SYNC, false);
 
     private final ErrorCode code;
     private final boolean retryable;
@@ -99,6 +104,11 @@ public final class UfsException extends RuntimeException {
    */
   public boolean inFlight() {
     return inFlight;
+  }
+
+  /** Whether a listing has failed only because its directory is not, or no longer, at the path. */
+  public boolean lostDirectory() {
+    return kind == Kind.ABSENT || kind == Kind.NOT_A_DIRECTORY || kind == Kind.REPLACED;
   }
 
   public Kind kind() {

@@ -104,8 +104,7 @@ public interface UnderFileSystem extends AutoCloseable {
    * (null: all of them). May be lazy: any failure may come from here or from {@link
    * UfsListing#next}.
    *
-   * <p>A listing also ends with ABSENT if its directory is deleted, renamed or replaced meanwhile.
-   * The path may then hold another directory, so a caller that acts on the absence looks it up.
+   * <p>A listing ends with REPLACED if its directory is deleted, renamed or replaced meanwhile.
    *
    * @throws UfsException ABSENT (never for the root), NOT_A_DIRECTORY, DENIED, UNSUPPORTED (a path
    *     through a symbolic link), UNKNOWN

@@ -294,7 +294,7 @@ public abstract class AbstractUnderFileSystemTest {
           try {
             readAll(store, path, null);
           } catch (UfsException e) {
-            assertThat(e.kind()).as(e.getMessage()).isIn(Kind.ABSENT, Kind.NOT_A_DIRECTORY);
+            assertThat(e.lostDirectory()).as(e.getMessage()).isTrue();
           }
         }
       }

@@ -39,7 +39,9 @@ final class MemoryListing implements UfsListing {
   private Page read() {
     if (files.find(path) != directory) {
       throw files.failure(
-          path.isEmpty() ? Kind.UNKNOWN : Kind.ABSENT, "Another directory took its place: ", path);
+          path.isEmpty() ? Kind.UNKNOWN : Kind.REPLACED,
+          "Another directory took its place: ",
+          path);
     }
     List<UfsStatus> entries = new ArrayList<>();
     List<UnreadableEntry> unreadable = new ArrayList<>();

@@ -89,7 +89,7 @@ class MemoryStoreTest {
       listing.next(soon());
       store.remove("d");
       store.mkdirs("d");
-      assertKind(Kind.ABSENT, () -> listing.next(soon()));
+      assertKind(Kind.REPLACED, () -> listing.next(soon()));
     }
   }
 
@@ -114,7 +114,7 @@ class MemoryStoreTest {
             throw new UnsupportedOperationException();
           }
         };
-    assertKind(Kind.UNKNOWN, () -> repository.list("d", soon()));
+    assertKind(Kind.REPLACED, () -> repository.list("d", soon()));
     assertThat(repository.list("nothing", soon())).isEmpty();
   }
 

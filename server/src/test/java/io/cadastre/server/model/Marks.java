@@ -264,14 +264,22 @@ final class Marks {
    * after the newest comparison that covers it.
    */
   boolean isDue(Namespace namespace, String path, Depth depth) {
-    Covering covering = matter() ? covering(namespace, path, depth) : null;
+    Covering covering = matter() ? ofRequest(namespace, path, depth) : null;
     return covering != null && covering.isDue();
   }
 
   /** Whether evidence, or a new directory, makes a request due that may load. */
   boolean isOutdated(Namespace namespace, String path, Depth depth) {
-    Covering covering = matter() ? covering(namespace, path, depth) : null;
+    Covering covering = matter() ? ofRequest(namespace, path, depth) : null;
     return covering != null && covering.isOutdated();
+  }
+
+  /** A request below a file is due if that file is. */
+  private Covering ofRequest(Namespace namespace, String path, Depth depth) {
+    Covering covering = covering(namespace, path, depth);
+    return covering != null || namespace.storeOf(path) == null
+        ? covering
+        : ofRequest(namespace, Paths.parent(path), Depth.SELF);
   }
 
   /** What a comparison looks at that is made because the path is due. */

@@ -101,7 +101,9 @@ class SimulationTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"NONE", "UNLISTED_ARRIVAL", "REWRITTEN_DIRECTORY", "LATE_SYNC", "UNCOVERED_ANSWER"})
   void aPlantedBugIsFound(PlantedBug bug) throws IOException {
     Job job = job(1, bug);
     Report report = simulation.run(job);

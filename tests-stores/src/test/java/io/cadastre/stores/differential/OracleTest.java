@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -59,7 +58,6 @@ class OracleTest {
             Stream.of(Difference.values())
                 .map(row -> List.of(row.title(), row.schemes()))
                 .toList());
-    assertThat(rows("Known faults").map(row -> row[0])).containsExactly(MovedDirectories.TITLE);
   }
 
   @Test
@@ -88,27 +86,6 @@ class OracleTest {
                 step(new Call.Create("d/f", "d/f", true, false), done, TREE, NOT_FOUND, TREE),
                 step(new Call.SetTimes("a", 1), done, TREE, NOT_FOUND, TREE)))
         .noneMatch(Step::isAcceptable);
-  }
-
-  @Test
-  void theKnownFaultCoversOnlyRecursiveCallsOnMovedAndUnlistedDirectories() {
-    Tree moved = TREE.moved("d", "e");
-    Function<Call, Step> wrong =
-        call ->
-            new Step(
-                Store.Kind.S3,
-                moved,
-                call,
-                new Step.Outcome(Result.returned("all"), moved),
-                new Step.Outcome(Result.returned("some"), moved));
-    Step recursive = wrong.apply(new Call.ListFiles("", true));
-    MovedDirectories directories = new MovedDirectories(TREE);
-    assertThat(directories.workaround(recursive)).isEmpty();
-    directories.update(step(new Call.Rename("d", "e"), TRUE, moved, TRUE, moved));
-    assertThat(directories.workaround(recursive)).containsExactly(new Call.ListStatus("e"));
-    assertThat(directories.workaround(wrong.apply(new Call.ListFiles("e", false)))).isEmpty();
-    directories.update(wrong.apply(new Call.ListStatus("e")));
-    assertThat(directories.workaround(recursive)).isEmpty();
   }
 
   @Test

@@ -15,7 +15,7 @@ final class Run implements AutoCloseable {
   private final URI mountedRoot;
   private final Client cadastre;
   private final Tree initial;
-  private final MovedDirectories moved;
+
   private final List<Call> calls = new ArrayList<>();
   private final List<String> differences = new ArrayList<>();
   private URI bareRoot;
@@ -28,7 +28,7 @@ final class Run implements AutoCloseable {
     mountedRoot = store.create(contents);
     cadastre = testbed.mount(mountedRoot);
     initial = store.read(mountedRoot);
-    moved = new MovedDirectories(initial);
+
     tree = initial;
   }
 
@@ -75,19 +75,14 @@ final class Run implements AutoCloseable {
     store.beforeCall(call);
     Step.Outcome bare = outcome(call, testbed.bare(bareRoot), bareRoot);
     Step step = new Step(store.kind(), tree, call, bare, outcome(call, cadastre, mountedRoot));
-    List<Call.ListStatus> workaround = step.isAcceptable() ? List.of() : moved.workaround(step);
-    if (!workaround.isEmpty()) {
-      differences.add(MovedDirectories.TITLE);
-      workaround.forEach(listing -> Result.of(listing, cadastre));
-      step = new Step(store.kind(), tree, call, bare, outcome(call, cadastre, mountedRoot));
-    }
+
     if (!step.isAcceptable()) {
       return Optional.of(new Failure(initial, List.copyOf(calls), step));
     }
     if (!step.agrees()) {
       differences.add(Difference.of(step).orElseThrow().title());
     }
-    moved.update(step);
+
     tree = step.cadastre().tree();
     if (!step.treesAgree()) {
       store.delete(bareRoot);

@@ -138,6 +138,8 @@ public final class StoreNeeds {
           forRead(view, target, depth, freshness)
               .covering(view, target, mount.mount().path(), depth);
       state = new PathState(view.stateIndex(), mount, target, covering);
+    } else {
+      covering = belowFile(view, read, freshness);
     }
     LoadType type = rules.loadType(view, read.path(), read.options());
     Optional<Boolean> needed =
@@ -178,6 +180,23 @@ public final class StoreNeeds {
             "",
             state,
             List.of());
+  }
+
+  /** A path below a file has no marks, but it is due if that file is invalid or outdated. */
+  private Freshness.Covering belowFile(AppliedView view, Read read, Freshness freshness) {
+    NamespacePath mountPoint = read.mount().mount().path();
+    for (int depth = mountPoint.depth() + 1; depth < read.path().depth(); depth++) {
+      Optional<Resolution> file =
+          resolver
+              .resolveMounted(view, read.path().ancestor(depth), system)
+              .filter(found -> found.exists() && !found.isDirectory());
+      if (file.isPresent()) {
+        Freshness.Covering covering =
+            freshness.covering(view, file.get(), mountPoint, SyncDepth.SELF);
+        return covering.uncovered() == Freshness.Invalid.NOTHING ? Freshness.NEVER : covering;
+      }
+    }
+    return Freshness.NEVER;
   }
 
   /**

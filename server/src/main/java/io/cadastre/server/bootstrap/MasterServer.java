@@ -172,9 +172,8 @@ public final class MasterServer implements AutoCloseable {
     Path spill = storage.spillDirectory();
     UfsParts ufs = UfsParts.of(configuration, storeTypes, spill, executors, metrics, failpoints);
     mounted = ufs.mounted();
-    journal
-        .engine()
-        .addListener(new MountWatcher(journal, mounted, executors.timer, executors.admin));
+    MountWatcher watcher = new MountWatcher(journal, mounted, executors.timer, executors.admin);
+    journal.engine().addListener(watcher);
     ChangeParts changes =
         ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
     SyncParts syncs =

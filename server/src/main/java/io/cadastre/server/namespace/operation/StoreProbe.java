@@ -9,7 +9,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -136,7 +136,8 @@ final class StoreProbe implements AutoCloseable {
           .setGroup(status.group().isEmpty() ? body.getGroup() : status.group());
     }
     byte[] row = InodeRow.encode(entry.getMtimeMillis(), entry.getCtimeMillis(), entry.getBody());
-    if (changed || Decider.hasOtherTime(status, row, entry.getBody(), Decider.Holds.of(store))) {
+    if (changed
+        || StoreTimes.differ(status, row, entry.getBody(), store.supportsModificationTimes())) {
       merged.setMtimeMillis(status.mtimeMillis());
       if (!status.isDirectory()) {
         body.setMtimeFromStore(true);

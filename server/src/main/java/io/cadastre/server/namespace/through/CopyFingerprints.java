@@ -8,7 +8,7 @@ import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
@@ -42,7 +42,8 @@ final class CopyFingerprints {
           return updates;
         }
         SubtreeRows.Entry known = rows.find(view, copy.path()).orElse(null);
-        if (known != null && differs(known.row(), copy.status(), Decider.Holds.of(store.raw()))) {
+        if (known != null
+            && differs(known.row(), copy.status(), store.raw().supportsModificationTimes())) {
           byte[] row = StoreRows.row(known.row(), copy.status(), false);
           JournalRecord update =
               Records.update(known.parentId(), known.name(), InodeRow.id(row), row);
@@ -67,12 +68,12 @@ final class CopyFingerprints {
     }
   }
 
-  private static boolean differs(byte[] row, UfsStatus copy, Decider.Holds holds) {
+  private static boolean differs(byte[] row, UfsStatus copy, boolean storeSetsTimes) {
     InodeBody known = InodeRow.body(row);
     return copy.isFile()
         && known.getKind() == InodeKind.FILE
         && !known.getIncomplete()
         && (!known.getFingerprint().equals(copy.fingerprint())
-            || Decider.hasOtherTime(copy, row, known, holds));
+            || StoreTimes.differ(copy, row, known, storeSetsTimes));
   }
 }

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.compare;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.Optional;
@@ -65,29 +66,9 @@ public final class Decider {
         && !body.getOwner().isEmpty()
         && body.getFingerprint().equals(status.fingerprint())
         && body.getSize() == size(status)
-        && !hasOtherTime(status, row, body, holds)
+        && !StoreTimes.differ(status, row, body, holds.times())
         && (!holds.ownership() || isSameOwnership(status, body))
         && body.getLinkTarget().equals(status.linkTarget());
-  }
-
-  /**
-   * Whether the store's modification time must replace the row's. A store that cannot set times
-   * still reports when each file was written, and only a time that a user has set overrides that.
-   */
-  public static boolean hasOtherTime(UfsStatus status, byte[] row, InodeBody body, Holds holds) {
-    if (InodeRow.mtimeMillis(row) == status.mtimeMillis()) {
-      return false;
-    }
-    if (holds.times()) {
-      return true;
-    }
-    if (status.isDirectory() || status.mtimeMillis() == 0) {
-      return false;
-    }
-    // A user may have set the time in a row of an earlier release, but not after its last change.
-    return body.hasMtimeFromStore()
-        ? body.getMtimeFromStore()
-        : status.mtimeMillis() > InodeRow.ctimeMillis(row);
   }
 
   private static boolean isSameOwnership(UfsStatus status, InodeBody body) {

@@ -8,6 +8,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
@@ -72,7 +73,7 @@ final class Differences {
       UfsStatus status,
       Decider.Holds holds) {
     field(difference, "size", body.getSize(), Decider.size(status));
-    if (Decider.hasOtherTime(status, row, body, holds)) {
+    if (StoreTimes.differ(status, row, body, holds.times())) {
       field(difference, "modified", InodeRow.mtimeMillis(row), status.mtimeMillis());
     }
     if (holds.ownership()) {

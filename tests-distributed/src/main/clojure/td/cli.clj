@@ -10,6 +10,7 @@
             [td.late-delivery :as late-delivery]
             [td.members :as members]
             [td.nemesis :as nemesis]
+            [td.outside-writer :as outside-writer]
             [td.proof :as proof]
             [td.reads :as reads]
             [td.rolling-restart :as rolling-restart]
@@ -21,8 +22,8 @@
 (def ^:private usage
   "scripts/jepsen run [OPTIONS]            one workload under faults
 scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
-                                        hand-over, late-delivery with --runs N (20) and --seconds N (60), or upgrade with
-                                        --release DIR, the installation of an earlier release
+                                        hand-over, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
+                                        with --release DIR, the installation of an earlier release
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
   --fault F        none, kill-leader, kill-all, pause-leader, pause-follower, power-cut, late-delivery, cut-off or
@@ -91,7 +92,8 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
                               "rolling-restart" rolling-restart/rolling-restart "hand-over" rolling-restart/hand-over
-                              "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery))
+                              "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery
+                              "outside-writer" outside-writer/outside-writer))
 
 (defn- completed [options]
   (merge {:seed (mod (System/nanoTime) 1000000)

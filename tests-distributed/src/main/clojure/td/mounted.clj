@@ -22,7 +22,9 @@
 
 (defn- directory ^File [test] (io/file (:dir test) "store"))
 
-(defn- in-store ^Path [test path]
+(defn in-store
+  "The store's file for a path below the mount point."
+  ^Path [test path]
   (.toPath (io/file (directory test) (subs path (inc (count mount-point))))))
 
 ;; ---- the client

@@ -216,7 +216,21 @@ public abstract class AbstractSyncFailuresTest {
   }
 
   @Test
+  void aDirectoryThatIsReplacedDuringItsListingIsComparedAgain() {
+    assumeTrue(store.breaksByReplacing(), "the listing of this store fails instead");
+    many();
+    moments.beforePage("many", store.pageThatFails(), () -> store.breakListing(top + "many"));
+    assertThat(compare().exit()).isZero();
+    assertThat(known()).containsKey(mount + "/many");
+    assertThat(known().keySet()).noneMatch(path -> path.startsWith(mount + "/many/"));
+    store.mendListing(top + "many");
+    assertThat(compare().exit()).isZero();
+    assertThat(known()).containsKey(mount + "/many/f10000");
+  }
+
+  @Test
   void aListingThatFailsInTheMiddle() {
+    assumeTrue(!store.breaksByReplacing(), "a replaced directory is no failure of the store");
     many();
     // Gone from a part that is still read: nothing is concluded from that either.
     store.remove(top + "many/f10000");

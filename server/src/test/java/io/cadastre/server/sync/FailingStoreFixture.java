@@ -18,6 +18,11 @@ public interface FailingStoreFixture extends StoreFixture {
     deny(path);
   }
 
+  /** Whether {@link #breakListing} puts an empty directory in the place of the listed one. */
+  default boolean breaksByReplacing() {
+    return false;
+  }
+
   /** Takes that back; the directory is as it was. */
   default void mendListing(String path) {
     allow(path);

@@ -38,6 +38,11 @@ final class LocalFailingStore extends LocalStoreFixture implements FailingStoreF
   }
 
   @Override
+  public boolean breaksByReplacing() {
+    return true;
+  }
+
+  @Override
   public void mendListing(String path) {
     remove(path);
     move(ASIDE, path);

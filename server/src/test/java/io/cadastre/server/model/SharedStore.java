@@ -120,7 +120,7 @@ final class SharedStore implements AutoCloseable {
             + operation
             + " '"
             + path
-            + (nanos == 0 ? "'" : "', held for " + nanos / 1_000_000 + " ms"));
+            + (nanos == 0 ? "'" : "', delayed " + nanos / 1_000_000 + " ms"));
     if (nanos > 0) {
       world.storeFaults.delay(nanos);
     }

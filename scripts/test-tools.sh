@@ -1,11 +1,12 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test and .ci/run.
 
-# Debian package -> what is not checked without it. python-env is not a package: see python/tests/environment.yml.
+# Debian package -> what is not checked without it. jdk-17 and python-env (see python/tests/environment.yml) are not packages.
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
   [gcc]="the model of the sync rules"
+  [jdk-17]="the simulation, which runs on no other JDK"
   [jq]="verifying a backup without Cadastre"
   [libc6-dev]="the model of the sync rules"
   [lz4]="verifying a backup without Cadastre"
@@ -38,6 +39,7 @@ python_with() {
 has_tool() {
   case $1 in
     chromium) command -v chromium || command -v chromium-browser ;;
+    jdk-17) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "17'* ]] ;;
     jq | lz4) [ -x "/usr/bin/$1" ] ;;
     libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;
     node-typescript) command -v tsc ;;
@@ -64,5 +66,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed '/^python-env$/d'
+  missing_tools | sed -e '/^jdk-17$/d' -e '/^python-env$/d'
 }

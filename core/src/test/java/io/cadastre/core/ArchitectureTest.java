@@ -34,6 +34,8 @@ class ArchitectureTest {
 
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 
+  @ArchTest static final ArchRule THREAD = onlyImports("io.cadastre.core.thread", "org.slf4j..");
+
   @ArchTest
   static final ArchRule CONFIG =
       onlyImports("io.cadastre.core.config", "io.cadastre.core.error", "com.sun.management");

@@ -1,0 +1,8 @@
+/**
+ * Creates threads; start with {@link io.cadastre.core.thread.Threads}. Imports only the JDK and
+ * SLF4J, and every module may import it.
+ *
+ * <p>Invariant: an exception that ends a thread or a scheduled task is logged. Nothing in this
+ * package exits the JVM; only the handler that a master passes in can do that.
+ */
+package io.cadastre.core.thread;

@@ -12,8 +12,8 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 
 /**
- * The calls of the cluster that a file system needs, by names of the namespace. Errors that have a
- * meaning in Hadoop come as {@link Refusal}.
+ * The cluster's calls that a file system needs, by namespace path. Errors that have a meaning in
+ * Hadoop are thrown as {@link Refusal}.
  */
 final class Cluster {
   /** Each failed attempt means that another writer has changed the file in the store. */
@@ -52,7 +52,7 @@ final class Cluster {
     return new Entry(masters.get("/v1/status", parameters));
   }
 
-  /** The same for a caller that can do without: empty if nothing is there, or the call fails. */
+  /** Like {@link #refresh}, but empty if the path does not exist or the call fails. */
   Optional<Entry> tryRefresh(String path) {
     try {
       return Optional.of(refresh(path));
@@ -61,7 +61,7 @@ final class Cluster {
     }
   }
 
-  /** Renames over whatever file the store has at the destination, in one change. */
+  /** Renames over any file that the store has at the destination, in one change. */
   void replace(String source, String destination) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -82,7 +82,7 @@ final class Cluster {
     return masters.get("/v1/count", reading(path));
   }
 
-  /** The entries of a directory, or a file itself. Read it to its end, or close it. */
+  /** Lists a directory, or a single file. Read the listing to its end, or close it. */
   Listing list(String path, boolean recursive) throws IOException {
     return new Listing(
         path,
@@ -94,7 +94,9 @@ final class Cluster {
                 response -> new ListResponse(path, response, last, entries)));
   }
 
-  /** The same from one state: the caller has seen nothing yet, so a broken listing starts again. */
+  /**
+   * Lists a directory at one state. The caller has seen nothing yet, so a broken listing restarts.
+   */
   List<Entry> listAll(String path) throws IOException {
     return masters.lines(
         "/v1/list",
@@ -116,7 +118,7 @@ final class Cluster {
     return new Mounts((List<?>) masters.get("/v1/mounts", Collections.emptyMap()).get("mounts"));
   }
 
-  /** Makes a change; {@code members} are names and values in turn, those with null are left out. */
+  /** Sends a mutation. The members are alternating names and values; null values are omitted. */
   Map<String, Object> change(String route, Object... members) throws IOException {
     Map<String, Object> body = new LinkedHashMap<>();
     for (int i = 0; i < members.length; i += 2) {
@@ -125,7 +127,7 @@ final class Cluster {
     return masters.post("/v1/" + route, body);
   }
 
-  /** A mode as the cluster takes it. */
+  /** Formats a mode as the four octal digits that the HTTP API expects. */
   static String octal(FsPermission mode) {
     return Integer.toOctalString(010000 | mode.toShort()).substring(1);
   }
@@ -135,7 +137,7 @@ final class Cluster {
     parameters.put("path", path);
     parameters.put("timeout", timeout);
     if (!syncInterval.isEmpty()) {
-      // Masters of earlier releases ignore the header that says the same.
+      // Masters of earlier releases ignore the equivalent header.
       parameters.put("sync-interval", syncInterval);
     }
     return parameters;

@@ -8,16 +8,16 @@ import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 
-/** One inode, as the cluster tells it. */
+/** One inode, as the HTTP API reports it. */
 final class Entry {
-  /** By which engines split files that they read in parts. Stores have blocks of their own. */
+  /** The size by which engines split files. It is unrelated to the store's own blocks. */
   static final long BLOCK_SIZE = 128L << 20;
 
   /** The fields that {@link #status} and {@link #isIncomplete} need. Listings request no others. */
   static final String LISTED_FIELDS =
       "path,type,size,mode,owner,group,modifiedMillis,linkTarget,incomplete";
 
-  /** Whoever has the bytes, it is nobody that an engine should send its work to. */
+  /** The host of every block, so that an engine prefers no worker for its locality. */
   private static final String[] NOWHERE = {"localhost"};
 
   private final Map<String, Object> members;
@@ -46,17 +46,17 @@ final class Entry {
     return isFile() && !isIncomplete();
   }
 
-  /** Whether it stands for an upload to an object store, which shows nothing until that ends. */
+  /** Whether this is an upload to an object store, which shows no object until the upload ends. */
   boolean isUploading() {
     return isIncomplete() && Stores.isObjectStore(storeUri());
   }
 
-  /** Differs after each change of the entry. */
+  /** Changes with every change of the entry. */
   long changeIndex() {
     return number("changeIndex");
   }
 
-  /** Of an object, without quotes; empty if it is not known. Its fingerprint is SIZE-ETAG. */
+  /** The object's ETag, without quotes; empty if it is unknown. The fingerprint is SIZE-ETAG. */
   String etag() {
     String fingerprint = Stores.isObjectStore(storeUri()) ? text("fingerprint") : "";
     return fingerprint.substring(fingerprint.indexOf('-') + 1);
@@ -70,13 +70,13 @@ final class Entry {
     return number("size");
   }
 
-  /** Where its bytes are; empty outside mounts. */
+  /** The location of the file's contents; empty outside mounts. */
   String storeUri() {
     return text("storeUri");
   }
 
   /**
-   * As engines want it: with a place for its bytes, so that they ask nothing more about it.
+   * Returns a status with block locations, so that engines need no further request for them.
    *
    * @param root the file system's own URI
    */

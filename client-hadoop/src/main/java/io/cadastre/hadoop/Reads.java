@@ -26,10 +26,10 @@ import org.apache.hadoop.util.functional.FutureIO;
  * turned off.
  */
 final class Reads {
-  /** A store takes it for the end of the file. Hadoop 3.3.4 has no constant for it. */
+  /** A store treats this length as the end of the file. Hadoop 3.3.4 has no constant for it. */
   private static final String LENGTH = "fs.option.openfile.length";
 
-  /** Each attempt can meet the moment in which a replacing rename leaves the name empty. */
+  /** Each attempt can hit the short time in which a replacing rename leaves the name absent. */
   private static final int MAX_ATTEMPTS = 10;
 
   private static final long MAX_PAUSE_MILLIS = 200;
@@ -150,8 +150,9 @@ final class Reads {
   }
 
   /**
-   * The file has another length than its entry. A writer of the cluster renames a new inode over
-   * the file, and the refresh waits for that rename: this read has then only raced with the write.
+   * Handles a file whose length differs from its entry's. A client of the cluster renames a new
+   * inode over the file, and the refresh waits for that rename. In that case, this read has only
+   * raced with the write.
    */
   private void checkReplacedByCluster(Entry file) throws IOException {
     Entry now = cluster.refresh(file.path());
@@ -160,7 +161,10 @@ final class Reads {
     }
   }
 
-  /** By etag where both have one: an object that s3a has encrypted is longer than its content. */
+  /**
+   * Compares ETags if both have one, because an object that s3a has encrypted is longer than its
+   * content.
+   */
   private static boolean isSameVersion(Entry file, FileStatus actual) {
     String etag = actual instanceof EtagSource ? ((EtagSource) actual).getEtag() : null;
     return etag == null || etag.isEmpty() || file.etag().isEmpty()
@@ -169,9 +173,9 @@ final class Reads {
   }
 
   /**
-   * The object has another length than its entry. If its writer commits it soon, this read has
-   * raced with the write, as it could in the bucket itself. Otherwise the entry is stale, and the
-   * caller may have split the file by a wrong length: it would lose the rest without an error.
+   * Handles an object whose length differs from its entry's. If its writer commits it soon, this
+   * read has raced with the write, as it could in the bucket itself. Otherwise the entry is stale.
+   * The caller may then have split the file by a wrong length, and would silently lose the rest.
    */
   private void awaitCommit(Entry file) throws IOException {
     long end = System.nanoTime() + commitWaitNanos;

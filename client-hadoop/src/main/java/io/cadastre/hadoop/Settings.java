@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 
-/** What an engine's configuration says of the cluster. */
+/** Reads the cluster's settings from an engine's Hadoop configuration. */
 final class Settings {
   static final String MASTERS = "fs.cadastre.masters";
   static final String TOKEN = "fs.cadastre.token";
@@ -103,7 +103,7 @@ final class Settings {
     }
   }
 
-  /** How long a request is sent again before its failure is told. */
+  /** How long a request is retried before it fails. */
   static int timeoutMillis(Configuration configuration) {
     long millis = configuration.getTimeDuration(TIMEOUT, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
@@ -131,9 +131,10 @@ final class Settings {
   }
 
   /**
-   * The token to show; null if none is set. Read anew for each request, as a file may change.
+   * Returns the access token, or null if none is set. It is read again for each request, because
+   * its file may change.
    *
-   * @param reference where it is: {@code file:PATH} or {@code env:NAME}
+   * @param reference the token's location: {@code file:PATH} or {@code env:NAME}
    */
   static String token(String reference) throws IOException {
     if (reference.isEmpty()) {
@@ -142,7 +143,8 @@ final class Settings {
     String token;
     if (reference.startsWith(FILE)) {
       String file = reference.substring(FILE.length());
-      // Tokens are ASCII: without byte order marks and zeros that is the same in UTF-8 and UTF-16.
+      // Tokens are ASCII, so UTF-8 and UTF-16 are equal once byte order marks and zeros are
+      // removed.
       String text = new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1);
       token = ENCODING_BYTES.matcher(text).replaceAll("");
     } else if (reference.startsWith(ENVIRONMENT)) {

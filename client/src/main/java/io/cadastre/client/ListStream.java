@@ -14,13 +14,13 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 
 /**
- * The pages of a listing, in key order: {@link MetadataClient#list}. For one thread at a time.
- * Closing it before its end tells the master to stop.
+ * The pages of a listing, in key order, as returned by {@link MetadataClient#list}. Not
+ * thread-safe. Closing the stream before its end stops the listing on the master.
  *
- * <p>A page that does not come within the call's timeout fails with DEADLINE_EXCEEDED. When the
- * stream breaks, the listing resumes after the last page that was read. If its view is gone, it
- * fails with VIEW_EXPIRED, unless {@link ListOptions#allowNewerView} is set. After an error it is
- * closed; the last page's token resumes it.
+ * <p>If a page does not arrive within the call's timeout, the listing fails with DEADLINE_EXCEEDED.
+ * If the stream breaks, the listing resumes after the last page that was read. If its view is gone,
+ * it fails with VIEW_EXPIRED, unless {@link ListOptions#allowNewerView} is set. An error closes the
+ * stream; pass the last page's token to a new listing to resume.
  */
 public final class ListStream implements Iterator<Page>, AutoCloseable {
   private final CallEngine engine;
@@ -43,7 +43,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
   }
 
   /**
-   * Whether another page follows; waits for it.
+   * Waits for the next page, and returns whether there is one.
    *
    * @throws MetadataException if the listing failed
    */
@@ -91,7 +91,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
         (error, allowed) -> allowed || continuesOnNewerView(error));
   }
 
-  /** A master also ends a stream in mid-course with VIEW_EXPIRED; a new request gets a new view. */
+  /** A master can also end a running stream with VIEW_EXPIRED. A new request gets a new view. */
   private boolean continuesOnNewerView(MetadataException error) {
     return error.code() == ErrorCode.VIEW_EXPIRED && options.allowNewerView();
   }
@@ -153,7 +153,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
       request.setSessionEpoch(seen.epoch()).setSessionIndex(seen.index());
     }
     if (options.limit() > 0) {
-      // The limit is one of the whole listing, and the token says how much of it was sent.
+      // The limit applies to the whole listing, and the token records how many entries were sent.
       long left = token.isEmpty() ? options.limit() - delivered : options.limit();
       request.setLimit(Math.max(1, left));
     }

@@ -26,14 +26,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the leader does by itself. Stateless. */
+/** Builds the leader's background tasks. Stateless. */
 final class LeaderWork {
   private LeaderWork() {}
 
   /**
-   * Its tasks.
+   * Returns the tasks.
    *
-   * @param members asks the other masters what they are
+   * @param members requests the status of the other masters
    */
   static List<LeaderTask> of(
       Configuration configuration,

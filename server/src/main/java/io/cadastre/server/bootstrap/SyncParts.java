@@ -19,18 +19,20 @@ import io.cadastre.server.transaction.Failpoints;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
-/** Syncs: the pools they run on, those that callers wait for, and those of the background. */
+/**
+ * Wires the sync components: their pools, the syncs that callers wait for, and background syncs.
+ */
 record SyncParts(
     SyncPace pace, SyncService sync, SyncTasks tasks, TreeChanger trees, SyncSchedules schedules) {
   private static final int INVALIDATED_THREADS = 8;
   private static final int BATCHES_IN_FLIGHT = 4;
   private static final long BUSY_WAIT_MILLIS = 5_000;
 
-  /** Syncs that may wait for a thread, of each kind. */
+  /** The capacity of each sync pool's queue. */
   private static final int SYNCS_WAITING = 20_000;
 
   /**
-   * @param admission refuses runs that may not begin now, as while the disk is full
+   * @param admission refuses runs that may not start now, for example while the disk is full
    */
   static SyncParts of(
       Configuration configuration,
@@ -107,7 +109,7 @@ record SyncParts(
     return new SyncService.Pools(single, recursive, invalidated, listings, pace);
   }
 
-  /** Has the tasks looked at when an entry has changed one. */
+  /** Notifies the task runners when an applied entry has changed a task. */
   void follow(Journal journal) {
     journal
         .engine()

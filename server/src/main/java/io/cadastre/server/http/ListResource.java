@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A listing: a line for each entry, straight from the stored pages, and a last one that says how
- * many there were. An answer without that line was cut off.
+ * Serves a listing as one line for each entry, written directly from the stored pages. A last line
+ * gives the number of entries; a response without it was truncated.
  */
 final class ListResource implements Route.Resource {
   /** Selects fields like the parameter, which masters of earlier releases refuse. */
@@ -86,7 +86,7 @@ final class ListResource implements Route.Resource {
       request.setStartAfter(below(path, start, arguments.sentName("startAfter")));
     }
     if (!after.isEmpty()) {
-      // As if another master had begun it, whose view is gone.
+      // Resume as if another master had begun the listing, and its view were gone.
       request
           .setAllowNewerView(true)
           .setResumeToken(
@@ -100,7 +100,7 @@ final class ListResource implements Route.Resource {
     return request.build();
   }
 
-  /** The path relative to the directory, whichever of the two was given. */
+  /** Returns the path relative to the directory. It may be given as absolute or relative. */
   private static String below(NamespacePath directory, String after, String field) {
     return StartAfter.resolve(directory, after, field).relativeTo(directory);
   }

@@ -52,7 +52,7 @@ final class ListResponse implements RunningCalls.Cancellable {
   private volatile MetadataException cancellation;
   private volatile long sent;
 
-  /** Of the first view; null until the first page is read. */
+  /** Describes the first view; null until the first page is read. */
   private ServedAt served;
 
   private ByteString position = ByteString.EMPTY;

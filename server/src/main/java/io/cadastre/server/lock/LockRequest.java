@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What an operation needs locked: keys in order without repetition, each shared or exclusive.
- * Immutable. A key is a path, or a name for something that is not a path (such as the mount table);
- * names and paths never collide. Where two requests are joined, exclusive wins.
+ * The locks that an operation needs: sorted, distinct keys, each shared or exclusive. Immutable. A
+ * key is a path, or the name of another resource such as the mount table; names and paths never
+ * collide. When two requests are merged, exclusive wins.
  *
- * <p>The order is names first, then paths as {@link NamespacePath} orders them, ancestors before
- * what is below. It makes requests comparable and readable; safety does not rest on it, since a
- * request is granted as a whole.
+ * <p>Names sort first, and then paths in the order of {@link NamespacePath}, ancestors before
+ * descendants. The order makes requests comparable and readable. Safety does not depend on it,
+ * because a request is granted as a whole.
  */
 public final class LockRequest {
   /** How a key is held. */
@@ -34,20 +34,19 @@ public final class LockRequest {
   private LockRequest(String[] keys, boolean[] exclusive) {
     this.keys = keys;
     this.exclusive = exclusive;
-    // Strings keep their hash: computed here, it need not be computed while the table is locked.
+    // Strings cache their hash, so computing it here keeps that work outside the table's mutex.
     this.hash = 31 * Arrays.hashCode(keys) + Arrays.hashCode(exclusive);
   }
 
-  /** For a change of the edge that ends at `path`: ancestors shared, the path exclusive. */
+  /** Locks the path exclusively and its ancestors shared, to change the path's entry. */
   public static LockRequest forWrite(NamespacePath path) {
     return chain(path, Mode.EXCLUSIVE);
   }
 
   /**
-   * For a change of several edges of one directory: it and its ancestors shared, the entries
-   * exclusive.
+   * Locks several entries of one directory exclusively, and the directory and its ancestors shared.
    *
-   * @param names ascending in unsigned UTF-8 bytes, at least one
+   * @param names at least one, in ascending order of unsigned UTF-8 bytes
    */
   public static LockRequest forWrites(NamespacePath directory, List<String> names) {
     String[] above = chain(directory, Mode.SHARED).keys;
@@ -66,27 +65,27 @@ public final class LockRequest {
     return forWrite(one).and(forWrite(other));
   }
 
-  /** For something that must not change meanwhile: the path and its ancestors shared. */
+  /** Locks the path and its ancestors shared, so that they cannot change. */
   public static LockRequest forRead(NamespacePath path) {
     return chain(path, Mode.SHARED);
   }
 
-  /** For something that is not a path, taken exclusively. */
+  /** Locks a resource that is not a path, exclusively. */
   public static LockRequest nameLock(String name) {
     return nameLock(name, Mode.EXCLUSIVE);
   }
 
-  /** For something that is not a path. */
+  /** Locks a resource that is not a path. */
   public static LockRequest nameLock(String name, Mode mode) {
     return new LockRequest(new String[] {nameKey(name)}, new boolean[] {mode == Mode.EXCLUSIVE});
   }
 
-  /** This, and `path` with its ancestors shared. */
+  /** Adds shared locks on a path and its ancestors. */
   public LockRequest withShared(NamespacePath path) {
     return and(forRead(path));
   }
 
-  /** The keys of both; a key that one of them wants exclusive is exclusive. */
+  /** Merges two requests. A key is exclusive if either request needs it exclusively. */
   public LockRequest and(LockRequest other) {
     String[] mergedKeys = new String[keys.length + other.keys.length];
     boolean[] mergedModes = new boolean[mergedKeys.length];
@@ -158,7 +157,7 @@ public final class LockRequest {
     return keys.length;
   }
 
-  /** Whether this locks `path` itself in `mode`; an exclusive lock counts as a shared one too. */
+  /** Whether this locks the path itself in this mode. An exclusive lock includes a shared one. */
   public boolean covers(NamespacePath path, Mode mode) {
     int at = Arrays.binarySearch(keys, path.toString(), KEY_ORDER);
     return at >= 0 && (mode == Mode.SHARED || exclusive[at]);
@@ -179,7 +178,7 @@ public final class LockRequest {
     return paths;
   }
 
-  /** The key at this place, as it is shown to people: a path, or `!` and a name. */
+  /** The key at this position, in readable form: a path, or {@code !} and a name. */
   String key(int index) {
     return keys[index];
   }

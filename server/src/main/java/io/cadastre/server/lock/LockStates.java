@@ -8,25 +8,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules of the lock table, without threads and futures: who is let in, and whom a release lets
- * in. Not thread-safe: guarded by the table.
+ * The state and rules of the lock table, without threads or futures: which request is granted, and
+ * which waiters a release unblocks. Not thread-safe; guarded by the table.
  *
- * <p>A waiter stands in the queue of every one of its keys and holds none. It waits only for
- * holders and for waiters that came before it, so there is no circle; and once it is the oldest
- * waiter and its patience is over, nobody else is let in on any of its keys, so it is granted as
- * soon as those who hold them are done. Granting a request never unblocks another one, since as a
- * holder it is in the way of at least those it was in the way of as a waiter; time passing does not
- * either. So queues need a look only when a key is freed and when a waiter leaves.
+ * <p>A waiter is in the queue of each of its keys, and holds none. It waits only for holders and
+ * for earlier waiters, so there is no cycle. Once it is the oldest waiter and its {@link
+ * LockSettings#patience} has expired, no other request passes it, so it is granted as soon as the
+ * current holders release.
+ *
+ * <p>A grant never unblocks another request, because a holder blocks at least the requests that it
+ * blocked as a waiter. The passing of time unblocks none either. So the queues are checked only
+ * when a key is freed or a waiter leaves.
  */
 final class LockStates {
-  /** The ticket of a request that does not wait yet: everybody came before it. */
+  /** The ticket of a request that is not queued yet, and so comes after all waiters. */
   private static final long NEWEST = Long.MAX_VALUE;
 
   private final TimeSource time;
   private final Map<String, KeyState> states = new HashMap<>();
   private final LinkedHashSet<Waiter> waiters = new LinkedHashSet<>();
 
-  /** Empty but for the time of a release; a field so that a release makes no garbage. */
+  /** Empty except during a release. It is a field so that a release allocates less. */
   private final ArrayList<Waiter> candidates = new ArrayList<>();
 
   private LockedPaths newest;
@@ -38,11 +40,11 @@ final class LockStates {
   }
 
   /**
-   * Grants the request of a fresh handle if all its keys can be had.
+   * Grants a new handle's request if all its keys are available.
    *
-   * @param found as many empty places as the request has keys; becomes the handle's if granted,
-   *     worthless if not
-   * @return -1 if granted, else the index of the first key that is in the way; nothing is held then
+   * @param found an empty array with one slot for each key; the handle owns it if the request is
+   *     granted, and otherwise it must be discarded
+   * @return -1 if granted; otherwise the index of the first blocked key, and nothing is held
    */
   int tryGrant(LockedPaths handle, KeyState[] found) {
     LockRequest request = handle.request();
@@ -88,7 +90,7 @@ final class LockStates {
     handles--;
   }
 
-  /** The granted requests of all but this owner; empty if nobody holds the key. */
+  /** The granted requests of all other owners; empty if the key is not in use. */
   List<LockedPaths> grantedToOthers(String key, Object owner) {
     List<LockedPaths> granted = new ArrayList<>(0);
     for (LockedPaths held = states.containsKey(key) ? newest : null;
@@ -126,19 +128,19 @@ final class LockStates {
     return waiters.contains(waiter);
   }
 
-  /** Takes a waiter out of all queues; whom that lets in is granted and added to `granted`. */
+  /** Removes a waiter from all queues. Grants and collects the waiters that this unblocks. */
   void abandon(Waiter waiter, List<Waiter> granted) {
     leaveQueues(waiter);
     wake(waiter.request(), takeStates(waiter.handle), granted);
   }
 
-  /** Frees what the handle holds; returns whom that let in. */
+  /** Frees the handle's keys, and returns the waiters that were granted as a result. */
   List<Waiter> release(LockedPaths handle) {
     LockRequest request = handle.request();
     KeyState[] freed = takeStates(handle);
     unlink(handle);
     locks -= freed.length;
-    // All keys first: a waiter may need several of them.
+    // Free all keys first, because a waiter may need several of them.
     for (int i = 0; i < freed.length; i++) {
       freed[i].free(request.isExclusive(i));
     }
@@ -153,7 +155,7 @@ final class LockStates {
     return states;
   }
 
-  /** Lets in who can be let in now that a holder or waiter has left these keys, oldest first. */
+  /** Grants the waiters that are unblocked after a request has left these keys, oldest first. */
   private void wake(LockRequest request, KeyState[] freed, List<Waiter> granted) {
     for (int i = 0; i < freed.length; i++) {
       if (freed[i].isIdle()) {
@@ -168,7 +170,7 @@ final class LockStates {
     Waiter last = null;
     for (int i = 0; i < candidates.size(); i++) {
       Waiter waiter = candidates.get(i);
-      // Several of the keys may have named the same waiter; then they stand side by side.
+      // Several keys may have added the same waiter. After the sort, its copies are adjacent.
       if (waiter != last) {
         tryGrantWaiting(waiter, granted);
       }
@@ -209,7 +211,7 @@ final class LockStates {
     return waiters;
   }
 
-  /** The waiter that came first; there must be one. */
+  /** The oldest waiter. There must be one. */
   Waiter oldest() {
     return waiters.iterator().next();
   }
@@ -228,7 +230,7 @@ final class LockStates {
     return locks;
   }
 
-  /** Keys that somebody holds or waits for. */
+  /** The number of keys that are held or waited for. */
   int keys() {
     return states.size();
   }

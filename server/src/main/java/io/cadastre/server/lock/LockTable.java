@@ -16,20 +16,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The locks of one leadership term. A new term gets a new table; the old one is closed and with it
- * goes everything that was held or waited for.
+ * The path locks of one leadership term. Each term gets a new table. Closing the old one drops all
+ * of its locks and waiters.
  *
- * <p>Granting is all or nothing and in order of arrival: a request waits for those who hold one of
- * its keys and for those who came earlier and want one of its keys in a way that excludes it. The
- * one exception keeps a slow exclusive request from freezing its neighbours: new shared requests
- * pass a waiting exclusive one for {@link LockSettings#patience} from its arrival. Nobody starves,
- * also not who needs many keys.
+ * <p>A request is granted as a whole, in order of arrival. It waits for conflicting holders of its
+ * keys, and for earlier conflicting waiters. One exception keeps a slow exclusive request from
+ * stalling others: new shared requests may pass it for {@link LockSettings#patience} after its
+ * arrival. No request starves, even if it needs many keys.
  *
- * <p>Threading: every method may be called from any thread and none blocks but for a short mutex.
- * Futures that had to wait are completed on the executor given, never on the thread that releases;
- * only if it refuses the task, they fail on that one. It must not run tasks on the calling thread.
+ * <p>Thread-safe; apart from {@code await}, methods block only on a short mutex. A future that had
+ * to wait is completed on the given executor, never on the releasing thread. Only if the executor
+ * rejects the task does the future fail on that thread. The executor must not run tasks on the
+ * calling thread.
  *
- * <p>Not final only so that tests can show what becomes of a cluster whose locks break a promise.
+ * <p>The class is not final, so that tests can show what happens to a cluster with broken locks.
  */
 public class LockTable implements AutoCloseable {
   private final long term;
@@ -37,7 +37,7 @@ public class LockTable implements AutoCloseable {
   private final TimeSource time;
   private final Executor resumer;
 
-  /** Guards all below, and what they point to. LockTableMeasurement says why it is one only. */
+  /** Guards the fields below and their contents. LockTableMeasurement shows why one is enough. */
   private final Object mutex = new Object();
 
   private final LockStates states;
@@ -49,11 +49,11 @@ public class LockTable implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param term the leadership term, told in errors and by every handle
+   * @param term the leadership term, which errors and handles report
    * @param timer runs a short task when a deadline passes; must not be shut down before this is
    *     closed
-   * @param resumer where those who waited go on; if it refuses a task, that request is answered
-   *     BUSY and its locks are freed
+   * @param resumer resumes the requests that had to wait; if it rejects a task, that request fails
+   *     with BUSY and its locks are freed
    */
   public LockTable(
       long term,
@@ -64,7 +64,7 @@ public class LockTable implements AutoCloseable {
     this(term, settings, time, timer, resumer, LockMetrics.NONE);
   }
 
-  /** As above, telling somebody of waits. */
+  /** Creates a table that reports waits to the given metrics. */
   public LockTable(
       long term,
       LockSettings settings,
@@ -86,13 +86,15 @@ public class LockTable implements AutoCloseable {
   }
 
   /**
-   * Asks for locks. If they are free the future is already complete. It fails with a {@link
-   * MetadataException}: LOCK_TIMEOUT if the deadline passes first, BUSY if too many wait already,
-   * NOT_LEADER if the table is or gets closed; nothing is held then. Cancelling it gives up the
-   * place in the queue.
+   * Requests locks. If they are free, the returned future is already complete. Cancelling the
+   * future leaves the queue.
    *
-   * @param deadlineNanos a moment of the time source's monotonic clock; once it has passed, only
-   *     what is free at once is granted
+   * <p>The future fails with a {@link MetadataException}, and nothing is held: LOCK_TIMEOUT if the
+   * deadline passes first, BUSY if too many requests are waiting, or NOT_LEADER if the table is
+   * closed.
+   *
+   * @param deadlineNanos on the time source's monotonic clock; if it has passed, only locks that
+   *     are free immediately are granted
    */
   public CompletableFuture<LockedPaths> acquire(LockRequest request, long deadlineNanos) {
     return acquire(request, deadlineNanos, null);
@@ -135,17 +137,17 @@ public class LockTable implements AutoCloseable {
   }
 
   /**
-   * The same for a thread that can wait.
+   * Like {@link #acquire}, but blocks the calling thread.
    *
-   * @throws ExecutionException with what {@link #acquire} fails with
-   * @throws InterruptedException if the thread is to stop; nothing is held then, nor will be
+   * @throws ExecutionException with the failure of {@link #acquire}
+   * @throws InterruptedException if the thread is interrupted; nothing is held or granted later
    */
   public LockedPaths await(LockRequest request, long deadlineNanos)
       throws InterruptedException, ExecutionException {
     return await(request, deadlineNanos, null);
   }
 
-  /** The same with an owner, for {@link #heldByOthers}. */
+  /** Also records the owner of the locks, for {@link #heldByOthers}. */
   public LockedPaths await(LockRequest request, long deadlineNanos, Object owner)
       throws InterruptedException, ExecutionException {
     CompletableFuture<LockedPaths> asked = acquire(request, deadlineNanos, owner);
@@ -160,7 +162,7 @@ public class LockTable implements AutoCloseable {
   }
 
   /**
-   * Takes the locks if they are free and nobody who has precedence waits for one of them.
+   * Takes the locks if they are free, and no waiter with precedence needs one of them.
    *
    * @throws MetadataException NOT_LEADER if the table is closed
    */
@@ -168,7 +170,7 @@ public class LockTable implements AutoCloseable {
     return tryAcquire(request, null);
   }
 
-  /** The same with an owner, for {@link #heldByOthers}. */
+  /** Also records the owner of the locks, for {@link #heldByOthers}. */
   public Optional<LockedPaths> tryAcquire(LockRequest request, Object owner) {
     LockedPaths handle = new LockedPaths(this, request, owner);
     KeyState[] found = new KeyState[request.size()];
@@ -200,7 +202,7 @@ public class LockTable implements AutoCloseable {
     }
   }
 
-  /** Frees the keys, unless that was done before; returns who got them. */
+  /** Frees the keys, unless they are already freed, and returns the waiters that got them. */
   private List<Waiter> free(LockedPaths handle) {
     synchronized (mutex) {
       if (closed || handle.states == null) {
@@ -212,7 +214,7 @@ public class LockTable implements AutoCloseable {
     }
   }
 
-  /** The caller has cancelled its future, or it has failed already; then there is nothing left. */
+  /** Dequeues a waiter whose future was cancelled. One that has failed is already dequeued. */
   private void giveUp(Waiter waiter) {
     List<Waiter> granted = new ArrayList<>(0);
     synchronized (mutex) {
@@ -233,7 +235,7 @@ public class LockTable implements AutoCloseable {
     }
   }
 
-  /** Completes futures; outside the mutex, and without recursion however many are refused. */
+  /** Completes futures outside the mutex. Does not recurse, however many tasks are rejected. */
   private void resume(List<Waiter> granted) {
     ArrayDeque<Waiter> open = new ArrayDeque<>(granted);
     for (Waiter waiter = open.poll(); waiter != null; waiter = open.poll()) {
@@ -247,7 +249,7 @@ public class LockTable implements AutoCloseable {
     }
   }
 
-  /** The caller may have cancelled the future meanwhile; then nobody else would release. */
+  /** Releases the locks if the caller has cancelled the future, because no one else would. */
   private static void handOver(Waiter waiter) {
     if (!waiter.future.complete(waiter.handle)) {
       waiter.handle.close();
@@ -258,13 +260,15 @@ public class LockTable implements AutoCloseable {
     try {
       resumer.execute(() -> waiter.future.completeExceptionally(failure));
     } catch (RejectedExecutionException e) {
-      // The answer must not get lost; failing is cheap enough for this thread.
+      // The failure must not be lost, and delivering it is cheap enough for this thread.
       failure.addSuppressed(e);
       waiter.future.completeExceptionally(failure);
     }
   }
 
-  /** Fails everybody whose deadline has passed. Called by the timer; an early call does no harm. */
+  /**
+   * Fails all waiters whose deadline has passed. The timer calls this; an early call is harmless.
+   */
   void expireDue() {
     List<Waiter> due = new ArrayList<>();
     List<Waiter> granted = new ArrayList<>();
@@ -277,7 +281,7 @@ public class LockTable implements AutoCloseable {
       for (Waiter waiter = deadlines.pollDue(now);
           waiter != null;
           waiter = deadlines.pollDue(now)) {
-        // One that left earlier in this loop may just have let in this one.
+        // Removing an earlier waiter in this loop may have granted this one.
         if (states.isWaiting(waiter)) {
           states.abandon(waiter, granted);
           due.add(waiter);
@@ -294,7 +298,7 @@ public class LockTable implements AutoCloseable {
     resume(granted);
   }
 
-  /** Ends the term: all who wait get NOT_LEADER, all that is held means nothing any more. */
+  /** Ends the term. All waiters fail with NOT_LEADER, and all held locks become void. */
   @Override
   public void close() {
     List<Waiter> left = new ArrayList<>();
@@ -310,9 +314,10 @@ public class LockTable implements AutoCloseable {
   }
 
   /**
-   * What is held and waited for now. Looks at every waiter unless `mostBlocked` is 0.
+   * Returns the current numbers of holders and waiters.
    *
-   * @param mostBlocked how many of the most waited for keys to name
+   * @param mostBlocked how many of the most contended keys to report; unless it is 0, this visits
+   *     every waiter
    */
   public LockSnapshot snapshot(int mostBlocked) {
     Map<String, LockSnapshot.BlockedKey> blocked = new HashMap<>();

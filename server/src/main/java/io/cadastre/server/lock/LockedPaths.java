@@ -1,9 +1,9 @@
 package io.cadastre.server.lock;
 
 /**
- * Locks that are held. They belong to whoever has this handle, on whatever thread: an operation
- * that has been submitted to the journal passes it to its entry, and the entry closes it when it is
- * applied. Closing twice does nothing; nor does closing after the term's table was closed.
+ * A handle to granted locks. They belong to the holder of the handle, and not to a thread: an
+ * operation passes the handle to its journal entry, which closes it when it is applied. Closing it
+ * twice, or after the term's table was closed, has no effect.
  */
 public final class LockedPaths implements AutoCloseable {
   private final LockTable table;
@@ -15,7 +15,7 @@ public final class LockedPaths implements AutoCloseable {
   /** Set once, before the handle is given out. */
   long waitedNanos;
 
-  /** Who holds the locks, if it has said so; else null. */
+  /** The owner that the request named, or null. */
   final Object owner;
 
   /** Neighbors in the list of granted requests. Guarded by table. */
@@ -39,7 +39,7 @@ public final class LockedPaths implements AutoCloseable {
     return owner != null;
   }
 
-  /** The leadership term in which these locks mean something. */
+  /** The leadership term in which these locks are valid. */
   public long term() {
     return table.term();
   }
@@ -49,12 +49,12 @@ public final class LockedPaths implements AutoCloseable {
     return waitedNanos;
   }
 
-  /** Whether these locks keep others out: not yet released, and the term's table not closed. */
+  /** Whether these locks are still valid: they are not released, and their table is not closed. */
   public boolean isHeld() {
     return table.isHeld(this);
   }
 
-  /** Releases all keys at once and lets in those who waited for them. Never blocks. */
+  /** Releases all keys together, and wakes the requests that wait for them. Never blocks. */
   @Override
   public void close() {
     table.release(this);

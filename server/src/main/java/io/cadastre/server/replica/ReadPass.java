@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read may be answered, from a view that is taken from here on.
+ * Permits a read to be answered from any view that is taken from now on.
  *
- * @param leadership that of this master; null if it follows
- * @param staleReason why the answer may lag behind the store; empty if it does not
- * @param ageMillis by which it may lag behind the newest state; {@link #UNKNOWN_AGE}: not known
- * @param clusterMillis cluster time on a follower; not earlier than on the leader
+ * @param leadership this master's leadership; null on a follower
+ * @param staleReason why the result may lag behind the store; empty if it does not
+ * @param ageMillis how far the result may lag behind the newest state, or {@link #UNKNOWN_AGE}
+ * @param clusterMillis the cluster time on a follower; not earlier than on the leader
  * @param state what the freshness check found; null if it found nothing that can be reused
  * @param covered what must still hold in the view that answers the read
  */
@@ -24,7 +24,7 @@ public record ReadPass(
     long clusterMillis,
     PathState state,
     List<Coverage> covered) {
-  /** As on the wire: the greatest unsigned number. */
+  /** The largest unsigned number, as in the wire format. */
   public static final int UNKNOWN_AGE = -1;
 
   /** The same with the coverage of another sync. */

@@ -24,10 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Says when a read may be answered by this master. As leader: while its lease holds, after what is
- * due was compared. As follower: once it shows all that was answered anywhere before the read came
- * ({@link ReadBarriers}); a path that is due is compared by the leader first. Thread-safe; blocks
- * on nothing but the store's own reads.
+ * Decides when this master may answer a read. The leader syncs what is due, and answers while its
+ * lease is valid. A follower answers once it has applied everything that any master had returned
+ * before the read arrived ({@link ReadBarriers}); if the path is due, the leader syncs it first.
+ * Thread-safe; blocks only on reads of the inode store.
  */
 public final class ReplicaReads {
   private static final String NOT_COMPARED =
@@ -44,9 +44,9 @@ public final class ReplicaReads {
   private final long mostWaitNanos;
 
   /**
-   * @param leading the leadership of this master, or null
-   * @param planner goes on with reads that had to wait
-   * @param mostWaitMillis how long a follower waits to be new enough
+   * @param leading supplies this master's leadership, or null on a follower
+   * @param planner resumes the reads that had to wait
+   * @param mostWaitMillis how long a follower waits to catch up
    */
   public ReplicaReads(
       Supplier<Leadership> leading,
@@ -67,7 +67,7 @@ public final class ReplicaReads {
     this.mostWaitNanos = TimeUnit.MILLISECONDS.toNanos(mostWaitMillis);
   }
 
-  /** A view for a read that has its pass; close it. */
+  /** Returns a view for a read that has its {@link ReadPass}. The caller must close it. */
   public AppliedView view(Recency recency) {
     AppliedView view = engine.view();
     try {
@@ -106,9 +106,10 @@ public final class ReplicaReads {
   }
 
   /**
-   * Waits for all reads of a frame together, so that each finds its pass when it is looked at.
+   * Waits for one barrier for all reads of a frame, so that none has to wait when it is handled.
    *
-   * @return completes, also if they will not get one, on a thread that must be left at once
+   * @return a future that completes even if the barrier fails, on a thread that must not be kept
+   *     busy
    */
   public CompletableFuture<Void> prepare(List<CallRequest> calls, long arrivalNanos) {
     if (leading.get() != null) {
@@ -129,8 +130,8 @@ public final class ReplicaReads {
   }
 
   /**
-   * Completes when this master shows all that was answered until now; fails with UNAVAILABLE if
-   * that takes too long.
+   * Completes when this master has applied everything that any master has returned so far. Fails
+   * with UNAVAILABLE if that takes too long.
    */
   public CompletableFuture<Void> catchUp() {
     long now = System.nanoTime();
@@ -175,7 +176,7 @@ public final class ReplicaReads {
         .thenApply(unused -> new ReadPass(leadership, stale, 0, 0, null, checked.covered()));
   }
 
-  /** Whether what is shown here is new enough, whoever leads by now. */
+  /** Whether this master's state is recent enough for the read, whichever master leads now. */
   private boolean isRecent(ReadNeed need) {
     Recency recency = need.recency();
     return recency.isMetBy(engine.published().stateIndex())
@@ -232,7 +233,7 @@ public final class ReplicaReads {
         .build();
   }
 
-  /** What the store has said is waited for like any other state. */
+  /** Waits until this master has applied the result of the leader's sync. */
   private CompletableFuture<Checked> shown(CompareResponse answer, ReadNeed need) {
     if (answer.hasError()) {
       throw ErrorInfos.toException(answer.getError());

@@ -14,8 +14,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Tells an audit which differences from a store matter: those about which the leader answers from
- * what it knows. Sends no request to a store. Thread-safe.
+ * Decides which differences from a store matter to an audit: those that the leader would answer
+ * from its own state. Sends no request to a store. Thread-safe.
  */
 public final class KnownAnswers {
   private final SyncRuns runs;
@@ -29,8 +29,8 @@ public final class KnownAnswers {
   }
 
   /**
-   * Whether some read shows this path, or its absence, without a request to the store. That is not
-   * so for a path that is invalidated, or that is missing in a directory that was never listed.
+   * Whether some read shows this path, or its absence, without a request to the store. False for an
+   * invalidated path, and for a missing path whose directory was never listed.
    */
   public boolean covers(Leadership leadership, AppliedView view, NamespacePath path) {
     Optional<MountPoint> mount = view.mounts().resolve(path).map(MountResolution::mount);
@@ -52,7 +52,7 @@ public final class KnownAnswers {
             .isPresent();
   }
 
-  /** Whether these paths, with all below them, exceed the count of the mass-delete guard. */
+  /** Whether these paths and their subtrees exceed the mass-delete guard's entry count. */
   public boolean exceedGuardCount(AppliedView view, Collection<NamespacePath> paths) {
     long limit = settings.guardCount();
     long entries = 0;

@@ -30,12 +30,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Comparisons that a command, a schedule or a task asks for. Thread-safe; used on the leader. */
+/**
+ * Starts the syncs that a command, a schedule or a task requests. Thread-safe; used on the leader.
+ */
 public final class Loads {
-  /** A load takes as long as it takes: only its requests to the store have deadlines. */
+  /** In effect, no deadline for a load. Only its requests to the store time out. */
   public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
 
-  /** An audit lists up to so many known directories one by one, instead of all keys of a bucket. */
+  /** Up to this many known directories, an audit lists each one instead of all keys of a bucket. */
   private static final long MAX_AUDIT_LISTINGS = 1_000;
 
   private final SyncRuns runs;
@@ -62,15 +64,15 @@ public final class Loads {
     this.sizes = new LoadSizes(runs, memory);
   }
 
-  /** A run by command. */
+  /** A started load: its live progress, and a future that completes when it ends. */
   public record Load(SyncProgress progress, CompletableFuture<SyncProgress> done) {}
 
   /**
-   * `load-metadata`: the path and its children, or the subtree with all mounts in it; with `force`
-   * what is known is compared too.
+   * Starts {@code load-metadata} for the path and its children, or for its subtree and all mounts
+   * in it. A forced load also compares the known entries.
    *
-   * @throws MetadataException NOT_A_MOUNT if there is no mount to load; NOT_FOUND, perhaps only by
-   *     the end of it, if there is nothing at the path
+   * @throws MetadataException NOT_A_MOUNT if there is no mount to load; NOT_FOUND if the path does
+   *     not exist, which may be reported only when the load ends
    */
   public Load load(
       Leadership leadership,
@@ -91,14 +93,15 @@ public final class Loads {
   }
 
   /**
-   * A moment: state index and cluster time. Both count: the index of a mark is that at which it was
-   * found to be valid, which may be later than the comparison that it stands for.
+   * A point in time, as a state index and a cluster time. Both are needed, because a mark has the
+   * index at which it was found to be valid, which can be later than its comparison.
    */
   private record Since(long index, long millis) {}
 
   /**
-   * The load of a task, begun now or by an earlier leader. A flat listing continues from the task's
-   * positions. A traversal skips the directories that were compared since the task was requested.
+   * Starts a task's load, or resumes the one that an earlier leader began. A flat listing continues
+   * from the task's positions. A traversal skips the directories that were compared since the task
+   * was requested.
    *
    * @throws MetadataException NOT_A_MOUNT if there is no mount to load
    */
@@ -140,9 +143,9 @@ public final class Loads {
   }
 
   /**
-   * A comparison of all of a path, by schedule.
+   * Starts a scheduled sync of the path's whole subtree.
    *
-   * @throws MetadataException NOT_A_MOUNT if the path is on no mount
+   * @throws MetadataException NOT_A_MOUNT if the path is not on a mount
    */
   public Load scheduled(Leadership leadership, NamespacePath path) {
     admission.run();
@@ -155,9 +158,9 @@ public final class Loads {
   }
 
   /**
-   * Compares and changes nothing.
+   * Starts a dry run, which reports differences and changes nothing.
    *
-   * @param listener told of each difference, on the run's threads
+   * @param listener receives each difference, on the run's threads
    * @throws MetadataException NOT_A_MOUNT if there is no mount to compare
    */
   public Load compare(
@@ -167,7 +170,7 @@ public final class Loads {
         new SyncProgress(listener),
         path,
         recursive ? SyncDepth.ALL : SyncDepth.CHILDREN,
-        // An empty root differs from what is known like anything else: nothing is deleted here.
+        // A dry run deletes nothing, so it reports an empty root like any other difference.
         How.changing(true, withoutEnd()).withDryRun(true).withOverrideGuard(true),
         mount -> FreshDirectories.NONE);
   }
@@ -224,13 +227,13 @@ public final class Loads {
   }
 
   /**
-   * A typing error must not look like a load that found nothing new.
+   * Fails the load of a missing path, so that a typo does not look like a load without changes.
    *
    * @throws MetadataException NOT_FOUND if neither the store nor the namespace had the path
    */
   private SyncProgress checkFound(
       Leadership leadership, NamespacePath path, SyncProgress progress, boolean dryRun) {
-    // A dry run makes no directories above, so it sees no further than the first that is missing.
+    // A dry run creates no ancestors, so it stops at the first missing one.
     boolean found = !progress.foundNothing() || (dryRun && progress.created.sum() > 0);
     if (!found && progress.isClean() && !progress.isCancelled()) {
       try (AppliedView view = leadership.view()) {
@@ -266,7 +269,10 @@ public final class Loads {
         fresh.apply(mount));
   }
 
-  /** When a directory was compared, or loaded if not more is wanted, if that was since then. */
+  /**
+   * Returns the directory's mark if it was compared since the given point, or else NEVER. For a
+   * load that is not forced, the mark of a load is enough.
+   */
   private Freshness.Covering comparedSince(
       Leadership leadership,
       MountResolution mount,

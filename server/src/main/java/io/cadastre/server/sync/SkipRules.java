@@ -55,7 +55,7 @@ final class SkipRules {
         directory -> invalidOnly && recursive ? subtree(directory) : Freshness.NEVER);
   }
 
-  /** Whether a recursive run lists every directory, however recently it was compared. */
+  /** Whether a recursive run lists every directory, even one that was compared recently. */
   private boolean isEachListed() {
     if (read.options().getLoadType() == LoadType.ALWAYS) {
       return true;
@@ -65,11 +65,11 @@ final class SkipRules {
     }
   }
 
-  /** The mark of a directory's entries, if it need not be listed. */
+  /** Returns the mark that covers a directory's entries, or NEVER if they must be listed. */
   private Freshness.Covering listing(NamespacePath directory) {
     try (AppliedView view = leadership.view()) {
       long interval = rules.interval(view, directory, read.options());
-      // It may have become a file while it was queued.
+      // The directory may have become a file while it was queued.
       Optional<Resolution> target = runs.existing(view, directory);
       if (target.isEmpty()
           || interval == 0
@@ -86,7 +86,7 @@ final class SkipRules {
     }
   }
 
-  /** The mark of a whole subtree, if nothing in it is due. */
+  /** Returns the mark that covers a whole subtree, or NEVER if anything in it may be due. */
   private Freshness.Covering subtree(NamespacePath directory) {
     try (AppliedView view = leadership.view()) {
       Optional<Resolution> target = runs.existing(view, directory);

@@ -8,7 +8,7 @@ import io.cadastre.server.sync.run.Observations;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 
-/** What syncs remember in one term of leading; a new one starts with nothing. Thread-safe. */
+/** Holds the in-memory state of syncs for one term. Each new term starts empty. Thread-safe. */
 final class SyncMemory {
   private final int mostAbsentPaths;
   private final DirectoryFacts facts;
@@ -27,12 +27,12 @@ final class SyncMemory {
     this.metrics = metrics;
   }
 
-  /** Marks of this term that wait for the journal. */
+  /** This term's marks that are not journaled yet. */
   MarkBuffer marks(Leadership leadership) {
     return of(leadership).marks();
   }
 
-  /** Decides freshness with this term's marks, or with journaled ones only if it is null. */
+  /** Decides freshness with this term's marks. A null leadership uses only journaled marks. */
   Freshness freshness(Leadership leadership) {
     return new Freshness(facts, leadership == null ? null : marks(leadership), failpoints);
   }
@@ -45,7 +45,7 @@ final class SyncMemory {
     return failpoints;
   }
 
-  /** What stores were found not to have in this term. */
+  /** The paths that stores have reported absent in this term. */
   AbsentPathCache absent(Leadership leadership) {
     return of(leadership).absent();
   }

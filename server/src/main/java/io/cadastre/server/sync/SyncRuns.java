@@ -160,11 +160,11 @@ final class SyncRuns {
   }
 
   /**
-   * The mount as it is when a run begins, which may have waited for its turn: options and guard may
-   * have changed.
+   * Returns the mount's current state. Its options and its guard may have changed while the run was
+   * queued.
    *
-   * @throws MetadataException BUSY if the path is not on this mount any more: asked again it is
-   *     looked for where it is now
+   * @throws MetadataException BUSY if the path is no longer on this mount; a retry finds the new
+   *     one
    */
   private static MountPoint sameMount(Leadership leadership, NamespacePath path, long mountId) {
     try (AppliedView view = leadership.view()) {
@@ -183,7 +183,7 @@ final class SyncRuns {
     return resolved(view, path).filter(Resolution::exists);
   }
 
-  /** Empty if a file is in the way. */
+  /** Resolves a path; empty if it is below a file. */
   Optional<Resolution> resolved(AppliedView view, NamespacePath path) {
     return resolver.resolveUnlessBelowFile(view, path, system);
   }

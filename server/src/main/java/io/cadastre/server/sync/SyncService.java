@@ -51,10 +51,10 @@ import java.util.concurrent.TimeUnit;
  * requests to the store from the sync pools. Thread-safe; used on the leader.
  */
 public final class SyncService {
-  /** Of the calls that a master takes, one user may have one in so many wait for one mount. */
+  /** One user's calls that wait for one mount may use at most 1/N of a master's call limit. */
   private static final int SHARE_OF_CALLS_OF_ONE_MOUNT = 4;
 
-  /** Nothing to say about freshness. */
+  /** The result for a path that is not on a mount, and so is always fresh. */
   private static final CompletableFuture<Checked> FRESH =
       CompletableFuture.completedFuture(Checked.withoutState(""));
 
@@ -74,14 +74,14 @@ public final class SyncService {
   private final StaleMounts staleMounts = new StaleMounts();
 
   /**
-   * Where runs go.
+   * The thread pools of syncs.
    *
-   * @param single runs over a path or a directory: short, asked for by readers who wait
-   * @param recursive runs over subtrees, which may take hours
-   * @param invalidated background runs over invalidated paths, which mostly wait for their rate
-   *     limit and must not hold the threads of others
-   * @param listings pages that runs ask for ahead
-   * @param pace of the recursive ones
+   * @param single for short runs over one path or directory, which readers wait for
+   * @param recursive for runs over subtrees, which may take hours
+   * @param invalidated for background runs over invalidated paths, which mostly wait for their rate
+   *     limit and must not hold the threads of other runs
+   * @param listings prefetches the pages of listings
+   * @param pace throttles recursive runs
    */
   public record Pools(
       SyncPool single,
@@ -91,7 +91,7 @@ public final class SyncService {
       SyncPace pace) {}
 
   /**
-   * @param admission throws a {@link MetadataException} while nothing is to be written
+   * @param admission throws a {@link MetadataException} while writes are refused
    */
   public SyncService(
       PathResolver resolver,
@@ -132,7 +132,7 @@ public final class SyncService {
     return staleMounts;
   }
 
-  /** Comparisons that nobody's read or change needs. */
+  /** The syncs that commands, schedules and tasks request. */
   public Loads loads() {
     return loads;
   }
@@ -150,21 +150,25 @@ public final class SyncService {
     return standings;
   }
 
-  /** A call came in: recursive runs give way to callers. */
+  /** Records that a call has arrived, so that recursive runs yield to callers. */
   public void called() {
     pools.pace().called();
   }
 
-  /** Journals the marks that wait; called by the leader every `...mark.delay`. */
+  /**
+   * Journals the buffered marks. The leader calls this every {@code
+   * cadastre.master.metadata.sync.mark.delay}.
+   */
   public void flushMarks(Leadership leadership) {
     memory.marks(leadership).flush();
   }
 
   /**
-   * Does what has to be done before a read of this path; if it reads all below, also for each mount
-   * there, by the rules for that mount's path.
+   * Syncs or loads what a read of this path needs. A recursive read also does this for each mount
+   * below the path, with that mount's own settings.
    *
-   * @return fails if the store could not be asked and the caller did not allow a stale answer
+   * @return a future that fails if the store is unavailable and the caller does not allow a stale
+   *     result
    */
   public CompletableFuture<Checked> beforeRead(
       Leadership leadership,
@@ -225,8 +229,8 @@ public final class SyncService {
   }
 
   /**
-   * What a read needs of the stores, by the marks in a view alone: for masters that do not lead.
-   * Says more often than the leader that something is needed, never less often.
+   * Returns what a read needs from the stores, using only the marks in a view. Followers call this.
+   * It may report a need that the leader would not, but never misses one.
    *
    * @param nowMillis cluster time, not earlier than the leader's
    */
@@ -249,9 +253,9 @@ public final class SyncService {
   }
 
   /**
-   * Does what has to be done before a change is decided on this path. That the path was absent a
-   * while ago is not enough: the change would be refused by a store that has it now, and go on
-   * being refused. Nor is anything decided on a stale answer, whatever the options say.
+   * Syncs or loads what a mutation of this path needs, before it is planned. A cached absence is
+   * not trusted: if the store has the path by now, it would refuse the change and every retry. A
+   * stale result is never accepted, whatever the options say.
    */
   public CompletableFuture<String> beforeChange(
       Leadership leadership,
@@ -264,8 +268,8 @@ public final class SyncService {
   }
 
   /**
-   * Syncs what a delete would remove below a directory, if an interval says that it is due. Without
-   * an interval nothing is loaded, so that the delete refuses entries that nobody has seen.
+   * Syncs the entries that a delete would remove from a directory, if a sync interval makes them
+   * due. Without an interval nothing is loaded, so the delete refuses entries that were never seen.
    */
   public CompletableFuture<String> beforeDelete(
       Leadership leadership,
@@ -359,7 +363,7 @@ public final class SyncService {
     return options.getAllowStale() ? staleInTime(asked, mount.mount(), untilNanos) : asked;
   }
 
-  /** Of a recursive run the options decide, directory by directory, what is fresh enough. */
+  /** In a recursive run, the options decide for each directory whether it is fresh enough. */
   private static SyncOptions below(SyncDepth depth, SyncOptions options) {
     return depth == SyncDepth.ALL
         ? options.toBuilder().clearAllowStale().build()
@@ -408,8 +412,9 @@ public final class SyncService {
   }
 
   /**
-   * When all of a path was last compared, in cluster time; 0 if it never was, or must be anew. Of a
-   * file that is all there is to compare, and of a path that is not there that the store was asked.
+   * Returns the cluster time at which the path's whole subtree was last compared, or 0 if it never
+   * was or must be compared again. For a file, this is the time of its own mark. For a missing
+   * path, the time at which the store reported it absent also applies.
    */
   public long comparedMillis(Leadership leadership, AppliedView view, NamespacePath path) {
     Optional<MountResolution> mount = view.mounts().resolve(path);

@@ -12,27 +12,29 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Points at which a test makes this master stop or kill itself. Parsed once; costs one lookup in an
- * empty map when none is set. Immutable.
+ * Points at which a test makes this master pause, halt or skip a step. They are parsed once, and an
+ * unset point costs one lookup in an empty map. Immutable.
  */
 public final class Failpoints {
-  /** The places. In configuration their names are written in lower case with dashes. */
+  /** The points. The configuration spells their names in lower case, with dashes. */
   public enum Point {
-    /** An intent is in the journal and applied; its store was not asked yet. */
+    /** An intent is journaled and applied, and no request was sent to its store yet. */
     INTENT_OPENED,
-    /** The store has made the change; nothing of it is on its way to the journal. */
+    /** The store has made the change, and its effect is not submitted to the journal yet. */
     STORE_CHANGE_DONE,
-    /** Right before the end of an intent is handed to the journal, by whoever settles it. */
+    /**
+     * Just before the end of an intent is submitted to the journal, by any thread that settles it.
+     */
     BEFORE_EFFECT,
-    /** The effect is applied; nobody was answered and the locks are held. */
+    /** The effect is applied, but the locks are still held and no response was sent. */
     EFFECT_APPLIED,
-    /** The leader has applied entries and does not show them yet. */
+    /** The leader has applied entries, and has not published them yet. */
     APPLIED_BY_LEADER,
-    /** A follower asks the leader how new it must be to answer a read. Can be skipped. */
+    /** A follower sends a ReadIndex request before it answers a read. Can be skipped. */
     READ_BARRIER,
-    /** Followers hear of a commit only once the leader shows it. Can be skipped. */
+    /** Followers learn of a commit only after the leader has published it. Can be skipped. */
     COMMIT_CAP,
-    /** A final answer that changed nothing is journaled before it is sent. Can be skipped. */
+    /** A final response that changed nothing is journaled before it is sent. Can be skipped. */
     STORE_ANSWER,
     /** A directory that arrives in a subtree makes its marks incomplete. Can be skipped. */
     SYNC_ARRIVAL,
@@ -48,7 +50,7 @@ public final class Failpoints {
     }
   }
 
-  /** None. */
+  /** No failpoints. */
   public static final Failpoints NONE = new Failpoints(Map.of());
 
   private static final String KEY = "cadastre.test.failpoints";
@@ -62,16 +64,21 @@ public final class Failpoints {
     this.actions = actions.isEmpty() ? Map.of() : new EnumMap<>(actions);
   }
 
-  /** What a test in this process wants to happen; actions run on the thread that gets there. */
+  /** Failpoints for an in-process test. Each action runs on the thread that reaches its point. */
   public static Failpoints of(Map<Point, Runnable> actions) {
     return new Failpoints(actions);
   }
 
   /**
-   * Parses `name=action,...` with the actions `halt` (the process ends as if killed),
-   * `halt-once:FILE` (the same, if that file is there; it is removed, so whoever made it knows that
-   * exactly one process has died of it), `sleep:MILLISECONDS`, and `skip` (what should happen there
-   * does not).
+   * Parses {@code name=action,...}. These are the actions:
+   *
+   * <ul>
+   *   <li>{@code halt} ends the process as if it were killed.
+   *   <li>{@code halt-once:FILE} halts only if it can delete that file, so the test knows that
+   *       exactly one process has halted.
+   *   <li>{@code sleep:MILLISECONDS} pauses the thread.
+   *   <li>{@code skip} omits the step at that point.
+   * </ul>
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
@@ -141,17 +148,17 @@ public final class Failpoints {
     }
   }
 
-  /** Whether something happens at this point. */
+  /** Whether this point has an action. */
   public boolean isSet(Point point) {
     return actions.containsKey(point);
   }
 
-  /** Whether what should happen at this point must not. */
+  /** Whether the step at this point must be skipped. */
   public boolean skips(Point point) {
     return actions.get(point) == SKIP;
   }
 
-  /** Does what was asked for this point, on the calling thread. */
+  /** Runs this point's action, if it has one, on the calling thread. */
   public void hit(Point point) {
     Runnable action = actions.get(point);
     if (action != null) {

@@ -36,8 +36,8 @@ public final class Invalidations {
   private Invalidations() {}
 
   /**
-   * Of a change that was given up half done: each entry that it was to make, change or take away,
-   * with all below it.
+   * Invalidates each entry that an abandoned, half-finished change was to create, change or remove,
+   * with its subtree.
    *
    * @param effect what the change would have done to the namespace
    */
@@ -82,8 +82,8 @@ public final class Invalidations {
   }
 
   /**
-   * Of a rename or recursive delete that has run in steps, while other programs may have written to
-   * its paths. To be applied after its effect.
+   * Invalidates the paths of a rename or recursive delete that has run in steps, because other
+   * programs may have written to them meanwhile. Apply these records after its effect.
    */
   public static List<JournalRecord> afterSteps(AppliedView view, List<JournalRecord> effect) {
     List<JournalRecord> records = new ArrayList<>();
@@ -129,7 +129,9 @@ public final class Invalidations {
     return records;
   }
 
-  /** For a cluster whose members may not know finer ones. */
+  /**
+   * Invalidates whole subtrees, for a cluster whose members may not support finer invalidations.
+   */
   private static List<JournalRecord> coarse(
       AppliedView view, Set<Entry> entries, Set<Long> directories) {
     entries.forEach(entry -> directories.add(entry.parentId()));
@@ -185,8 +187,8 @@ public final class Invalidations {
   }
 
   /**
-   * Of one file, whether it is known or not. Empty if its parent is missing, or if the cluster's
-   * format level can invalidate only whole subtrees.
+   * Invalidates one file, whether it is known or not. Empty if its parent is missing, or if the
+   * cluster's format level can invalidate only whole subtrees.
    */
   public static List<JournalRecord> ofFile(AppliedView view, Resolution file) {
     return isFine(view) && file.parentExists()
@@ -194,7 +196,7 @@ public final class Invalidations {
         : List.of();
   }
 
-  /** Ends {@link #ofFile}, for a caller that asks the store after it has taken this view. */
+  /** Clears {@link #ofFile}. The caller must look the file up after it has taken this view. */
   public static List<JournalRecord> endOfFile(AppliedView view, Resolution file) {
     return isFine(view) && file.parentExists()
         ? List.of(Records.comparedEntry(file.parentId(), name(file), view.stateIndex()))
@@ -205,13 +207,13 @@ public final class Invalidations {
     return bytes(file.path().name());
   }
 
-  /** Of a directory, with all below it. */
+  /** Invalidates a directory and its subtree. */
   public static JournalRecord ofDirectory(AppliedView view, long directoryId) {
     return subtree(view, directoryId);
   }
 
   /**
-   * Of a path and all below it, whether it is known or not. The entry of a directory is not
+   * Invalidates a path and its subtree, whether it is known or not. A directory's own entry is not
    * invalidated: that would count as an announced change, which passes the mass-delete guard.
    */
   public static JournalRecord ofPath(AppliedView view, NamespacePath path) {

@@ -227,7 +227,7 @@ final class RestoreBatch {
     }
   }
 
-  /** As for any mount, an empty directory may be in the way; an unmount often leaves one. */
+  /** Like any mount, this one may cover an empty directory, which an unmount often leaves. */
   private static boolean canMount(AppliedView view, NamespacePath path, byte[] existing) {
     return existing == null
         || (!path.isRoot()

@@ -198,7 +198,7 @@ final class StoreProbe implements AutoCloseable {
       if (e.retryable()) {
         throw failure(e.kind().errorCode(), e);
       }
-      // Lookups tell an absent directory from a denied one.
+      // Fall back to lookups, which distinguish an absent directory from a denied one.
       return new Page(entries, true, false);
     }
   }

@@ -22,7 +22,7 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Optional;
 
-/** Sets what a store can hold of the wanted attributes; the rest lives here only. */
+/** Sets the attributes that a store can hold. The others are kept only in the namespace. */
 final class AttributesChange implements StoreChange {
   private final MountedFileSystems mounted;
   private final MountResolution mount;
@@ -106,7 +106,7 @@ final class AttributesChange implements StoreChange {
       return effect(row(status, store.raw()));
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT && body.getIncomplete()) {
-        // The bytes never came: what is wanted is known here only.
+        // The contents were never written, so only the namespace records the attributes.
         return plannedEffect();
       }
       throw store.failure(
@@ -116,7 +116,7 @@ final class AttributesChange implements StoreChange {
     }
   }
 
-  /** An entry of another kind is another entry, and its attributes are not ours to set. */
+  /** An entry of a different type is a different entry, so its attributes must not be set. */
   private void checkKind(FencedStore store) {
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Unknown unknown) {

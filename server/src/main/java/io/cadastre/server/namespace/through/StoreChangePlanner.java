@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Makes store changes, one class per kind. Thread-safe. */
+/** Creates the {@link StoreChange} for each kind of mutation. Thread-safe. */
 public final class StoreChangePlanner implements StoreAccess {
   private final MountedFileSystems mounted;
 
-  /** Mounts whose store lets this process give nothing away: directories are made without owner. */
+  /**
+   * Mounts whose store denies chown to this process. Their directories are created without owner.
+   */
   private final Set<Long> ownersDenied = ConcurrentHashMap.newKeySet();
 
   public StoreChangePlanner(MountedFileSystems mounted) {

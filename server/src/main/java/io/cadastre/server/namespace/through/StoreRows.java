@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Rows as a store has them: its times, size and fingerprint, and its owners if it has such. */
+/** Updates rows with a store's times, size and fingerprint, and its ownership if it has any. */
 final class StoreRows {
   private StoreRows() {}
 
   /**
-   * The body with what the store says. Where the store has a file in a directory's place by now, or
-   * the other way round, only owner, group and mode are taken over: the next sync replaces it.
+   * Updates a body from the store's status. If the store now has a file in place of a directory, or
+   * the reverse, only owner, group and mode are copied, and the next sync replaces the entry.
    *
-   * @param owners whether owner, group and mode are the store's own
+   * @param owners whether the store holds owner, group and mode
    */
   static InodeBody body(InodeBody body, UfsStatus status, boolean owners) {
     InodeBody.Builder changed = body.toBuilder();
@@ -48,7 +48,7 @@ final class StoreRows {
     return status.isDirectory() == (body.getKind() == InodeKind.DIRECTORY);
   }
 
-  /** The row with what the store says; its ctime stays. */
+  /** Updates a row from the store's status, and keeps its ctime. */
   static byte[] row(byte[] row, UfsStatus status, boolean owners) {
     InodeBody body = InodeRow.body(row);
     return InodeRow.withBody(
@@ -60,13 +60,13 @@ final class StoreRows {
         body(body, status, owners));
   }
 
-  /** A directory that is a name and nothing more has no time of its own. */
+  /** A directory that is only a key prefix has no modification time. */
   private static boolean hasMtime(UfsStatus status) {
     return !status.isDirectory() || !status.fingerprint().isEmpty();
   }
 
   /**
-   * Planned records with what the store says of their inodes.
+   * Updates the inodes in planned records from the store's statuses.
    *
    * @param statuses by inode id
    */

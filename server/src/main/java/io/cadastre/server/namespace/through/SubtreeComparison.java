@@ -18,21 +18,21 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Compares a locked subtree with its store: finds the first entry that the store has and the
- * namespace does not know, or knows otherwise, and whether anything is missing in the store. Reads
- * each directory's listing once, joined with its rows in name order; memory grows with the depth
- * only. It can run in parts, and holds no view between them. Used by one thread at a time.
+ * Compares a locked subtree with its store. It finds the first entry of the store that is unknown
+ * or different in the namespace, and whether the store lacks any known entry. It joins each
+ * directory's listing with its rows once, in name order, so memory grows only with the depth. It
+ * can run in parts, and holds no view between them. Used by one thread at a time.
  */
 final class SubtreeComparison {
   /**
-   * What was found.
+   * The result of a comparison.
    *
-   * @param difference the first entry that is not as known here; null if there is none
-   * @param missing whether something that is known here is not in the store
+   * @param difference describes the first entry that differs from the namespace; null if none does
+   * @param missing whether the store lacks a known entry
    */
   record Result(String difference, boolean missing) {}
 
-  /** A directory on the way down. */
+  /** A directory on the current path of the traversal. */
   private static final class Level {
     private final String storePath;
     private final long id;
@@ -49,7 +49,7 @@ final class SubtreeComparison {
 
   private final ArrayDeque<Level> levels = new ArrayDeque<>();
 
-  /** Of the deepest level. Stays open between calls: some stores sort a directory to list it. */
+  /** The deepest level's listing. Stays open between calls, because some stores sort to list. */
   private UfsListing listing;
 
   private boolean missing;
@@ -86,10 +86,11 @@ final class SubtreeComparison {
   }
 
   /**
-   * Compares at least one page, and more until the time is over.
+   * Compares at least one page, and continues until the given time.
    *
    * @return empty if there is more to compare
-   * @throws MetadataException STORE_UNAVAILABLE if the store cannot be read; it can be called again
+   * @throws MetadataException STORE_UNAVAILABLE if the store cannot be read; the call can be
+   *     retried
    */
   Optional<Result> advance(FencedStore store, long untilNanos) {
     try (AppliedView view = store.call().view()) {

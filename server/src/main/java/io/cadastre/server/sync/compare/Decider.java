@@ -8,15 +8,16 @@ import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.Optional;
 
-/** Decides about one pair of what the store says and what the namespace has. Pure. */
+/** Compares one entry of a store with its row in the namespace, and decides what to do. Pure. */
 public final class Decider {
   private Decider() {}
 
   /**
-   * What a store can hold. The rest is the namespace's own: it is not compared, and stays.
+   * The attributes that a store can hold. The others belong to the namespace, and a sync neither
+   * compares nor changes them.
    *
    * @param ownership owner, group and mode
-   * @param times modification times that somebody has set
+   * @param times modification times that a caller has set
    */
   public record Holds(boolean ownership, boolean times) {
     public static Holds of(UnderFileSystem store) {
@@ -24,16 +25,16 @@ public final class Decider {
     }
   }
 
-  /** An entry that the store has and the namespace does not. */
+  /** Decides about an entry that only the store has. */
   public static SyncDecision onlyInStore(UfsStatus status) {
     return new SyncDecision.Create(status);
   }
 
-  /** An entry that the namespace has and the store does not; empty if it is left alone. */
+  /** Decides about an entry that only the namespace has; empty if the entry is kept. */
   public static Optional<SyncDecision> onlyInNamespace(
       String name, byte[] row, boolean holdsMount) {
     InodeBody body = InodeRow.body(row);
-    // A file that is being written may not be in the store yet; it expires by its own time.
+    // An incomplete file may not be in the store yet. It has its own TTL.
     if (holdsMount || body.getIncomplete()) {
       return Optional.empty();
     }
@@ -41,7 +42,7 @@ public final class Decider {
         new SyncDecision.Delete(name, body.getId(), body.getKind() == InodeKind.DIRECTORY));
   }
 
-  /** An entry that both have; empty if there is nothing to do. */
+  /** Decides about an entry that both sides have; empty if nothing needs to change. */
   public static Optional<SyncDecision> inBoth(
       UfsStatus status, byte[] row, boolean holdsMount, Holds holds) {
     InodeBody body = InodeRow.body(row);
@@ -58,8 +59,9 @@ public final class Decider {
   }
 
   /**
-   * Whether the namespace says the same as the store, of what the store can hold. Every entry has
-   * an owner: one without, as data of version 0.1.0 may have, gets the mount point's by an update.
+   * Whether the row matches the store in all attributes that the store can hold. A row without an
+   * owner, which data of version 0.1.0 may have, never matches, so an update gives it the mount
+   * point's owner.
    */
   public static boolean isSame(UfsStatus status, byte[] row, InodeBody body, Holds holds) {
     return body.getKind() == kind(status)
@@ -89,13 +91,14 @@ public final class Decider {
     return status.isDirectory() ? 0 : status.size();
   }
 
-  /** A body for what was not known, with all that the store says. */
+  /** Builds the body of a new inode from everything that the store reports. */
   public static InodeBody made(InodeBody.Builder body, UfsStatus status) {
     return owned(said(body, status), status).build();
   }
 
   /**
-   * The body with what the store says; id, extended attributes and what the store cannot hold stay.
+   * Updates a body from the store's status. The id, the extended attributes and the attributes that
+   * the store cannot hold are kept.
    */
   public static InodeBody merged(InodeBody.Builder body, UfsStatus status, Holds holds) {
     said(body, status);

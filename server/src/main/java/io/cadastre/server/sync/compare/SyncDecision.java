@@ -3,27 +3,27 @@ package io.cadastre.server.sync.compare;
 import io.cadastre.ufs.spi.UfsStatus;
 
 /**
- * What a sync wants to do with one entry of a directory. Decided without locks, looked at again
- * under them.
+ * The change that a sync plans for one entry of a directory. The sync decides without locks, and
+ * checks the decision again under the entry's lock.
  */
 public sealed interface SyncDecision {
   /** Name of the entry in its directory. */
   String name();
 
-  /** Id of the entry that the namespace has; 0 if it has none. */
+  /** The id of the entry's inode; 0 if the namespace lacks the entry. */
   long inodeId();
 
-  /** Whether the entry stays what it is. */
+  /** Whether the entry keeps its inode. */
   default boolean isUpdate() {
     return false;
   }
 
-  /** Whether it takes an entry away, perhaps with all that is below: held back for the guard. */
+  /** Whether this removes a file or a subtree, and so must wait for the mass-delete guard. */
   default boolean removes() {
     return false;
   }
 
-  /** The store has it, the namespace does not. */
+  /** Only the store has the entry. */
   record Create(UfsStatus status) implements SyncDecision {
     @Override
     public String name() {
@@ -37,8 +37,8 @@ public sealed interface SyncDecision {
   }
 
   /**
-   * Both have it, of one kind; attributes or contents differ. It keeps its id and what only
-   * Cadastre knows of it.
+   * The entry has the same kind on both sides, but its attributes or contents differ. It keeps its
+   * id and the attributes that only Cadastre stores.
    */
   record Update(UfsStatus status, long inodeId) implements SyncDecision {
     @Override
@@ -53,9 +53,9 @@ public sealed interface SyncDecision {
   }
 
   /**
-   * Both have it, of different kinds.
+   * The entry has different kinds on the two sides.
    *
-   * @param wasDirectory whether a directory goes, with all that is below it
+   * @param wasDirectory whether this removes a directory and its subtree
    */
   record Replace(UfsStatus status, long inodeId, boolean wasDirectory) implements SyncDecision {
     @Override
@@ -72,7 +72,7 @@ public sealed interface SyncDecision {
   /** Both agree, but another sync is changing the entry. Only a new lookup can decide. */
   record Verify(String name, long inodeId) implements SyncDecision {}
 
-  /** The namespace has it, the store does not. */
+  /** Only the namespace has the entry. */
   record Delete(String name, long inodeId, boolean directory) implements SyncDecision {
     @Override
     public boolean removes() {

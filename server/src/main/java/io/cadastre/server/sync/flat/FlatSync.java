@@ -29,21 +29,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Compares all that is below a directory by listing its keys, in ranges and without descending,
- * where the store does that more cheaply. Leaves the same namespace, marks and held deletes as a
- * run by directories would. Directories that are kept for mounts below them, without any key, it
- * leaves in the run's queue. Used by the run's thread; its helpers work on ranges.
+ * Compares a subtree by listing ranges of its keys, for stores where that is cheaper than
+ * descending. It produces the same namespace, marks and held deletes as a traversal. Directories
+ * that have no key, and are kept only for a mount below them, go to the run's queue. Used by the
+ * run's thread; helper threads work on the ranges.
  */
 public final class FlatSync {
 
-  /** Ranges per thread: they differ in size, and each has a page under way. */
+  /** There are several, because ranges differ in size and each has only one page in flight. */
   private static final int RANGES_PER_THREAD = 4;
 
   private final SyncContext context;
   private final SyncRun run;
   private final SyncTarget target;
   private final long topId;
-  // Directories that only the namespace has, and keeps for mounts below them; added by any thread.
+  // Directories that only the namespace has, kept for mounts below them. Any thread adds to this.
   private final Set<NamespacePath> kept = ConcurrentHashMap.newKeySet();
 
   private volatile boolean topIsLost;
@@ -96,7 +96,7 @@ public final class FlatSync {
     }
   }
 
-  /** None if one of the store's many probes fails: the ranges are then split while they run. */
+  /** Returns no points if one of the many probes fails. The ranges are then split as they run. */
   private List<String> splitPoints(int ranges) {
     try {
       return target.store().splitPoints(target.storePath(), ranges, context.storeDeadline());
@@ -114,7 +114,7 @@ public final class FlatSync {
     crew.crew.work(crew.worker());
   }
 
-  /** The crew, and its workers, which call it when they put a range back. */
+  /** Connects the crew with its workers, which notify it when they return a range to the queue. */
   private final class RangeCrew {
     private final RangeQueue queue;
     private final Crew<RangeSync> crew;

@@ -30,14 +30,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Compares one range of keys with the namespace, page by page. Directories that a page shows are
- * decided about first, level by level, many in a journal entry; then its keys are joined with what
- * is known in them. A directory that the keys have left is done, and marked; one that is {@link
- * CutDirectory cut} is done when all ranges are. Used by one thread at a time; between two pages
- * another may go on.
+ * Compares one range of keys with the namespace, page by page. For each page, it first decides
+ * about the directories, level by level and many in one journal entry. It then joins the page's
+ * keys with the known rows. A directory is marked once the listing has passed its last key. A
+ * {@link CutDirectory}, which spans ranges, is finished only when those ranges are.
+ *
+ * <p>Used by one thread at a time; another thread may resume it between two pages.
  */
 final class RangeSync implements AutoCloseable {
-  /** Known rows read at once, of all directories on one way; the deeper ones read fewer. */
+  /** Known rows that are read in one chunk. Deeper directories read proportionally fewer. */
   private static final int CHUNK_ROWS = 1_000;
 
   private static final int LEAST_CHUNK_ROWS = 8;
@@ -68,7 +69,7 @@ final class RangeSync implements AutoCloseable {
   private long settledNanos = System.nanoTime();
 
   /**
-   * @param kept receives the directories that the store lacks, and that stay for mounts below them
+   * @param kept receives the directories that the store lacks, but that have a mount below them
    */
   RangeSync(
       SyncContext context,
@@ -106,27 +107,27 @@ final class RangeSync implements AutoCloseable {
     return listing.isPaused();
   }
 
-  /** Asks for the next page ahead, if there is room. */
+  /** Prefetches the next page, if there is room. */
   void ahead() {
     listing.ahead();
   }
 
-  /** Waits until all that was journaled is applied. */
+  /** Waits until all submitted journal entries are applied. */
   void drain() throws InterruptedException {
     writer.drain();
   }
 
-  /** Whether the next page is there. */
+  /** Whether the next page has arrived. */
   boolean isReady() {
     return listing.isReady();
   }
 
   /**
-   * Compares the next page, unless its request has to be repeated first.
+   * Compares the next page, unless its request has to be retried first.
    *
    * @param splitOff receives the rest of this range, if the range is split
-   * @return whether more follow
-   * @throws io.cadastre.ufs.spi.UfsException as the store's listing does; the range has failed then
+   * @return whether more pages follow
+   * @throws io.cadastre.ufs.spi.UfsException if the listing fails, which fails the range
    */
   boolean compareNext(Consumer<RangeSync> splitOff) throws InterruptedException {
     Optional<RangeListing.Page> next = listing.next();
@@ -185,7 +186,7 @@ final class RangeSync implements AutoCloseable {
     return new RangeSync(context, run, rest, split.rest(), flat, settings, kept);
   }
 
-  /** Journals what was decided, and marks what is done by that. */
+  /** Journals the pending decisions, and marks the directories that are finished. */
   private void settle() throws InterruptedException {
     settledNanos = System.nanoTime();
     writer.finish();
@@ -205,7 +206,7 @@ final class RangeSync implements AutoCloseable {
     flat.retireDirectories();
   }
 
-  /** The rest is not known: what this range would have taken away stays, what it found counts. */
+  /** Abandons the rest of the range. Its deletes are dropped, and its other changes are kept. */
   void giveUp() throws InterruptedException {
     run.deletes().drop(staged);
     for (CutDirectory cut : cuts.all()) {
@@ -216,7 +217,10 @@ final class RangeSync implements AutoCloseable {
 
   // Directories.
 
-  /** Goes to where the range begins or ends: no other one sees what is known around there. */
+  /**
+   * Opens the directories at the range's start or end. No other range compares the known entries
+   * that are next to this key.
+   */
   private void openCuts(String key) throws InterruptedException {
     OpenDirectory at = top();
     expect(at);
@@ -237,7 +241,7 @@ final class RangeSync implements AutoCloseable {
     return top;
   }
 
-  /** A directory that may have nothing in this range but what the namespace has there. */
+  /** Opens a known directory in which the store may have no key within this range. */
   private void expect(OpenDirectory directory) {
     long knownId = directory.cut().knownId();
     if (directory.pairs() == null
@@ -291,7 +295,7 @@ final class RangeSync implements AutoCloseable {
     return new KnownChildren(context.leadership(), id, from, chunk);
   }
 
-  /** Decides about directories whose parents are decided about. */
+  /** Decides about the directories of one level. Their parents are already decided. */
   private void decide(List<OpenDirectory> level) throws InterruptedException {
     List<OpenDirectory> wanted = new ArrayList<>();
     for (OpenDirectory directory : level) {
@@ -307,7 +311,7 @@ final class RangeSync implements AutoCloseable {
     look(wanted);
   }
 
-  /** One that other ranges may decide about at the same time. */
+  /** Decides about a directory that other ranges may reach concurrently. */
   private void decideCut(OpenDirectory directory) throws InterruptedException {
     CutDirectory cut = directory.cut();
     synchronized (cut.deciding()) {
@@ -333,7 +337,7 @@ final class RangeSync implements AutoCloseable {
     directory.join(wasThere && id != DirectoryPairs.NOT_THERE ? known(directory, id) : null);
   }
 
-  /** Compares directories with what the namespace has in their place; makes what is missing. */
+  /** Compares directories with the namespace's entries at their paths, and creates missing ones. */
   private void look(List<OpenDirectory> wanted) throws InterruptedException {
     List<byte[]> rows = new ArrayList<>(wanted.size());
     rows(wanted, rows);
@@ -377,7 +381,7 @@ final class RangeSync implements AutoCloseable {
     return directory.parent().heard();
   }
 
-  /** What the store says of a directory; null if it does not. */
+  /** Returns the store's status of a directory, or null if it is unknown or not a directory. */
   private UfsStatus status(OpenDirectory directory, DirectoryPairs parent)
       throws InterruptedException {
     if (directory.said() != null) {
@@ -386,7 +390,7 @@ final class RangeSync implements AutoCloseable {
     if (!target.store().supportsDirectories()) {
       return UfsStatus.impliedDirectory(directory.name());
     }
-    // Its own key lies before the range, or it was made since that was passed.
+    // The directory's own key is before this range, or was created after the listing passed it.
     StoreLookup lookup = context.lookupWithRetries(directory.target());
     if (lookup instanceof StoreLookup.Present present && present.status().isDirectory()) {
       return present.status();
@@ -399,7 +403,7 @@ final class RangeSync implements AutoCloseable {
     return null;
   }
 
-  /** What is journaled has ids now, unless the cluster was faster. */
+  /** Opens the new directories by their ids, unless a concurrent change has removed them. */
   private void born(List<OpenDirectory> made) {
     List<byte[]> rows = new ArrayList<>(made.size());
     rows(made, rows);
@@ -432,7 +436,7 @@ final class RangeSync implements AutoCloseable {
     }
   }
 
-  /** Keys that are folded into one entry of their directory are one. */
+  /** Reports an unreadable entry once, even if several keys map to it. */
   private void unreadable(UnreadableEntry entry) {
     String whole = current.key() + entry.name();
     if (!whole.equals(lastUnreadable)) {
@@ -441,7 +445,7 @@ final class RangeSync implements AutoCloseable {
       lastUnreadable = whole;
     }
     if (!entry.exact() && OddNames.isAmbiguous(entry.name())) {
-      // Where such a name stands among the keys says nothing of what may be meant by it.
+      // The sort position of such a name does not show which known entry it could match.
       current.pairs().setUnknown();
     }
     if (context.how().refresh() || current.pairs().seen() != Seen.ALL) {
@@ -472,7 +476,7 @@ final class RangeSync implements AutoCloseable {
     }
   }
 
-  /** No key of the range follows in this directory. */
+  /** Finishes the current directory, which has no more keys in this range. */
   private void leave() throws InterruptedException {
     OpenDirectory left = current;
     current = left.parent();
@@ -487,7 +491,7 @@ final class RangeSync implements AutoCloseable {
     }
     context.progress().directories.increment();
     if (pairs.seen() == Seen.PART && pairs.holdsDeletes()) {
-      // What was dropped before has moved those behind it to lower numbers.
+      // An earlier drop has moved the deletes after it to lower positions.
       droppedFrom = Math.min(droppedFrom, left.stagedFrom());
       run.deletes().drop(staged, droppedFrom, delete -> delete.directoryId() == left.id());
     }

@@ -36,7 +36,7 @@ final class RangeWorker implements Crew.Worker<RangeSync> {
   @Override
   public void work(RangeSync range) throws InterruptedException {
     if (compareNext(range)) {
-      // Once it is back in the queue it may be another thread's.
+      // Once the range is back in the queue, another thread may own it.
       queue.putBack(range);
     } else {
       queue.remove(range);

@@ -197,7 +197,7 @@ public final class Freshness {
   private final boolean trustsOldListings;
 
   /**
-   * @param marks null on a replica that does not lead
+   * @param marks null on a follower
    */
   public Freshness(DirectoryFacts facts, MarkBuffer marks, Failpoints failpoints) {
     this(facts, marks, failpoints, false);

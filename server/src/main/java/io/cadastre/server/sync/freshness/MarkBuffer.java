@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects marks and journals them together, at the latest after
- * `cadastre.master.metadata.sync.mark.delay`. A mark that is lost in a failover only causes an
- * extra sync. Thread-safe; belongs to one leadership.
+ * Collects marks and journals them together, at the latest after {@code
+ * cadastre.master.metadata.sync.mark.delay}. A mark that is lost in a failover only causes an extra
+ * sync. Thread-safe; belongs to one leadership.
  */
 public final class MarkBuffer {
   private static final Logger LOG = LoggerFactory.getLogger(MarkBuffer.class);
@@ -33,9 +33,11 @@ public final class MarkBuffer {
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
 
   /**
-   * @param inodeId of what the mark is on; with a name, of the directory that has it or not
-   * @param depth SELF marks are kept by inode as the others
-   * @param name of an entry that might have differed; else empty
+   * Identifies a buffered mark.
+   *
+   * @param inodeId the marked inode; for an ENTRY mark, the entry's directory
+   * @param depth SELF marks are keyed by inode, like the other depths
+   * @param name for an ENTRY mark, the name of the invalid entry; otherwise empty
    */
   private record Key(long inodeId, PutSyncMark.Depth depth, String name) {
     Key(long inodeId, PutSyncMark.Depth depth) {
@@ -58,7 +60,7 @@ public final class MarkBuffer {
     this.journaled = journaled;
   }
 
-  /** Marks that are not journaled yet, those on their way included. */
+  /** The number of marks that are buffered or in flight. */
   public synchronized int waiting() {
     return waiting.size() + underWay.size();
   }
@@ -76,14 +78,14 @@ public final class MarkBuffer {
     put(new Key(directoryId, depth), new Mark(millis, index, completeIndex, 0, ""));
   }
 
-  /** An invalid entry was compared, whether it exists or not. */
+  /** Records that an invalid entry was compared, whether it exists or not. */
   public synchronized void entry(long directoryId, String name, long index) {
     put(
         new Key(directoryId, PutSyncMark.Depth.ENTRY, name),
         new Mark(0, index, 0, directoryId, name));
   }
 
-  /** Whether a mark that is not applied yet covers an entry since this index. */
+  /** Whether an unapplied mark shows that an entry was compared at or after this index. */
   boolean isCompared(long directoryId, String name, long since) {
     Mark mark = find(new Key(directoryId, PutSyncMark.Depth.ENTRY, name));
     return mark != null && mark.index() >= since;
@@ -109,7 +111,7 @@ public final class MarkBuffer {
     return mark != null ? mark : underWay.get(key);
   }
 
-  /** Journals what waits. */
+  /** Journals the buffered marks. */
   public synchronized void flush() {
     if (waiting.isEmpty()) {
       return;

@@ -16,25 +16,25 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The invalid entries of one directory, without those that were compared since. Reads the `stale`
- * family only if the directory's row says that it has any.
+ * The invalid entries of one directory, except those that were compared after their invalidation.
+ * Reads the {@code stale} column family only if the directory's row shows that it has any.
  *
- * @param marks null on a replica that does not lead
- * @param state of the directory
+ * @param marks null on a follower
+ * @param state the directory's state
  */
 public record StaleEntries(
     AppliedView view, MarkBuffer marks, long directoryId, DirectoryState state) {
-  /** So many are looked up one by one, however small the directory. */
+  /** Up to this many invalid entries are looked up one by one, even in a small directory. */
   private static final int FEW = 10;
 
-  /** One lookup takes as long as listing so many entries, about. */
+  /** One lookup takes about as long as listing this many entries. */
   private static final int ENTRIES_PER_LOOKUP = 100;
 
   public static StaleEntries of(AppliedView view, MarkBuffer marks, long directoryId) {
     return new StaleEntries(view, marks, directoryId, DirectoryState.read(view, directoryId));
   }
 
-  /** Whether listing a directory costs less than looking them up. */
+  /** Whether listing a directory costs less than looking up its invalid entries. */
   public static boolean areMany(AppliedView view, Resolution directory) {
     int names = of(view, null, directory.id()).state().staleNames();
     return areMany(names, directory);
@@ -75,7 +75,7 @@ public record StaleEntries(
     return false;
   }
 
-  /** Since which state index this entry may differ; 0 if it does not. */
+  /** Returns the state index of this entry's invalidation, or 0 if the entry is valid. */
   public long since(String name) {
     if (!state.mayBeStale(name)) {
       return 0;
@@ -85,13 +85,13 @@ public record StaleEntries(
     return since == null || isCompared(name, KeyLayout.idOf(since)) ? 0 : KeyLayout.idOf(since);
   }
 
-  /** As {@link #since}, but also if the entry may be one of very many that were merged. */
+  /** Like {@link #since}, but includes the invalidation that many entries were merged into. */
   public long sinceOrMerged(String name) {
     long merged = state.entriesIndex();
     return Math.max(since(name), isCompared(name, merged) ? 0 : merged);
   }
 
-  /** Since when the last of them may differ; 0 if there are none. */
+  /** Returns the state index of the newest invalid entry, or 0 if there is none. */
   long newest() {
     long[] newest = new long[1];
     forEach((name, since) -> newest[0] = Math.max(newest[0], since));
@@ -123,7 +123,7 @@ public record StaleEntries(
     }
   }
 
-  /** Whether a comparison covers it whose mark waits for the journal, or was listed before that. */
+  /** Whether a listing or a buffered mark shows that the entry was compared since this index. */
   private boolean isCompared(String name, long since) {
     if (state.childrenMillis() > SyncRow.LOADED_MILLIS && state.childrenIndex() >= since) {
       return true;

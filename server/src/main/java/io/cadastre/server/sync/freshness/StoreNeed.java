@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a read needs of the store before it is answered.
+ * What a read needs from the store before it is answered.
  *
- * @param refresh whether what is known is compared too, or only what is missing is loaded
- * @param scope how much of it a run has to compare
- * @param loaded whether what the read wants was ever loaded
- * @param staleReason if nothing is needed: why the answer may be stale all the same, or empty
- * @param state of the read's own path; null if that is not on a mount, or lies below a file
+ * @param refresh true to compare the known entries too; false to load only the missing ones
+ * @param scope how much of the path a run has to compare
+ * @param loaded whether the requested metadata was ever loaded
+ * @param staleReason if nothing is needed: why the result may still be stale, or empty
+ * @param state the state of the read's own path; null if that is not on a mount, or is below a file
  * @param covered if nothing is needed: what must still hold in the view that answers the read
  */
 public record StoreNeed(
@@ -42,12 +42,12 @@ public record StoreNeed(
     }
   }
 
-  /** The same for a key that is being uploaded, which a read does not need to be loaded. */
+  /** Adapts this need to a key that is being uploaded, which does not have to be loaded. */
   public StoreNeed ofUpload() {
     return new StoreNeed(needed, refresh, scope, true, staleReason, state, List.of());
   }
 
-  /** What a read needs that also shows another path. */
+  /** Combines this need with that of another path that the same read shows. */
   public StoreNeed and(StoreNeed other) {
     return new StoreNeed(
         needed || other.needed,

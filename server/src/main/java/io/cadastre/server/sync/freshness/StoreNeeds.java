@@ -120,10 +120,10 @@ public final class StoreNeeds {
   }
 
   /**
-   * What a read needs.
+   * Returns what a read needs from the store.
    *
-   * @param read from the same view
-   * @param absent what stores were found not to have; null if that must not be trusted
+   * @param read resolved in the same view
+   * @param absent the paths that stores have reported absent; null if they must not be trusted
    */
   public StoreNeed of(
       AppliedView view, Read read, Freshness freshness, AbsentPathCache absent, long nowMillis) {

@@ -13,13 +13,13 @@ import io.cadastre.server.mount.StaleMounts;
 import java.util.Optional;
 
 /**
- * Which interval and load type are in force for a path, and what follows for a request. Asks no
- * store; thread-safe.
+ * Finds the sync interval and load type of a path, and decides what a request needs from them.
+ * Sends no request to a store. Thread-safe.
  */
 public final class SyncRules {
   private static final int MAX_PARSED_INTERVALS = 1_000;
 
-  // By the text of a policy's value, so that a read does not parse it again.
+  // Keyed by the text of a policy's value, so that a read does not parse it again.
   private final Cache<String, Long> parsedIntervals =
       Caffeine.newBuilder().maximumSize(MAX_PARSED_INTERVALS).executor(Runnable::run).build();
   private final long defaultInterval;
@@ -59,7 +59,7 @@ public final class SyncRules {
       case ALWAYS -> depth == SyncDepth.SELF && known ? Optional.empty() : Optional.of(false);
       default -> {
         if (!known) {
-          // Only an interval says that the parent's listing is recent enough.
+          // Without an interval, nothing shows that the parent's listing is recent enough.
           yield interval > 0 ? Optional.empty() : Optional.of(false);
         }
         yield covering.exists() || depth == SyncDepth.SELF ? Optional.empty() : Optional.of(false);
@@ -80,8 +80,9 @@ public final class SyncRules {
   }
 
   /**
-   * The call's value, else the nearest policy on the path or above it, else the client's, else the
-   * master's. If that is -1 and a peer cluster is unreachable, the interval for that case.
+   * Returns the first interval that is set by the call, the nearest path policy, the client or the
+   * master. If a configured interval is -1 and a peer cluster is unreachable, the fallback interval
+   * for that case applies.
    */
   public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
     if (options.hasIntervalMillis()) {
@@ -118,7 +119,7 @@ public final class SyncRules {
         .toMillis();
   }
 
-  /** The call's value, else the nearest policy's, else the client's, else the master's. */
+  /** Returns the first load type that is set by the call, a policy, the client or the master. */
   public LoadType loadType(AppliedView view, NamespacePath path, SyncOptions options) {
     if (isSaid(options.getLoadType())) {
       return options.getLoadType();

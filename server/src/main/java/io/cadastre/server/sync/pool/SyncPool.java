@@ -8,15 +8,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The threads of syncs: a fixed number of them, and a bounded queue of runs that wait for one. A
- * run may take further threads as helpers, but only such as no other run waits for, and gives them
- * back as soon as one does.
+ * Runs syncs on a fixed number of threads, with a bounded queue. A run may take more threads as
+ * helpers, but only while no other run is waiting, and returns them as soon as one is.
  *
- * <p>Stores that hang do not keep the syncs of others from beginning: one mount never holds all
- * threads, unless there is only one; and while there are mounts that hold none, a mount that holds
- * some gets another only if as many stay free as it then has. So one mount has at most half of the
- * threads, a second one half of the rest, and so on. Among the runs that wait, users take turns.
- * Thread-safe.
+ * <p>A hung store cannot block the syncs of other mounts. One mount never holds all threads, unless
+ * the pool has only one. While any mount is without a thread, a mount that has some gets another
+ * only if as many stay free as it then holds. So the first mount gets at most half of the threads,
+ * the second at most half of the rest, and so on. In the queue, users take turns. Thread-safe.
  */
 public final class SyncPool {
   /** A run that waits for a thread. */
@@ -31,9 +29,9 @@ public final class SyncPool {
   private int mounts = 1;
 
   /**
-   * @param threads gives a thread to whatever it is handed, without a queue
-   * @param size most that run at once
-   * @param mostWaiting runs that may wait
+   * @param threads starts each task immediately, without a queue
+   * @param size the maximum number of concurrent tasks
+   * @param mostWaiting the maximum number of queued runs
    */
   public SyncPool(Executor threads, int size, int mostWaiting) {
     this.threads = threads;
@@ -42,10 +40,10 @@ public final class SyncPool {
   }
 
   /**
-   * Runs a sync of this mount as soon as there is a thread for it.
+   * Runs a sync of this mount as soon as a thread is available for it.
    *
-   * @param mountCount how many mounts there are now
-   * @throws RejectedExecutionException if too many wait already
+   * @param mountCount the current number of mounts
+   * @throws RejectedExecutionException if the queue is full
    */
   public void run(long mountId, User user, int mountCount, Runnable run) {
     synchronized (this) {
@@ -61,7 +59,7 @@ public final class SyncPool {
     start(mountId, run);
   }
 
-  /** Runs a helper of a sync of this mount if there is a thread that nobody waits for. */
+  /** Starts a helper for a sync of this mount, if a thread is free and no run is waiting. */
   public boolean help(long mountId, Runnable helper) {
     synchronized (this) {
       if (!waiting.isEmpty() || !hasRoom(mountId)) {
@@ -73,17 +71,17 @@ public final class SyncPool {
     return true;
   }
 
-  /** Whether a run waits for a thread, so that helpers should leave theirs. */
+  /** Whether a run is waiting for a thread, so that helpers should release theirs. */
   public synchronized boolean isWanted() {
     return !waiting.isEmpty();
   }
 
-  /** Threads at work. */
+  /** The number of busy threads. */
   public synchronized int busy() {
     return busy;
   }
 
-  /** Runs that wait for a thread. */
+  /** The number of runs that are waiting for a thread. */
   public synchronized int waiting() {
     return waiting.size();
   }
@@ -135,7 +133,7 @@ public final class SyncPool {
     }
   }
 
-  /** Gives a thread to the run whose turn it is and that may have one; null if there is none. */
+  /** Reserves a thread for the next run that may have one; null if there is no such run. */
   private synchronized Waiting next() {
     Waiting next = busy < size ? waiting.poll(run -> hasRoom(run.mountId())) : null;
     if (next != null) {

@@ -25,16 +25,16 @@ import io.cadastre.ufs.spi.UfsListing;
 import java.util.Optional;
 
 /**
- * What all parts of one run share.
+ * The state and services that all parts of one run share.
  *
- * @param how what this run does, and until when
- * @param caller of the system: a sync sees everything
- * @param pool where a run finds helpers
- * @param listings what keeps the pages that were asked for ahead
- * @param pace how fast recursive runs go
+ * @param how the run's mode and deadline
+ * @param caller the system user, because a sync sees everything
+ * @param pool supplies the run's helper threads
+ * @param listings holds the prefetched pages
+ * @param pace throttles recursive runs
  * @param throttle the rate limit of this run, if it is recursive
- * @param unsettled ids of directories in which something is left as it was; thread-safe
- * @param retries decides which failed requests are repeated
+ * @param unsettled the ids of directories with a decision that was not written; thread-safe
+ * @param retries decides which failed requests are retried
  * @param observations the responses of all runs of this leadership
  */
 public record SyncContext(
@@ -58,12 +58,12 @@ public record SyncContext(
     Failpoints failpoints) {
 
   /**
-   * How a run works.
+   * The mode of a run.
    *
-   * @param refresh whether what is known is compared too (update, replace, delete); else only what
-   *     is missing is made
+   * @param refresh true to also update, replace and delete known entries; false to only create
+   *     missing ones
    * @param dryRun whether differences are only reported
-   * @param overrideGuard whether deletes go through although the guard would hold them back
+   * @param overrideGuard whether deletes bypass the mass-delete guard
    * @param knownOnly whether a dry run stays out of directories that only the store has
    * @param onAccess whether a read or a mutation waits for the run, which exempts it from back
    *     pressure
@@ -77,17 +77,17 @@ public record SyncContext(
       boolean onAccess,
       long deadlineNanos) {
 
-    /** Changes what differs, as far as the guard allows. */
+    /** A run that journals the differences, subject to the mass-delete guard. */
     public static How changing(boolean refresh, long deadlineNanos) {
       return new How(refresh, false, false, false, false, deadlineNanos);
     }
 
-    /** As {@link #changing}, for a read or a mutation that waits. */
+    /** Like {@link #changing}, for a read or a mutation that waits. */
     public static How accessing(boolean refresh, long deadlineNanos) {
       return new How(refresh, false, false, false, true, deadlineNanos);
     }
 
-    /** Reports what differs in the directories that the namespace has. */
+    /** A dry run that reports the differences in the directories that the namespace has. */
     public static How auditing(long deadlineNanos) {
       return new How(true, true, false, true, false, deadlineNanos);
     }

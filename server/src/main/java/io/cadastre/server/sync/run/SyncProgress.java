@@ -20,15 +20,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a run has done so far. Written by the run, read by anyone. Several runs that somebody asked
- * for as one are {@link #part parts} of a whole, which shows all that they say; what one of them
- * could not read means nothing to the others.
+ * The progress of a run. The run writes it, and any thread may read it. If one request starts
+ * several runs, each has a {@link #part} that also reports to the request's progress. A failure in
+ * one part does not affect the others.
  */
 public final class SyncProgress {
   private static final int MAX_FAILURES = 1_000;
   private static final int MAX_DIFFERENCES = 10_000;
 
-  /** Of so many mounts that hold deletes back is said why; `fs mounts` tells all. */
+  /** Limits the combined reasons of guarded mounts. {@code fs mounts} shows them all. */
   private static final int MAX_CONDITION_CHARS = 2_000;
 
   /** Failures that keep their code if nothing else has failed: permanent ones, and contention. */
@@ -55,7 +55,7 @@ public final class SyncProgress {
   private final AtomicLong lastQueued = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private final List<SyncFailure> failures = new ArrayList<>();
-  // Entries that are not mirrored: thousands of them must not hide why the rest failed.
+  // Entries that are not mirrored, kept apart so that thousands of them cannot hide a failure.
   private final List<SyncFailure> odd = new ArrayList<>();
   private volatile boolean missedAny;
   private List<String> differences = new ArrayList<>();
@@ -83,7 +83,7 @@ public final class SyncProgress {
   }
 
   /**
-   * @param listener told of what a dry run finds, instead of keeping it for {@link
+   * @param listener receives a dry run's differences, which are then not kept for {@link
    *     #takeDifferences}
    */
   public SyncProgress(DifferenceListener listener) {
@@ -113,7 +113,7 @@ public final class SyncProgress {
     return new Count(whole == null ? null : which.apply(whole));
   }
 
-  /** Of one of several runs that are one to whoever asked for them. */
+  /** Returns the progress of one of several runs that serve the same request. */
   public SyncProgress part() {
     return new SyncProgress(listener, this, positions);
   }
@@ -155,7 +155,7 @@ public final class SyncProgress {
     notifyAll();
   }
 
-  /** What goes to this store from here on is counted, until the use is ended. */
+  /** Counts the requests to this store until the returned use is ended. */
   public StoreUse asks(UnderFileSystem store) {
     StoreUse use = new StoreUse(store);
     uses.add(use);
@@ -165,7 +165,9 @@ public final class SyncProgress {
     return use;
   }
 
-  /** Requests that went to the stores meanwhile, for whomever; only kinds that did. */
+  /**
+   * The requests that the stores received during the run, from any caller, by kind. Omits zeros.
+   */
   Map<String, Long> requests() {
     Map<String, Long> requests = new HashMap<>();
     for (StoreUse use : uses) {
@@ -179,17 +181,17 @@ public final class SyncProgress {
     return requests;
   }
 
-  /** Their estimated price; 0 if none is known. */
+  /** The estimated price of those requests; 0 if it is unknown. */
   double priceDollars() {
     return uses.stream().mapToDouble(StoreUse::dollars).sum();
   }
 
-  /** Directories, or ranges of keys, that wait to be compared now. */
+  /** Sets the number of directories, or key ranges, that are waiting to be compared. */
   public void queue(long waiting) {
     queued.add(waiting - lastQueued.getAndSet(waiting));
   }
 
-  /** The directories and files that it has compared so far. */
+  /** The number of directories and files that the run has compared so far. */
   public long entries() {
     LoadMetadataProgress.Builder sums = toProto();
     return sums.getDirectories() + sums.getFiles();
@@ -199,16 +201,16 @@ public final class SyncProgress {
     return cancelled || (whole != null && whole.isCancelled());
   }
 
-  /** How many directories and files there were when this was last compared; 0: not known. */
+  /** Sets the numbers of directories and files from the last comparison; 0 means unknown. */
   public void expect(long directoryCount, long fileCount) {
     expectedFiles = fileCount;
     expectedDirectories = directoryCount;
   }
 
   /**
-   * Both sides have an entry, and nothing is to be done about it.
+   * Counts an entry that both sides have, and that needs no change.
    *
-   * @param compared whether it was looked at, and not only found to be known
+   * @param compared false if the run only saw that the entry is known
    */
   public void unchanged(boolean compared) {
     unchanged.increment();
@@ -217,12 +219,12 @@ public final class SyncProgress {
     }
   }
 
-  /** Of those that are unchanged. */
+  /** The number of unchanged entries that were not compared. */
   long notCompared() {
     return notCompared.sum();
   }
 
-  /** Something could not be read or applied: counted and named. */
+  /** Records a path that could not be read, or whose change could not be applied. */
   public void fail(String path, String code, String message) {
     failed.increment();
     for (SyncProgress told = this; told != null; told = told.whole) {
@@ -237,9 +239,9 @@ public final class SyncProgress {
   }
 
   /**
-   * One entry of a directory could not be read; the rest of the directory could.
+   * Records one unreadable entry in a directory whose other entries were read.
    *
-   * @param lasting whether that is so until somebody changes the entry
+   * @param lasting whether the entry stays unreadable until it is changed
    */
   public void unreadable(String path, String code, String message, boolean lasting) {
     failed.increment();
@@ -258,7 +260,7 @@ public final class SyncProgress {
     }
   }
 
-  /** Whether more than single entries failed: the path that was asked for could not be compared. */
+  /** Whether the requested path could not be compared, as opposed to single unreadable entries. */
   public synchronized boolean isBlocked() {
     return blocking > 0;
   }
@@ -278,12 +280,12 @@ public final class SyncProgress {
     return isBlocked() && directories.sum() == 0;
   }
 
-  /** A dry run has found something; may wait until somebody has room for it. */
+  /** Reports a difference that a dry run has found. May block until the consumer has room. */
   public void difference(Difference difference) throws InterruptedException {
     listener.found(difference);
   }
 
-  /** `create /a`, `delete /b`, ... */
+  /** Formats a difference, for example as {@code create /a}. */
   private static String text(Difference difference) {
     String what =
         switch (difference.getKind()) {
@@ -296,10 +298,10 @@ public final class SyncProgress {
   }
 
   /**
-   * Waits for room, so that a dry run over a large tree stays in bounded memory. Whoever takes what
-   * is found sees to it that this ends: by taking it, or by {@link #cancel}.
+   * Waits for room, so that a dry run over a large tree uses bounded memory. The consumer must end
+   * the wait, by taking the differences or by calling {@link #cancel}.
    *
-   * @throws InterruptedException if the run was cancelled: nobody wants the rest
+   * @throws InterruptedException if the run was cancelled
    */
   private synchronized void waiting(String text) throws InterruptedException {
     while (differences.size() >= MAX_DIFFERENCES && !cancelled) {
@@ -311,7 +313,7 @@ public final class SyncProgress {
     differences.add(text);
   }
 
-  /** Takes what was found since the last call. */
+  /** Removes and returns the differences that were found since the last call. */
   public synchronized List<String> takeDifferences() {
     List<String> taken = differences;
     differences = new ArrayList<>();
@@ -334,7 +336,7 @@ public final class SyncProgress {
     }
   }
 
-  /** Deletes are held back; empty when not. */
+  /** The reason why deletes are held back; empty if they are not. */
   public String condition() {
     return condition;
   }
@@ -343,12 +345,12 @@ public final class SyncProgress {
     return failed.sum() == 0 && condition.isEmpty();
   }
 
-  /** Whether all that is ever mirrored was read, so that the run can say when it was compared. */
+  /** Whether every entry that can be mirrored was read, so that the run may write its mark. */
   public boolean isWhole() {
     return !isBlocked() && !missedAny && condition.isEmpty();
   }
 
-  /** The first failures, at most 1,000, single entries behind what kept more from being read. */
+  /** The first failures, at most 1,000. Single unreadable entries come last. */
   public synchronized List<SyncFailure> failures() {
     return Stream.concat(failures.stream(), odd.stream()).limit(MAX_FAILURES).toList();
   }
@@ -361,7 +363,7 @@ public final class SyncProgress {
         .orElse("");
   }
 
-  /** Whether there was nothing to compare, on either side; directories above may have been made. */
+  /** Whether neither side had anything to compare. The run may still have created ancestors. */
   public boolean foundNothing() {
     return directories.sum() + files.sum() + updated.sum() + replaced.sum() + deleted.sum() == 0
         && unchanged.sum() + skipped.sum() == 0;
@@ -371,7 +373,7 @@ public final class SyncProgress {
     return (System.nanoTime() - startNanos) / 1_000_000;
   }
 
-  /** A message for the caller. */
+  /** Returns the progress message for the caller. */
   public LoadMetadataProgress.Builder toProto() {
     LoadMetadataProgress.Builder proto =
         LoadMetadataProgress.newBuilder()

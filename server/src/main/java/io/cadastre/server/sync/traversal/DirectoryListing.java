@@ -10,16 +10,16 @@ import io.cadastre.ufs.spi.UfsListing;
 import java.util.List;
 
 /**
- * One directory's listing for one run, a page ahead of its reader. Carries the state index and the
- * time of the moment before the store was first asked, whoever asked: what changes after that is
- * left alone. Read by one thread.
+ * The listing of one directory for one run, prefetched one page ahead. It carries the state index
+ * and the time from just before its first request, whichever thread sent that, so that the run does
+ * not overwrite later changes. Read by one thread.
  */
 final class DirectoryListing implements AutoCloseable {
   private final SyncContext context;
   private final SyncTarget directory;
   private final boolean nothing;
   private final PagesAhead<UfsListing.Page> pages;
-  // Written by who asks for a page, read by who got it.
+  // Written by the thread that fetches a page, and read by the thread that receives it.
   private UfsListing listing;
   private long index;
   private long millis;
@@ -35,12 +35,12 @@ final class DirectoryListing implements AutoCloseable {
     this.pages = new PagesAhead<>(context.listings(), new Source());
   }
 
-  /** An empty listing, of a directory that the store does not have, as one lookup confirms. */
+  /** An empty listing for a directory that the store lacks. One lookup confirms the absence. */
   static DirectoryListing ofNothing(SyncContext context, SyncTarget directory) {
     return new DirectoryListing(context, directory, true);
   }
 
-  /** Asks the store page by page. */
+  /** Fetches the pages from the store. */
   private final class Source implements PagesAhead.Source<UfsListing.Page> {
     @Override
     public UfsListing.Page ask() {
@@ -88,26 +88,26 @@ final class DirectoryListing implements AutoCloseable {
     }
   }
 
-  /** Asks for the first page on a thread of its own, if there is room and a thread for it. */
+  /** Prefetches the first page on another thread, if there is room and a free thread. */
   boolean ahead() {
     return pages.ahead();
   }
 
   /**
-   * The next page; asks for it if nobody has.
+   * Returns the next page, and fetches it if no prefetch has started.
    *
-   * @throws io.cadastre.ufs.spi.UfsException as the store's listing does
+   * @throws io.cadastre.ufs.spi.UfsException if the listing fails
    */
   UfsListing.Page next() throws InterruptedException {
     return pages.next();
   }
 
-  /** State index before the store was first asked; once a page is there. */
+  /** The state index before the first request. Valid once a page has arrived. */
   long index() {
     return index;
   }
 
-  /** Cluster time before the store was first asked; once a page is there. */
+  /** The cluster time before the first request. Valid once a page has arrived. */
   long millis() {
     return millis;
   }

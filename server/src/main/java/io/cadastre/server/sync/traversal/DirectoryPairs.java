@@ -18,26 +18,26 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Optional;
 
 /**
- * Decides about one directory, pair by pair. Creates, updates and replacements are handed to the
- * writer as they come; what takes something away waits in `staged`. What the store cannot read is
- * counted, named, and left as it is. Used by one thread at a time.
+ * Decides about the entries of one directory, pair by pair. Creates, updates and replacements go to
+ * the writer immediately, and removals wait in {@code staged}. An entry that the store cannot read
+ * is reported and left unchanged. Used by one thread at a time.
  */
 public final class DirectoryPairs implements MergeJoin.Pairs {
-  /** Stands for the id of a directory that the namespace does not have: a dry run goes on below. */
+  /** The id of a directory that the namespace lacks. A dry run still descends into it. */
   public static final long NOT_THERE = -2;
 
-  /** Entries of a directory that are looked up to see whether they are ever mirrored. */
+  /** Limit on the lookups in one directory that check whether an entry can ever be mirrored. */
   private static final int MAX_ASKED = 100;
 
-  /** Told of the directories in the directory. */
+  /** Receives the subdirectories of the directory. */
   public interface Subdirectories {
-    /** Both sides have it. */
+    /** Both sides have the subdirectory. */
     void known(String name);
 
-    /** Only the namespace has it, and keeps it: a mount hangs below it. */
+    /** Only the namespace has the subdirectory, and keeps it for a mount below it. */
     void kept(String name);
 
-    /** The store has it; the namespace will once the writer has finished. */
+    /** The store has the subdirectory, and the namespace will once the writer has finished. */
     void made(String name);
   }
 
@@ -72,17 +72,17 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   }
 
   /**
-   * What the next pairs come from.
+   * Sets the origin of the next pairs.
    *
-   * @param newest the mounts as they are now
-   * @param listingIndex state index before the store was asked
+   * @param newest the current mount table
+   * @param listingIndex the state index before the request to the store
    */
   public void from(MountTable newest, long listingIndex) {
     mounts = newest;
     index = listingIndex;
   }
 
-  /** Not all names in the directory are known, so nothing of it may be taken away. */
+  /** Records that some names in the directory are unknown, so no entry may be deleted. */
   public void setUnknown() {
     seen = Seen.PART;
   }
@@ -97,8 +97,8 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   }
 
   /**
-   * The store has an entry that it cannot read, or that the namespace cannot hold. That says
-   * nothing of the others: their names are known.
+   * Reports an entry that the store cannot read, or that the namespace cannot hold. The other
+   * entries are not affected, because their names are known.
    */
   public void unreadable(UnreadableEntry entry) {
     boolean lasting = !entry.exact() || context.how().dryRun() || isNeverMirrored(entry.name());
@@ -113,7 +113,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     context.progress().unreadable(path, code, reason, lasting);
   }
 
-  /** A socket stays one; what may not be read, or fails, is there another time. */
+  /** A socket is never mirrored, but an entry that was denied or failed may be readable later. */
   private boolean isNeverMirrored(String name) {
     return NamespacePath.isValidComponent(name)
         && SyncTarget.fits(directory.path(), name)
@@ -123,7 +123,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
         && unknown.cause().kind() == UfsException.Kind.UNSUPPORTED;
   }
 
-  /** To be called where a wait for the journal may have been interrupted. */
+  /** Throws if a wait for the journal was interrupted while a pair was being handled. */
   public void checkInterrupted() throws InterruptedException {
     if (interrupted != null) {
       throw interrupted;
@@ -177,7 +177,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     if (mount && !status.isDirectory() && isToCompare(status.name(), row)) {
       subdirectories.kept(status.name());
     }
-    // A row that has changed since the listing is decided about again when this is written.
+    // If the row has changed since the listing, the writer decides again.
     Optional<SyncDecision> decision = Decider.inBoth(status, row, mount, holds);
     if (decision.isEmpty()) {
       context.progress().unchanged(true);
@@ -191,7 +191,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     }
   }
 
-  /** Whether it is a directory of this mount. */
+  /** Whether the row is a directory of this mount. */
   private boolean isToCompare(String name, byte[] row) {
     return InodeRow.isDirectory(row)
         && !(holdsMount(name) && mounts.isMountPoint(directory.path().child(name)));

@@ -23,23 +23,23 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Compares one directory with its store: a merge join of the store's listing, page by page, with
- * the directory's rows. Creates, updates and replacements are handed to the writer as they come,
- * deletes to the collector. An entry that the store cannot read is counted, named, and left as it
- * is, and so is what may be meant by a name that is none of the namespace.
+ * Compares one directory with its store, by a merge join of the listing's pages with the
+ * directory's rows. Creates, updates and replacements go to the writer immediately, and deletes to
+ * the collector. An entry that the store cannot read is reported and left unchanged. So is every
+ * known entry that an invalid name could match.
  */
 public final class DirectorySync {
   /**
-   * What came of it.
+   * The result of comparing one directory.
    *
    * @param complete whether every entry that can be mirrored was read
    * @param holdsDeletes whether deletes of this directory wait for the end of the run
-   * @param index state index before the store was asked
-   * @param millis cluster time before the store was asked
+   * @param index the state index before the request to the store
+   * @param millis the cluster time before the request to the store
    */
   public record Outcome(boolean complete, boolean holdsDeletes, long index, long millis) {}
 
-  /** A directory that was listed to its end and gets its mark once all it showed is written. */
+  /** A completely listed directory, which is marked once all its decisions are written. */
   public record Listed(NamespacePath path, long id, Outcome outcome) {}
 
   private final SyncContext context;
@@ -49,13 +49,13 @@ public final class DirectorySync {
 
   /** Receives the subdirectories in name order, and the end of each page. */
   interface Subdirectories extends DirectoryPairs.Subdirectories {
-    /** What came from one page is with the writer. */
+    /** Called when the writer has received all decisions of one page. */
     void pageEnded() throws InterruptedException;
   }
 
   /**
-   * @param staged where deletes wait for the end of the listing; empty, and left so
-   * @param deletes where they go then
+   * @param staged holds deletes until the listing ends; empty before and after each run
+   * @param deletes receives the deletes when the listing has ended
    */
   DirectorySync(
       SyncContext context, SyncWriter writer, DeleteSpill staged, DeleteCollector deletes) {
@@ -66,9 +66,9 @@ public final class DirectorySync {
   }
 
   /**
-   * Syncs the entries of a directory that the namespace knows.
+   * Syncs the entries of a directory that the namespace has.
    *
-   * @param listing of it, from the start
+   * @param listing the directory's listing, positioned at its start
    * @throws UfsException ABSENT if the store does not have the directory
    */
   Outcome run(
@@ -132,7 +132,7 @@ public final class DirectorySync {
       return pairs.seen();
     }
 
-    /** Odd names have no place in the order: what they may mean may have been passed before. */
+    /** Drops the deletes that an invalid name could match. Such a name can sort after its match. */
     void keepMeant() throws InterruptedException {
       if (!odd.isEmpty()) {
         deletes.drop(staged, 0, delete -> odd.mayMean(delete.decision().name()));
@@ -163,7 +163,7 @@ public final class DirectorySync {
           return;
         }
         if (!directory.isOn(view.mounts())) {
-          // Another store was mounted there since it was listed: those are its rows.
+          // Another store was mounted here since the listing, and these rows belong to it.
           pairs.setUnknown();
           return;
         }

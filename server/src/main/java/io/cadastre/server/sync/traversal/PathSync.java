@@ -30,9 +30,9 @@ public final class PathSync {
   public enum Outcome {
     /** The store has the path: a directory. */
     DIRECTORY,
-    /** The store has the path, and it is no directory. */
+    /** The store has the path, and it is not a directory. */
     PRESENT,
-    /** It does not, or a file is in the way, or another mount by now. */
+    /** The store lacks the path, or the path is below a file or now on another mount. */
     ABSENT,
     /** The lookup has failed, which the progress reports. */
     UNKNOWN;
@@ -61,7 +61,7 @@ public final class PathSync {
     this.deletes = deletes;
   }
 
-  /** Syncs a path. What could not be read is in the progress; nothing is concluded from it. */
+  /** Syncs a path. A failed lookup is reported in the progress, and causes no change. */
   public Outcome run(SyncTarget target) throws InterruptedException {
     NamespacePath path = target.path();
     Outcome outcome = Outcome.DIRECTORY;
@@ -85,10 +85,7 @@ public final class PathSync {
     return target.isRoot() ? root(target) : outcome;
   }
 
-  /**
-   * Empty if a file is in the way, on both sides or only here, or if the path is another mount's by
-   * now.
-   */
+  /** Empty if the path is below a file of the namespace, or is now on another mount. */
   private Optional<Known> resolve(SyncTarget target) {
     long millis = context.leadership().clock().millis();
     try (AppliedView view = context.leadership().view()) {
@@ -173,13 +170,13 @@ public final class PathSync {
     return outcome;
   }
 
-  /** The mount's root is there; whether it says so. */
+  /** Checks that the store responds for the mount's root, which always exists. */
   private Outcome root(SyncTarget target) throws InterruptedException {
     if (context.lookupWithRetries(target) instanceof StoreLookup.Unknown unknown) {
       context.fail(target.path(), unknown);
       return Outcome.UNKNOWN;
     }
-    // A directory as the others, so that the counts add up.
+    // Count the root like any other directory, so that the totals add up.
     context.progress().unchanged(context.how().refresh());
     return Outcome.DIRECTORY;
   }

@@ -139,7 +139,7 @@ public final class SyncRun {
     return oldestMillis;
   }
 
-  /** The run continues one that began at this index and time; its ALL mark will say so. */
+  /** Resumes a run that began at this index and time. The ALL mark will carry both. */
   public synchronized void continues(long index, long millis) {
     beginIndex = index;
     oldestMillis = Math.min(oldestMillis, millis);
@@ -172,7 +172,7 @@ public final class SyncRun {
     }
   }
 
-  /** Of a store on this host half of the processors are left to others. */
+  /** A store on this host leaves half of the processors to other work. */
   private int mostHelpers() {
     int half = Runtime.getRuntime().availableProcessors() / 2;
     return isRecursive() ? target.atOnce(context.settings().concurrency(), half) - 1 : 0;
@@ -182,17 +182,17 @@ public final class SyncRun {
     return !maySkip() || !(fresh.allBelow(path).exists() || fresh.of(path).exists());
   }
 
-  /** Whether directories that were compared recently enough are left out. */
+  /** Whether the run skips directories that are fresh. */
   private boolean maySkip() {
     return isRecursive() || fresh.insideOnly();
   }
 
-  /** Whether all below a directory was; the run then relies on that. */
+  /** Whether a directory's whole subtree is fresh. If so, the run relies on that mark. */
   boolean skipsAllBelow(NamespacePath path) {
     return relyOn(fresh.allBelow(path));
   }
 
-  /** Entries of a directory that was compared recently enough, but for these. */
+  /** Returns the invalid entries of a directory that is otherwise fresh. */
   List<String> invalidEntries(NamespacePath path) {
     Optional<Long> id = directoryId(path);
     if (id.isEmpty()) {
@@ -202,7 +202,7 @@ public final class SyncRun {
       List<String> names = StaleEntries.of(view, context.marks(), id.get()).names();
       for (String name : List.copyOf(names)) {
         if (view.mounts().isMountPoint(path.child(name))) {
-          // Nobody sees what this store has there.
+          // The mount hides this store's entry of that name.
           context.marks().entry(id.get(), name, beginIndex);
           names.remove(name);
         }
@@ -211,7 +211,7 @@ public final class SyncRun {
     }
   }
 
-  /** Whether a directory was compared recently enough; the run then relies on that. */
+  /** Whether a directory is fresh. If so, the run relies on that mark. */
   boolean skips(NamespacePath path) {
     return maySkip() && relyOn(fresh.of(path));
   }
@@ -322,7 +322,9 @@ public final class SyncRun {
     deletes.mark();
   }
 
-  /** Whether everything that the mount has was looked at, in this very run or by order. */
+  /**
+   * Whether this run has compared the whole mount. With a guard override, it may skip fresh parts.
+   */
   private boolean looksAtAll() {
     return isRecursive()
         && target.isRoot()
@@ -330,7 +332,7 @@ public final class SyncRun {
         && (!skippedAny || context.how().overrideGuard());
   }
 
-  /** The path itself was compared, or made just now. */
+  /** Marks the path itself, if the run has compared or created it. */
   private void markSelf(long index, long millis) {
     boolean made = context.progress().created.sum() > 0;
     if (context.how().dryRun()
@@ -374,7 +376,7 @@ public final class SyncRun {
     compareQueued();
     long complete = closeGaps(topId.get(), itself.index());
     if (isRecursive() && isWhole() && writer.isAllSettled()) {
-      // What was skipped was found to be valid after the beginning, however old it is.
+      // Each skipped mark, even an old one, was found to be valid after the run began.
       markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
     }
     return new Coverage(target.path(), complete, topId.get());
@@ -431,7 +433,7 @@ public final class SyncRun {
     return complete;
   }
 
-  /** In this order, so that a mark that is applied meanwhile is not missed. */
+  /** Checks the buffer before the view, so that a mark that is applied meanwhile is not missed. */
   private boolean hasListing(long directoryId) {
     if (context.marks().find(directoryId, PutSyncMark.Depth.CHILDREN) != null) {
       return true;
@@ -441,13 +443,13 @@ public final class SyncRun {
     }
   }
 
-  /** Whether a worker that last settled then, and has done so many directories since, is to. */
+  /** Whether a worker should settle, given the directories and the time since it last did. */
   public static boolean isToSettle(int directories, long settledNanos) {
     return directories >= SyncWriter.MAX_UNSETTLED
         || System.nanoTime() - settledNanos >= SETTLE_NANOS;
   }
 
-  /** In the middle of a run that changes something: its marks need not wait for company. */
+  /** Flushes the marks without the usual delay, if the writer has journaled changes. */
   public void journalMarks(SyncWriter writer) {
     if (writer.takeWritten()) {
       context.marks().flush();
@@ -471,7 +473,7 @@ public final class SyncRun {
     listed.clear();
   }
 
-  /** Whether it was this very directory that was listed. */
+  /** Whether the directory that was listed is still at its path. */
   private boolean stands(DirectorySync.Listed directory) {
     try (AppliedView view = context.leadership().view()) {
       return PlaceCheck.isInPlace(

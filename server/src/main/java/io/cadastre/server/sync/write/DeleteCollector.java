@@ -25,10 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Holds a run's deletes back until everything was listed without an unknown, and the mass-delete
- * guard has passed: a store that was emptied by mistake, or hides a part of itself for a moment,
- * does not empty the namespace. Bounded: what does not fit in memory is spilled to disk. All of a
- * run's threads add; its own one writes, once the others have left.
+ * Holds a run's deletes until the listing has finished without errors and the mass-delete guard has
+ * passed. So a store that was emptied by mistake, or briefly hides some entries, does not empty the
+ * namespace. Deletes that do not fit in memory are spilled to disk. All threads of a run add
+ * deletes; the run's own thread writes them after the others have finished.
  */
 public final class DeleteCollector implements AutoCloseable {
   private final SyncContext context;
@@ -36,7 +36,7 @@ public final class DeleteCollector implements AutoCloseable {
   private final SyncTarget target;
   private final MountPoint mount;
   private final DeleteSpill deletes;
-  // Of those held: entries that were said to differ. Guarded by this.
+  // The held deletes of invalid entries. Guarded by this.
   private final List<Pending> toMark = new ArrayList<>();
   private long entries;
 
@@ -61,8 +61,8 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /**
-   * An entry that may have differed does so no more once this delete is written. Of too many that
-   * is forgotten, which costs a lookup each.
+   * Marks an invalid entry as compared once this delete is written. Past a limit, entries stay
+   * invalid, which costs one lookup each.
    */
   public synchronized void markAfter(Pending delete) {
     if (toMark.size() < SyncWriter.MAX_UNSETTLED) {
@@ -70,7 +70,7 @@ public final class DeleteCollector implements AutoCloseable {
     }
   }
 
-  /** All that was held is written, or dropped. */
+  /** Writes the deferred marks. Call it after all held deletes were written or dropped. */
   public synchronized void mark() {
     for (Pending delete : toMark) {
       if (writer.isSettled(delete.directoryId()) && !context.how().dryRun()) {
@@ -82,7 +82,7 @@ public final class DeleteCollector implements AutoCloseable {
     toMark.clear();
   }
 
-  /** Holds the deletes of a directory whose listing has ended well; `staged` is empty then. */
+  /** Takes the deletes of a directory whose listing has succeeded, and empties the stage. */
   public synchronized void take(DeleteSpill staged) throws InterruptedException {
     if (!staged.isEmpty()) {
       staged.forEach(0, deletes::add);
@@ -90,16 +90,16 @@ public final class DeleteCollector implements AutoCloseable {
     }
   }
 
-  /** Drops the deletes of a directory whose listing did not end well; `staged` is empty then. */
+  /** Drops the deletes of a directory whose listing has failed, and empties the stage. */
   public void drop(DeleteSpill staged) throws InterruptedException {
     staged.forEach(0, this::drop);
     staged.truncate(0);
   }
 
   /**
-   * Drops deletes that may not be right.
+   * Drops staged deletes that may be wrong.
    *
-   * @param from number of the first in `staged` that may match
+   * @param from the position of the first staged delete that may match
    */
   public void drop(DeleteSpill staged, long from, Predicate<Pending> matches)
       throws InterruptedException {
@@ -111,12 +111,12 @@ public final class DeleteCollector implements AutoCloseable {
     deletes.removeIf(0, delete -> directoryIds.contains(delete.directoryId()), this::drop);
   }
 
-  /** Forgets the deletes in these directories, as the directories themselves go. */
+  /** Forgets the deletes in these directories, because the directories themselves are deleted. */
   public synchronized void forgetOf(Set<Long> directoryIds) throws InterruptedException {
     deletes.removeIf(0, delete -> directoryIds.contains(delete.directoryId()), delete -> {});
   }
 
-  /** Nothing that is held is to be written. */
+  /** Drops all held deletes. */
   public void discard() throws InterruptedException {
     drop(deletes);
   }
@@ -127,14 +127,14 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /**
-   * Writes what is held if nothing speaks against it.
+   * Writes the held deletes, unless a guard blocks them.
    *
-   * @param wholeMount whether the run has looked at everything that the mount has, so that it can
-   *     tell that the guard holds nothing any more
+   * @param wholeMount whether the run has compared the whole mount, and so may clear its GUARDED
+   *     state
    */
   public void finish(boolean wholeMount) throws InterruptedException {
     write(wholeMount);
-    // A part that could not be read may hide what the guard holds.
+    // A part that could not be read may contain the deletes that tripped the guard.
     if (wholeMount && mount.guarded() && !context.how().dryRun() && context.progress().isWhole()) {
       journalGuard("");
     }
@@ -172,8 +172,8 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /**
-   * Writes those of entries that somebody said had changed: what he deleted is no sign of a store
-   * that has lost something, however much it is.
+   * Writes the deletes of entries that were reported as changed. Reported deletes, however many,
+   * are no sign that the store has lost data.
    */
   private void writeAnnounced() throws InterruptedException {
     try (AppliedView view = context.leadership().view()) {
@@ -187,7 +187,7 @@ public final class DeleteCollector implements AutoCloseable {
     }
   }
 
-  /** An empty root that nothing explains says nothing about a path below it either. */
+  /** If the mount's root is empty without explanation, an absent path below it proves nothing. */
   private boolean heldByEmptyRoot() throws InterruptedException {
     if (!context.isListedEmpty(target.at(mount.path()))) {
       return false;
@@ -208,8 +208,7 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   private boolean held(boolean wholeMount) throws InterruptedException {
-    // While the guard holds a mount, only a look at all of it can show that the store is whole
-    // again.
+    // Only a comparison of the whole mount can show that a guarded store is intact again.
     if (mount.guarded() && !wholeMount) {
       context.progress().condition("GUARDED: " + mount.guardReason());
       return true;
@@ -221,7 +220,7 @@ public final class DeleteCollector implements AutoCloseable {
     return false;
   }
 
-  /** More than so many entries, and more than a share of the mount. */
+  /** Whether the deletes exceed both the guard's count and its share of the mount. */
   private boolean tripped() throws InterruptedException {
     try (AppliedView view = context.leadership().view()) {
       long limit = context.settings().guardCount();
@@ -237,7 +236,7 @@ public final class DeleteCollector implements AutoCloseable {
       if (entries <= limit) {
         return false;
       }
-      // Of what was known before: what this run has found elsewhere does not make up for it.
+      // Only entries from before the run count, so that its creates do not offset its deletes.
       long all =
           EntryCounter.ofMount(view, context.resolver(), context.caller(), mount.path())
               - context.progress().created.sum()

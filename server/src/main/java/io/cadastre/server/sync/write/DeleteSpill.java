@@ -25,16 +25,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The deletes of one run, in order: the newest in memory, older ones packed in a file that has no
- * name any more, so that it goes with the process. Used by one run's thread.
+ * The deletes of one run, in order. The newest are in memory, and older ones in an unlinked file,
+ * which disappears with the process. Used by one thread at a time.
  */
 public final class DeleteSpill implements AutoCloseable {
-  /** Told of each delete, in the order in which they were added. */
+  /** Receives each delete, in the order in which they were added. */
   interface Visitor {
     void visit(Pending delete) throws InterruptedException;
   }
 
-  /** Deletes that were written to the file together: the number of the first, and where it is. */
+  /** Deletes that were spilled together: the position of the first, and its offset in the file. */
   private record Chunk(long first, long offset) {}
 
   private final SyncTarget any;
@@ -46,7 +46,7 @@ public final class DeleteSpill implements AutoCloseable {
   private long spilledBytes;
 
   /**
-   * @param any a path of the mount that all deletes are of
+   * @param any any path on the mount that the deletes belong to
    */
   public DeleteSpill(SyncTarget any, SyncSettings settings) {
     this.any = any;
@@ -124,7 +124,7 @@ public final class DeleteSpill implements AutoCloseable {
         cause);
   }
 
-  /** Visits all from this one on; nothing may be added meanwhile. */
+  /** Visits the deletes from this position on. The visitor must not add to this spill. */
   void forEach(long from, Visitor visitor) throws InterruptedException {
     if (from < spilled) {
       Chunk chunk = chunkOf(from);
@@ -144,7 +144,7 @@ public final class DeleteSpill implements AutoCloseable {
     }
   }
 
-  /** Forgets all from this one on. */
+  /** Removes the deletes from this position on. */
   void truncate(long from) {
     if (from >= spilled) {
       newest.subList((int) Math.min(from - spilled, newest.size()), newest.size()).clear();
@@ -166,7 +166,7 @@ public final class DeleteSpill implements AutoCloseable {
     newest.addAll(kept);
   }
 
-  /** Takes out those from this one on that match, and tells of them; the order of others stays. */
+  /** Removes and reports the matching deletes from this position on. The rest keep their order. */
   void removeIf(long from, Predicate<Pending> matches, Visitor removed)
       throws InterruptedException {
     try (DeleteSpill kept = new DeleteSpill(any, settings)) {
@@ -201,7 +201,7 @@ public final class DeleteSpill implements AutoCloseable {
         new BufferedInputStream(bytes, 64 << 10) {
           @Override
           public void close() {
-            // The file is read again.
+            // The channel stays open, because the file is read again.
           }
         });
   }

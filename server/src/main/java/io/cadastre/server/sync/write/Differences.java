@@ -14,7 +14,7 @@ import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.ufs.spi.UfsStatus;
 
-/** What a decision says about the two sides. Reads one row, asks no store. */
+/** Describes a decision as a difference for a dry run. Reads one row, and no store. */
 final class Differences {
   private Differences() {}
 
@@ -65,7 +65,7 @@ final class Differences {
     return directory ? InodeKind.DIRECTORY : InodeKind.FILE;
   }
 
-  /** The same fields, in the same sense, as {@link Decider#isSame}. */
+  /** Compares the same fields, by the same rules, as {@link Decider#isSame}. */
   private static void fields(
       Difference.Builder difference,
       byte[] row,

@@ -51,9 +51,9 @@ public final class PlaceCheck {
   }
 
   /**
-   * Whether this directory is at this path and was there ever since this index: neither it nor one
-   * above it was renamed, not even away and back, as then another directory may have been listed,
-   * and no other store was mounted at or above it.
+   * Whether a directory has been at this path ever since this index. That requires that no other
+   * store was mounted at or above it, and that neither it nor an ancestor was renamed. After a
+   * rename away and back, the listing could be that of another directory.
    */
   public static boolean isInPlace(
       SyncContext context, AppliedView view, SyncTarget directory, long directoryId, long index) {
@@ -76,9 +76,9 @@ public final class PlaceCheck {
   }
 
   /**
-   * Whether none of the directories on a way was renamed since this index. What was known by then,
-   * and still is, was not: a row is read only for those that are known since, so that a deep way
-   * costs hardly more than a short one.
+   * Whether none of a path's directories was renamed since this index. A directory that has been
+   * cached since before the index was not. Only the others need a read, so a deep path costs little
+   * more than a short one.
    */
   static boolean stayed(RowReader rows, List<DirectoryEntry> way, long index) {
     for (DirectoryEntry directory : way) {
@@ -89,7 +89,7 @@ public final class PlaceCheck {
     return true;
   }
 
-  /** Whether the directory of the entry that was just asked about lost one since its listing. */
+  /** Whether the directory of the last checked entry has lost an entry since its listing. */
   boolean lostAnEntry(Pending pending) {
     return checkedRemoval > pending.listingIndex();
   }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * Used by one thread.
  */
 final class SecondPass {
-  /** How long an entry stays locked while others are looked up to be written with it. */
+  /** How long an entry stays locked while other entries are looked up for the same batch. */
   private static final long HELD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final SyncContext context;
@@ -62,7 +62,7 @@ final class SecondPass {
     this.inFlight = inFlight;
   }
 
-  /** Does all of these; what is left alone is in the progress. */
+  /** Settles these entries. Those that are skipped are counted in the progress. */
   void run(List<Pending> entries) throws InterruptedException {
     List<Pending> locked = new ArrayList<>();
     boolean done = false;
@@ -83,7 +83,7 @@ final class SecondPass {
         }
       }
       send();
-      // An entry may have been locked by what was written here.
+      // The batches that were just sent may hold the locks of the remaining entries.
       inFlight.drain();
       for (Pending pending : locked) {
         Optional<LockedPaths> locks = await(pending);
@@ -236,7 +236,7 @@ final class SecondPass {
     return row == null ? Optional.empty() : Decider.onlyInNamespace(path.name(), row, mount);
   }
 
-  /** The entry stays as it is, so no mark may say that its directory was compared. */
+  /** Skips an entry. Its directory must then not be marked as compared. */
   private void leave(Pending pending) {
     context.progress().skipped.increment();
     context.unsettled().add(pending.directoryId());

@@ -40,17 +40,17 @@ public final class SyncWriter {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */
   public static final int MAX_UNSETTLED = 1_000;
 
-  /** Bytes that one append may take, well below what an operation may have. */
+  /** Limit on the bytes of one append, well below the limit of an operation. */
   private static final int MAX_APPEND_BYTES = JournalWriter.MAX_OPERATION_BYTES / 2;
 
   /** Decisions in a journal entry of a throttled run. 1,000 keep three replicas busy for 10 ms. */
   private static final int FEW_DECISIONS = 700;
 
-  /** Of a row and its place in a record, without name and link target. */
+  /** Estimated size of a row in a record, without its name and link target. */
   private static final int ROW_BYTES = 300;
 
   /**
-   * Locked together.
+   * Decisions that are locked together.
    *
    * @param run one decision, or creates in one directory with ascending names
    */
@@ -69,7 +69,7 @@ public final class SyncWriter {
   private final EvidenceRecords evidence;
 
   /**
-   * @param pace of the thread that uses it; null if it does not rest by itself
+   * @param pace throttles the thread that uses this writer; null if the writer never pauses
    * @param deletes receives the removals that a second lookup finds, for the mass-delete guard
    */
   public SyncWriter(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
@@ -139,14 +139,14 @@ public final class SyncWriter {
     return pace != null && pace.givesWay() ? Math.min(most, FEW_DECISIONS) : most;
   }
 
-  /** Rests if it is time to; what was journaled is waited for first. */
+  /** Pauses if the pace requires it, after waiting for the entries in flight. */
   public void rest() throws InterruptedException {
     if (pace != null) {
       pace.worked(this::drain);
     }
   }
 
-  /** Waits until all that was journaled is applied; what is collected stays. */
+  /** Waits until the entries in flight are applied. Does not flush the current batch. */
   public void drain() throws InterruptedException {
     inFlight.drain();
   }
@@ -175,7 +175,7 @@ public final class SyncWriter {
     records.count(decision);
   }
 
-  /** Whether an entry differs no more, or is not what the listing was compared with. */
+  /** Whether an entry was removed, replaced or changed since the listing, or has to be kept. */
   private boolean isOvertaken(Pending pending) {
     SyncDecision decision = pending.decision();
     try (AppliedView view = context.leadership().view()) {
@@ -193,7 +193,7 @@ public final class SyncWriter {
     return InodeRow.changeIndex(row) > pending.listingIndex();
   }
 
-  /** Journals what is collected, does the busy entries, and waits until all of it is applied. */
+  /** Journals the batch, runs the second pass, and waits until everything is applied. */
   public void finish() throws InterruptedException {
     flushBatch();
     secondPasses();
@@ -231,7 +231,7 @@ public final class SyncWriter {
     } finally {
       locked.forEach(run -> run.locks().close());
       if (!done) {
-        // Some of it may not be written: no mark may say that these directories were compared.
+        // Some decisions may be unwritten, so these directories must not be marked as compared.
         taken.forEach(pending -> context.unsettled().add(pending.directoryId()));
       }
     }
@@ -240,7 +240,7 @@ public final class SyncWriter {
     }
   }
 
-  /** Takes runs away and journals them together, as many as an append may hold. */
+  /** Removes as many locked runs as fit in one append, and journals them together. */
   private void send(AppliedView view, AbsentRange absent, Deque<Locked> locked)
       throws InterruptedException {
     List<JournalRecord> all = new ArrayList<>();
@@ -277,7 +277,7 @@ public final class SyncWriter {
     }
   }
 
-  /** The run that begins there: creates in one directory are decided again and made together. */
+  /** Finds the end of a run. Creates in one directory are checked and journaled together. */
   private static int endOfRun(List<Pending> taken, int from) {
     Pending first = taken.get(from);
     int bytes = bytesOf(first);
@@ -304,7 +304,7 @@ public final class SyncWriter {
         : ROW_BYTES;
   }
 
-  /** Locks a run; if one of it is busy, what of it is not. */
+  /** Locks a run. If one of its entries is locked already, locks the others one by one. */
   private void lockRun(List<Pending> run, Deque<Locked> locked) {
     Optional<LockedPaths> locks =
         context.leadership().locks().tryAcquire(lockRequest(run), context.run());

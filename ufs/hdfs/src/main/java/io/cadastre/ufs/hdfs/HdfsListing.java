@@ -18,14 +18,15 @@ import org.apache.hadoop.hdfs.protocol.DirectoryListing;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /**
- * A listing by pages of the name node. A directory that fits in one page is one request, answered
- * under the name node's lock. A longer one is looked at before and after its pages: had another
- * taken its place meanwhile, entries would seem to have vanished.
+ * Lists a directory by pages of the name node. A directory that fits in one page takes one request,
+ * which the name node answers under its lock. For a longer one, the inode id is checked before and
+ * after the pages: if another directory had replaced it meanwhile, entries would seem to have
+ * vanished.
  */
 final class HdfsListing implements UfsListing {
   /**
-   * The inode id that a Router lists directories of its mount table with. A lookup gives that of
-   * the directory they lead to, and so must a listing: else each would undo what the other found.
+   * The inode id with which a Router lists the directories of its mount table. A lookup returns the
+   * id of the target directory. A listing must do the same, or each would undo the other's result.
    */
   private static final long OF_MOUNT_TABLE = 0;
 
@@ -65,7 +66,7 @@ final class HdfsListing implements UfsListing {
       begin();
       begun = true;
     }
-    // Names up to the one to begin after may fill whole pages of the name node.
+    // The names up to the start position may fill whole pages of the name node.
     while (ready.isEmpty() && order != null) {
       read();
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
-/** Paths below the root, single looks at them, and why something was not found. Thread-safe. */
+/** Resolves and looks up paths below the root, and explains why one was not found. Thread-safe. */
 final class HdfsTree {
   /** A healthy name node never loses so many races in a row, so the last failure is its own. */
   private static final int MAX_ATTEMPTS = 20;
@@ -35,14 +35,14 @@ final class HdfsTree {
     return location.resolve(path).uri();
   }
 
-  /** The absolute path in HDFS, as the name node takes it: no character has a meaning. */
+  /** The absolute HDFS path. The name node takes it literally, so no character needs escaping. */
   String absolute(String path) {
     return location.resolve(path).path();
   }
 
   /**
-   * Returns the path if it is well-formed and no path into snapshots or inode numbers, which HDFS
-   * answers and never lists.
+   * Returns the path if it is well-formed and not reserved. HDFS resolves paths into snapshots and
+   * inode numbers, but never lists them.
    *
    * @throws UfsException UNSUPPORTED
    */
@@ -69,20 +69,20 @@ final class HdfsTree {
   }
 
   /**
-   * What is there, links not followed; null if the name node says that there is nothing.
+   * Looks up a path without following links; null if the name node reports it absent.
    *
-   * @throws UfsException DENIED, NOT_A_DIRECTORY (something above is a file), UNSUPPORTED (a link
-   *     above), UNAVAILABLE, UNKNOWN
+   * @throws UfsException DENIED, NOT_A_DIRECTORY (an ancestor is a file), UNSUPPORTED (an ancestor
+   *     is a link), UNAVAILABLE or UNKNOWN
    */
   HdfsFileStatus look(String path, StoreDeadline deadline) {
-    // A Router knows the directories of its mount table by this request and by listings only.
+    // A Router reports the directories of its mount table only for this request and in listings.
     try {
       return ask("stat", path, deadline, () -> connection.nameNode().getFileInfo(absolute(path)));
     } catch (UfsException e) {
       if (e.kind() != Kind.UNSUPPORTED) {
         throw e;
       }
-      // It is a link, or lies behind one.
+      // The path is a link, or is below one.
       return ask(
           "stat", path, deadline, () -> connection.nameNode().getFileLinkInfo(absolute(path)));
     }
@@ -98,10 +98,10 @@ final class HdfsTree {
     }
   }
 
-  /** Sends a request that is to change something. */
+  /** Sends a request that changes the store. */
   <T> T change(String action, String path, StoreDeadline deadline, Request<T> request) {
     deadline.check();
-    // Made, and failed, before anything is sent.
+    // Create the connection first, so that its failure comes before anything is sent.
     connection.nameNode();
     try {
       return request.send();
@@ -111,10 +111,11 @@ final class HdfsTree {
   }
 
   /**
-   * Sends a request whose answer name nodes do not remember. Hadoop's client may have sent it
-   * before and got no answer; a refusal then says nothing of the first one, but what is there does.
+   * Sends a request whose response name nodes do not cache for retries. Hadoop's client may have
+   * sent it before without getting a response. A refusal then proves nothing about the first
+   * attempt, so this checks whether the path has changed.
    *
-   * @param before what was there; null for nothing
+   * @param before the path's earlier status; null if it was absent
    */
   <T> T changeUnremembered(
       String action,
@@ -140,16 +141,16 @@ final class HdfsTree {
           ? now == before
           : StatusReader.status("", now).equals(StatusReader.status("", before));
     } catch (UfsException e) {
-      // Not known: as good as changed.
+      // An unknown state is treated as changed.
       return false;
     }
   }
 
   /**
-   * The root.
+   * Returns the root's status.
    *
-   * @throws UfsException UNKNOWN if it is gone or no directory; not to be retried if the name node
-   *     says so
+   * @throws UfsException UNKNOWN if the root is absent or not a directory; it is not retryable if
+   *     the name node has reported that
    */
   HdfsFileStatus root(StoreDeadline deadline) {
     HdfsFileStatus root;
@@ -172,8 +173,8 @@ final class HdfsTree {
   }
 
   /**
-   * Says why something was not found: absent only if the root is there and a component of the path
-   * is not.
+   * Explains why a path was not found. It is absent only if the root exists and a component of the
+   * path does not.
    */
   UfsException explainAbsent(String path, StoreDeadline deadline) {
     return obstacle(path, deadline).orElseGet(() -> reappeared(path));
@@ -249,8 +250,8 @@ final class HdfsTree {
   }
 
   /**
-   * The failure, looked into if it may mean something else. What lies below a file, too, the name
-   * node refuses as if for lack of permission.
+   * Refines a failure that may have another cause. For example, the name node refuses a path below
+   * a file as if for lack of permission.
    */
   UfsException explain(UfsException failure, String path, StoreDeadline deadline) {
     return switch (failure.kind()) {

@@ -16,17 +16,23 @@ import org.apache.hadoop.fs.Options.Rename;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
 /**
- * A directory of an HDFS as a store. Asks the name node directly, path by path, and no data node.
+ * A store in a directory of HDFS. It sends its requests directly to the name node, path by path,
+ * and none to data nodes.
  *
- * <p>Deadlines: each request looks at its own before it is sent. Once sent it is bounded by the
- * time-outs of Hadoop's client (`ipc.client.*`, `dfs.client.failover.*`), which are one for all
- * requests; `DeadlineUnderFileSystem` around this class cuts the caller loose earlier.
+ * <p>Each request checks its deadline before it is sent. After that, only the timeouts of Hadoop's
+ * client bound it ({@code ipc.client.*}, {@code dfs.client.failover.*}), which are the same for all
+ * requests. The {@code DeadlineUnderFileSystem} around this class releases the caller earlier.
  *
- * <p>Known limits: conditions are checked right before the change, and so is that a directory to be
- * created is not there; another program can slip in between. The identity of the root is its inode
- * id under the name of the service: another cluster that answers to that name, and has the same id
- * at the path, is not told from it. Symbolic links are shown if a cluster has them, which no
- * released name node allows. Snapshots are not mirrored.
+ * <p>Known limits:
+ *
+ * <ul>
+ *   <li>Preconditions, and the absence of a directory that is to be created, are checked just
+ *       before the change. Another program can act in between.
+ *   <li>The root's identity is its inode id and the service's name. Another cluster with that name
+ *       and the same id at the path is not detected.
+ *   <li>Symbolic links are shown if a cluster has them, which no released name node allows.
+ *   <li>Snapshots are not mirrored.
+ * </ul>
  */
 final class HdfsUnderFileSystem implements UnderFileSystem {
   private final HdfsConnection connection;
@@ -87,7 +93,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
     }
   }
 
-  /** Below a file nothing is; nor is something under a name that HDFS cannot have. */
+  /** A path below a file is absent, and so is one with a name that HDFS does not allow. */
   private static boolean isAbsence(UfsException failure) {
     return HdfsTree.isBelowFile(failure)
         || failure.kind() == Kind.ABSENT
@@ -107,7 +113,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
     tree.check(path);
     deadline.check();
-    // Made now, so that a closed store says so at once.
+    // Create the connection now, so that a closed store fails immediately.
     connection.nameNode();
     return new HdfsListing(
         tree, connection, path, startAfter == null ? "" : startAfter, pageEntries);
@@ -124,7 +130,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
     checkChange(path, "create");
     creator.file(path, attributes, deadline);
-    // Completing it has set its time.
+    // Completing the file has changed its modification time.
     return afterChange(path, deadline);
   }
 
@@ -135,7 +141,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
     delete(path, false, deadline);
   }
 
-  /** One request: the name node takes the whole subtree away at once. */
+  /** Takes one request, because the name node removes the whole subtree atomically. */
   @Override
   public void deleteRecursive(String path, StoreDeadline deadline) {
     checkChange(path, "delete");
@@ -159,7 +165,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
     }
   }
 
-  /** What is below a file is absent, where there is nothing to be created. */
+  /** For a request that creates nothing, a path below a file is absent. */
   private static UfsException absentNotBelowFile(UfsException failure) {
     return failure.kind() == Kind.NOT_A_DIRECTORY
         ? new UfsException(Kind.ABSENT, failure.getMessage(), failure)
@@ -327,7 +333,7 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
   }
 
   /**
-   * The change is done; if its result cannot be read, the outcome is for the caller to find out.
+   * Reads the result of a change. If that fails, the outcome is UNKNOWN and the caller must check.
    */
   private UfsStatus afterChange(String path, StoreDeadline deadline) {
     try {

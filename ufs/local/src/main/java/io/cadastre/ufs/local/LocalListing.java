@@ -19,12 +19,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A listing in two stages: collect all names in the order of the directory and sort them, then look
- * at the entries of one page after the other. The directory is looked at before it is opened and
- * after each page: had it been swapped or unmounted, every entry would seem to have vanished.
+ * Lists a directory in two stages: it collects and sorts all names, and then reads the entries'
+ * attributes page by page. It checks the directory's identity before opening it and after each
+ * page. If the directory had been replaced or unmounted, every entry would seem to have vanished.
  */
 final class LocalListing implements UfsListing {
-  /** Names collected by one call, a fraction of a second, before it shows that it is alive. */
+  /** Names that one call collects, in a fraction of a second, before it returns an empty page. */
   private static final int STEP_ENTRIES = 50_000;
 
   private static final int ENTRIES_PER_DEADLINE_CHECK = 256;
@@ -118,7 +118,7 @@ final class LocalListing implements UfsListing {
     return StoreErrors.unknown("list", source.tree.uriOf(source.path), failure);
   }
 
-  /** Returns whether all has been collected and sorted. */
+  /** Returns whether all names have been collected and sorted. */
   private boolean collect(StoreDeadline deadline) throws IOException {
     for (int looked = 1; names.hasNext(); looked++) {
       collect(names.next());
@@ -169,10 +169,10 @@ final class LocalListing implements UfsListing {
     return new Page(entries, unreadable, head == null);
   }
 
-  /** What a look at one entry gave; nothing if it vanished since its name was read. */
+  /** The result for one entry. Both fields are null if it has vanished since its name was read. */
   private record Look(UfsStatus status, UnreadableEntry unreadable) {}
 
-  /** The entry as it is now. */
+  /** Reads the entry's current status. */
   private Look look(EntryCodec.Name named) {
     String name = named.name();
     if (!named.exact()) {

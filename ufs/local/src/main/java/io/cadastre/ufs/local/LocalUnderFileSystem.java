@@ -18,29 +18,35 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * A directory of this host as a store.
+ * A store in a directory of this host.
  *
- * <p>Odd entries:
+ * <p>Unusual entries:
  *
  * <ul>
- *   <li>Symbolic links are shown with their target and never followed, wherever they lead; a path
+ *   <li>Symbolic links are shown with their target and never followed, wherever they lead. A path
  *       through one is UNSUPPORTED. Only the root itself may be a link. A link whose target is not
  *       UTF-8 is unreadable.
- *   <li>Fifos, sockets and devices are unreadable: "special file".
- *   <li>Names that are not UTF-8 are unreadable, under an escaped name; no path reaches them, but a
- *       recursive delete of their directory does.
- *   <li>Entries that may not be read (a directory without the search permission) are unreadable. A
- *       directory that may not be listed is an entry like any other; listing it is DENIED.
- *   <li>Entries that vanish between reading the directory and looking at them are left out. If the
- *       directory itself is then another one, the listing fails.
- *   <li>Other file systems mounted below the root are part of the store.
+ *   <li>FIFOs, sockets and devices are unreadable, with the reason "special file".
+ *   <li>Names that are not UTF-8 are unreadable, and reported in escaped form. No path reaches
+ *       them, but a recursive delete of their directory removes them.
+ *   <li>The entries of a directory without the search permission are unreadable. A directory that
+ *       may not be listed is an ordinary entry, and listing it is DENIED.
+ *   <li>An entry that vanishes after its name was read is omitted. If the directory itself was
+ *       replaced, the listing fails.
+ *   <li>Other file systems that are mounted below the root are part of the store.
  * </ul>
  *
- * <p>Known limits: conditions are checked right before the change, and the way to a path right
- * before it is used, so another program that writes at the same microsecond is not noticed. For
- * {@link #rename} see {@link FileMover}. A system call on a hung network file system does not
- * return; `DeadlineUnderFileSystem` goes around this class. A first page is there only when the
- * whole directory was read; until then {@link UfsListing#next} returns empty pages now and then.
+ * <p>Known limits:
+ *
+ * <ul>
+ *   <li>Preconditions are checked just before the change, and a path's ancestors just before the
+ *       path is used. Another program's write in between is not noticed. For {@link #rename}, see
+ *       {@link FileMover}.
+ *   <li>A system call on a hung network file system does not return, so {@code
+ *       DeadlineUnderFileSystem} wraps this class.
+ *   <li>The first entries are available only after the whole directory was read. Until then, {@link
+ *       UfsListing#next} periodically returns an empty page.
+ * </ul>
  */
 final class LocalUnderFileSystem implements UnderFileSystem {
   private final StoreTree tree;
@@ -212,7 +218,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       calls.delete(file);
     } catch (NoSuchFileException e) {
       if (calls.mayRepeat(file)) {
-        // It was there a moment ago, and may have been deleted by this very request.
+        // The entry existed a moment ago, so this request itself may have deleted it.
         throw StoreErrors.unknown("delete", uriOf(path), e);
       }
       throw e;
@@ -346,7 +352,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   }
 
   /**
-   * The change is done; if its result cannot be read, the outcome is for the caller to find out.
+   * Reads the result of a change. If that fails, the outcome is UNKNOWN and the caller must check.
    */
   private UfsStatus afterChange(String path) {
     try {

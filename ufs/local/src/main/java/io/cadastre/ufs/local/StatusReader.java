@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotLinkException;
 import java.nio.file.Path;
 
-/** Makes a status of attributes: names for numbers, targets for links. Thread-safe. */
+/** Builds a status from file attributes, with owner names and link targets. Thread-safe. */
 final class StatusReader {
   private final PrincipalNames names = new PrincipalNames();
 
@@ -17,7 +17,7 @@ final class StatusReader {
         name, owner(attributes, path), group(attributes, path), linkTarget(attributes, path));
   }
 
-  /** The root's, which may be a link: its owner is looked up at what it leads to. */
+  /** The root's status. The root may be a link, so its owner is looked up at its target. */
   UfsStatus rootStatus(FileAttributes attributes, Path root) throws IOException {
     Path real = root.toRealPath();
     return attributes.toStatus("", owner(attributes, real), group(attributes, real), "");

@@ -9,9 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Finds relative paths below the root, refuses symbolic links on the way, and explains failures. A
- * way is checked by one `realpath` of the parent; only when that is not as expected are the
- * directories looked at one by one, to say what is wrong.
+ * Locates relative paths below the root, refuses symbolic links among their ancestors, and explains
+ * failures. One {@code realpath} of the parent checks all ancestors. Only if its result is
+ * unexpected are the directories checked one by one, to find the cause.
  */
 final class StoreTree {
   private final UfsLocation location;
@@ -63,9 +63,9 @@ final class StoreTree {
   }
 
   /**
-   * The absolute path, its parent known to lie in the root with no symbolic link between. Another
-   * program can put a link there right afterwards: who may write in the store can send a request
-   * that is under way elsewhere, as with every tool that uses paths.
+   * Returns the absolute path, after checking that its parent is inside the root with no symbolic
+   * link in between. Another program can create a link there just afterwards. So, as with any tool
+   * that uses paths, a user who can write to the store can redirect a running request.
    *
    * @throws UfsException ABSENT, NOT_A_DIRECTORY, UNSUPPORTED (a link), DENIED, UNKNOWN
    */
@@ -77,8 +77,8 @@ final class StoreTree {
   }
 
   /**
-   * The same for what changes nothing. A link that was put in the way of a deep directory may be
-   * followed for a moment ({@link DeepWays}).
+   * Like {@link #locate}, for a read. A new link among the ancestors of a deep directory may be
+   * followed for a short time ({@link DeepWays}).
    *
    * @throws UfsException as {@link #locate}
    */
@@ -116,8 +116,8 @@ final class StoreTree {
   }
 
   /**
-   * Says why something failed. "No such file" is looked into, directory by directory: absent only
-   * if the root is there and a component is not.
+   * Explains a failure. "No such file" is checked directory by directory: the path is absent only
+   * if the root exists and a component does not.
    */
   UfsException explain(String action, String path, IOException failure) {
     Kind kind = StoreErrors.kindOf(failure);
@@ -158,7 +158,7 @@ final class StoreTree {
     try {
       attributes = FileAttributes.of(pathOf(path));
     } catch (NoSuchFileException e) {
-      // Ruled out first: with the root gone, all is absent.
+      // Check the root first: if it is gone, every path seems absent.
       rootAttributes();
       return new UfsException(Kind.ABSENT, "No such file or directory: " + uriOf(path), e);
     } catch (IOException e) {
@@ -172,7 +172,7 @@ final class StoreTree {
         : new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + uriOf(path));
   }
 
-  /** Everything on the way is there, so "no such file" was a change in between. */
+  /** All components exist now, so a concurrent change caused the "no such file". */
   private static UfsException asUnknownIfAbsent(UfsException failure) {
     return failure.kind() == Kind.ABSENT
         ? new UfsException(

@@ -13,12 +13,13 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The children of a directory: a page of keys at a time, brought into the order of names. What has
- * to be held back is bounded: beyond that, the store is asked for the very directory that is waited
- * for, which is rare (many names like `part-00001` and perhaps a directory `part`).
+ * Lists the children of a directory one page of keys at a time, and reorders the keys by name. The
+ * names that are held back for this are bounded. Past the bound, the listing looks up the directory
+ * that it is waiting for. That is rare: it takes many names like {@code part-00001}, which a
+ * directory {@code part} could follow.
  */
 final class S3Listing implements UfsListing {
-  /** Most names held back before the store is asked; a few hundred bytes each. */
+  /** Names that may be held back before a lookup is sent; a few hundred bytes each. */
   private static final int HELD_NAMES = 5_000;
 
   /** A healthy bucket never loses so many races in a row. */
@@ -107,7 +108,8 @@ final class S3Listing implements UfsListing {
   }
 
   /**
-   * Nothing was found: the directory may be empty, all of it before `startAfter`, missing, or new.
+   * Handles a listing without keys. The directory may be empty, missing or new, or all its keys may
+   * be before the start position.
    *
    * @throws UfsException if it is missing
    */

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says what is at one path. A file is at a key; a directory is there if any key begins with the
- * path and a slash, and then hides a file of the same name.
+ * Looks up one path. A file is an object at its key. A directory exists if any key begins with the
+ * path and a slash, and it then hides a file of the same name.
  *
- * <p>Mostly one request answers: the two smallest keys that begin with the path are the file itself
- * and, if nothing lies between, one below the directory. That something is there is believed at
- * once; that it is not, only if these two keys are all, or if the file and the directory were asked
- * for by their own requests: so absence never hangs on the order of a store's listing. Stateless;
- * thread-safe.
+ * <p>One request is usually enough: the two smallest keys that begin with the path are the file
+ * itself and, if no other key is in between, a key below the directory. A key that is found is
+ * trusted immediately. Absence is trusted only if these two keys are all, or after separate
+ * requests for the file and the directory. So it never depends on the order of a store's listing.
+ * Stateless; thread-safe.
  */
 final class S3Lookup {
   private final S3Bucket bucket;
@@ -28,9 +28,9 @@ final class S3Lookup {
   }
 
   /**
-   * What is at a path.
+   * The result of a lookup.
    *
-   * @param file null if there is none, or it was not looked for because a directory is there
+   * @param file null if there is none, or if a directory made its lookup unnecessary
    */
   record Found(String path, ObjectStatus file, boolean directory) {
     boolean absent() {
@@ -48,7 +48,7 @@ final class S3Lookup {
   }
 
   /**
-   * Looks at a path. The root is a directory whenever the bucket can be listed.
+   * Looks up a path. The root is a directory whenever the bucket can be listed.
    *
    * @throws UfsException as {@link S3Bucket#list}
    */
@@ -83,9 +83,9 @@ final class S3Lookup {
   }
 
   /**
-   * As {@link #find}, before something is changed.
+   * Like {@link #find}, before a change.
    *
-   * @throws UfsException as there; never UNKNOWN, since the change has not been sent
+   * @throws UfsException as {@link #find}, but never UNKNOWN, because the change has not been sent
    */
   Found findForChange(String path, StoreDeadline deadline) {
     try {
@@ -105,13 +105,15 @@ final class S3Lookup {
     return first(key, 1, deadline).stream().filter(object -> object.key().equals(key)).findFirst();
   }
 
-  /** Whether nothing lies below a path but its own marker. */
+  /** Whether the only key below a path, if any, is its own directory marker. */
   boolean isEmptyDirectory(String path, StoreDeadline deadline) {
     String marker = bucket.directoryKey(path);
     return first(marker, 2, deadline).stream().allMatch(object -> object.key().equals(marker));
   }
 
-  /** The first few keys that begin like this: a page may hold fewer than there are, or none. */
+  /**
+   * The first keys with this prefix. Reads several pages if needed, as one may be short or empty.
+   */
   private List<ObjectStatus> first(String prefix, int count, StoreDeadline deadline) {
     List<ObjectStatus> objects = new ArrayList<>();
     S3Bucket.Query query = S3Bucket.Query.first(prefix, count);
@@ -126,7 +128,7 @@ final class S3Lookup {
   }
 
   /**
-   * Sees to it that something can be created in a directory.
+   * Checks that a directory exists, before an entry is created in it.
    *
    * @throws UfsException ABSENT, NOT_A_DIRECTORY, and as {@link #findForChange}
    */

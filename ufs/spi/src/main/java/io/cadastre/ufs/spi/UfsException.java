@@ -3,37 +3,44 @@ package io.cadastre.ufs.spi;
 import io.cadastre.core.error.ErrorCode;
 
 /**
- * A store did not do what it was asked. The message is for the user and names the path; the kind
- * says what may be concluded.
+ * A failed request to a store. The message is for the user, and names the path. The kind tells the
+ * caller what it may conclude.
  */
 public final class UfsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** What may be concluded. All kinds but {@link #UNKNOWN} promise that nothing has changed. */
+  /** The kinds of failure. All except {@link #UNKNOWN} guarantee that nothing has changed. */
   public enum Kind {
     /**
-     * Time-out, I/O error, anything unforeseen: a mutation may have been done, or be done later.
+     * A timeout, an I/O error or an unexpected failure. A mutation may have taken effect, or still
+     * may.
      */
     UNKNOWN(ErrorCode.STORE_UNAVAILABLE, true),
-    /** The request was not sent: deadline passed, store closed or not answering for a while. */
+    /**
+     * The request was not sent: the deadline has passed, or the store is closed or has not been
+     * responding.
+     */
     UNAVAILABLE(ErrorCode.STORE_UNAVAILABLE, true),
     /** The store's root is not the one that was mounted. Nothing was done. */
     ROOT_CHANGED(ErrorCode.STORE_ROOT_CHANGED, false),
-    /** The store says that the path, or the parent it needs, does not exist. */
+    /** The store reports that the path, or a required parent, does not exist. */
     ABSENT(ErrorCode.NOT_FOUND, false),
-    /** Something is at the path that was to be created. */
+    /** The path that was to be created already exists. */
     EXISTS(ErrorCode.ALREADY_EXISTS, false),
-    /** A directory was needed and something else is there. */
+    /** The request needs a directory, and the entry is not one. */
     NOT_A_DIRECTORY(ErrorCode.NOT_A_DIRECTORY, false),
     /** The directory still has entries. */
     NOT_EMPTY(ErrorCode.NOT_EMPTY, false),
-    /** The store's own permissions do not allow it. */
+    /** The store's own permissions deny the request. */
     DENIED(ErrorCode.STORE_REFUSED, false),
-    /** The store will not do it: quota, read-only, unknown owner, a move below itself. */
+    /**
+     * The store refuses the request, for example because of a quota, a read-only store, an unknown
+     * owner, or a move of a directory into itself.
+     */
     REFUSED(ErrorCode.STORE_REFUSED, false),
     /** The entry is not the one that the caller expected. */
     PRECONDITION(ErrorCode.INODE_CHANGED, false),
-    /** This kind of store, or of entry, cannot do it. */
+    /** This kind of store, or of entry, does not support the request. */
     UNSUPPORTED(ErrorCode.STORE_REFUSED, false),
     /**
      * A directory was deleted, renamed or replaced during its listing. The path may hold another
@@ -50,14 +57,14 @@ public final class UfsException extends RuntimeException {
     }
 
     /**
-     * The code for a client, unless the caller knows better: a mutation that ended UNKNOWN is
-     * settled first, and is OUTCOME_UNKNOWN until then.
+     * Returns the default error code for a client. A mutation that failed with UNKNOWN is an
+     * exception: it is settled first, and is OUTCOME_UNKNOWN until then.
      */
     public ErrorCode errorCode() {
       return code;
     }
 
-    /** Whether the store is certain to be as it was before the call. */
+    /** Returns whether the call has certainly left the store unchanged. */
     public boolean changedNothing() {
       return this != UNKNOWN;
     }
@@ -81,7 +88,7 @@ public final class UfsException extends RuntimeException {
 
   private UfsException(
       Kind kind, String message, boolean retryable, boolean inFlight, Throwable cause) {
-    // A failing store fails often, and its own exception is the cause: no stack trace of ours.
+    // No stack trace: a failing store fails often, and the cause has its own.
     super(message, cause, true, false);
     this.kind = kind;
     this.retryable = retryable;
@@ -93,7 +100,9 @@ public final class UfsException extends RuntimeException {
     return new UfsException(Kind.EXISTS, uri + " has changed in the store and was not replaced");
   }
 
-  /** This failure, after a part of the change may have been made. Its kind is UNKNOWN. */
+  /**
+   * Returns this failure with the kind UNKNOWN, because a part of the change may have been made.
+   */
   public UfsException afterChange(String message) {
     return new UfsException(Kind.UNKNOWN, message, retryable, inFlight, this);
   }
@@ -115,14 +124,17 @@ public final class UfsException extends RuntimeException {
     return kind;
   }
 
-  /** This failure of something that was asked before a change: the change was not sent. */
+  /**
+   * Returns this failure as that of a request that preceded a change. UNKNOWN becomes UNAVAILABLE,
+   * because the change itself was not sent.
+   */
   public UfsException beforeChange() {
     return kind == Kind.UNKNOWN
         ? new UfsException(Kind.UNAVAILABLE, getMessage(), retryable, this)
         : this;
   }
 
-  /** Whether the same call may succeed later without anybody changing anything. */
+  /** Whether the same call may succeed later without any intervention. */
   public boolean retryable() {
     return retryable;
   }

@@ -4,123 +4,123 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One mounted root of an under store: its metadata, never its bytes. Opened by an {@link
- * UnderFileSystemFactory} for one {@link UfsLocation}, the root; closed when the mount goes.
+ * The metadata of one mounted root of a store. It never accesses file contents. An {@link
+ * UnderFileSystemFactory} opens it for one {@link UfsLocation}, the root, and it is closed on
+ * unmount.
  *
- * <p><b>Paths</b> are relative to the root: the empty text is the root itself, anything else is
- * `a/b`, without a slash at either end, in valid components ({@link UfsPath#check}). A store must
- * refuse any other text with an {@link IllegalArgumentException}, and must never reach outside its
- * root, not through a symbolic link either.
+ * <p><b>Paths</b> are relative to the root. The empty string is the root itself. Any other path has
+ * the form {@code a/b}, with valid components and no slash at either end ({@link UfsPath#check}). A
+ * store must reject any other text with an {@link IllegalArgumentException}. It must never access
+ * anything outside its root, even through a symbolic link.
  *
- * <p><b>Threads.</b> All methods are thread-safe and block. They are called from bounded pools, and
+ * <p><b>Threads.</b> All methods are thread-safe, and block. They are called from bounded pools,
  * never from an event loop or under a lock that readers need.
  *
- * <p><b>Deadlines.</b> Every call carries one. A store must look at it before each request that it
- * sends and should hand it to its transport; one that may hang in a system call regardless (a hard
- * NFS mount) is wrapped in `DeadlineUnderFileSystem`, which cuts the caller loose. A deadline that
- * passes makes the answer unknown.
+ * <p><b>Deadlines.</b> Every call has one. A store must check it before each request that it sends,
+ * and should pass it to its transport. A store that can still hang in a system call, such as a hard
+ * NFS mount, is wrapped in {@code DeadlineUnderFileSystem}, which releases the caller. If the
+ * deadline passes, the result is unknown.
  *
- * <p><b>Three answers.</b> "Absent" is said only when the store itself, reachable and with its root
- * in place, says that the path does not exist. An I/O error, a time-out, a directory on the way
- * that may not be searched, a root that has vanished: {@link StoreLookup.Unknown}, or a {@link
- * UfsException} where there is no lookup to return.
+ * <p><b>Present, absent or unknown.</b> A path is absent only if the store is reachable, has its
+ * root in place, and reports that the path does not exist. An I/O error, a timeout, an ancestor
+ * that may not be searched, or a vanished root gives {@link StoreLookup.Unknown}, or a {@link
+ * UfsException} from a method that returns no lookup.
  *
- * <p><b>Errors.</b> Every method but {@link #status} reports failure by {@link UfsException}, whose
- * kind says whether anything may have changed. After a mutation that failed with {@link
- * UfsException.Kind#UNKNOWN} the caller must ask the store what is there (the intent of the write
- * does that); any other kind promises that the store is as it was before the call.
+ * <p><b>Errors.</b> Every method except {@link #status} reports failure with a {@link
+ * UfsException}, whose kind says whether anything may have changed. After a mutation has failed
+ * with {@link UfsException.Kind#UNKNOWN}, the caller must look up the outcome, which a master does
+ * when it settles the intent. Any other kind guarantees that the call has not changed the store.
  *
- * <p><b>Crashes.</b> A mutation that returned is visible to every later call of every process that
- * uses the store, and is as durable as the store makes its own; Cadastre does not fsync on the
- * store's behalf. A process that dies inside a mutation leaves it done, not done, or half done as
- * its method says; no store keeps state of its own to finish it later.
+ * <p><b>Crashes.</b> A mutation that has returned is visible to every later call of every process
+ * that uses the store. It is as durable as the store's other changes; Cadastre does not fsync on
+ * the store's behalf. If a process dies during a mutation, the change is done, not done, or partly
+ * done as its method describes. No store keeps its own state to finish it later.
  *
- * <p><b>Conditions.</b> `expectedFingerprint` makes a mutation conditional on what the caller last
- * saw. Where {@link #supportsConditionalMutations()} holds, check and change are one step in the
- * store; elsewhere the store compares right before the change, and another program may slip in
- * between. Either way a mismatch is {@link UfsException.Kind#PRECONDITION}. Null means: do not
- * check. What counts is the content, as {@link #isSameContent} says: who removes or renames a file
- * does not care who else has changed its mode or removed another link to it.
+ * <p><b>Conditions.</b> {@code expectedFingerprint} makes a mutation conditional on what the caller
+ * last saw; null disables the check. If {@link #supportsConditionalMutations()} is true, the check
+ * and the change are atomic. Otherwise the store compares just before the change, and another
+ * program may act in between. In both cases, a mismatch is {@link UfsException.Kind#PRECONDITION}.
+ * Only the content is compared, as defined by {@link #isSameContent}: a changed mode, or the
+ * removal of another hard link, does not stop a delete or a rename.
  */
 public interface UnderFileSystem extends AutoCloseable {
 
-  /** The scheme under which the store was opened, for example `file`. */
+  /** Returns the scheme under which the store was opened, for example {@code file}. */
   String type();
 
-  /** The full URI of a path, for messages and for clients that read bytes themselves. No I/O. */
+  /** Returns a path's full URI, for messages and for clients that read file contents. No I/O. */
   String uriOf(String path);
 
   /**
-   * Names the very root that is there now: the same, as {@link #isSameRoot} says, for as long as it
-   * is the same directory, bucket or file system, on every host that mounts it, and across
-   * restarts; different when another one has taken its place (an unmounted NFS, a replaced disk).
-   * Opaque text, at most 512 characters. Must be cheap enough to ask before every listing.
+   * Returns the identity of the current root, as opaque text of at most 512 characters. According
+   * to {@link #isSameRoot}, it must stay the same for one directory, bucket or file system, on
+   * every host and across restarts. It must differ once the root is replaced, for example by an
+   * unmounted NFS or a new disk. The call must be cheap enough to precede every listing.
    *
-   * @throws UfsException UNKNOWN if the root cannot be reached or is not a directory
+   * @throws UfsException UNKNOWN if the root is unreachable or is not a directory
    */
   String rootIdentity(StoreDeadline deadline);
 
   /**
-   * Whether two answers of {@link #rootIdentity} name one root. They need not be equal: a disk may
-   * come back under another name. No I/O.
+   * Returns whether two results of {@link #rootIdentity} identify the same root. They need not be
+   * equal, because a disk may return under another name. No I/O.
    *
-   * @param mounted as journaled when the mount was made, perhaps by an earlier release
-   * @param now as it is now
+   * @param mounted the identity that was journaled with the mount, possibly by an earlier release
+   * @param now the current identity
    */
   default boolean isSameRoot(String mounted, String now) {
     return mounted.equals(now);
   }
 
   /**
-   * Where the root is, by a name that is the same for all who reach these bytes, whatever URI, host
-   * or mount they use. May ask the store's machine.
+   * Returns the root's location under a name that is the same for every URI, host and mount that
+   * reaches the same data. May contact the store's machine.
    *
-   * @throws UfsException UNKNOWN if that cannot be told now
+   * @throws UfsException UNKNOWN if the location cannot be determined now
    */
   default StorePlace place(StoreDeadline deadline) {
     return StorePlace.of(UfsLocation.parse(uriOf("")));
   }
 
   /**
-   * Asked before a mount of this root is made, or is made writable: what is a mistake of who wants
-   * it, and not trouble of the store. Changes nothing.
+   * Validates this root before it is mounted or made writable. It reports the user's mistakes, as
+   * opposed to failures of the store, and changes nothing.
    *
-   * @throws UfsException ABSENT (there is no such root), NOT_A_DIRECTORY, REFUSED; UNKNOWN
+   * @throws UfsException ABSENT (there is no such root), NOT_A_DIRECTORY, REFUSED, UNKNOWN
    */
   default void checkMount(boolean writable, StoreDeadline deadline) {}
 
   /**
-   * What is at a path now. Never throws for a failing store. A symbolic link is answered as such,
-   * and not followed. With the root, absent is never an answer.
+   * Looks up a path. A failure of the store gives an unknown result, never an exception. A symbolic
+   * link is returned as a link, and not followed. The root is never absent.
    *
-   * <p>A path below a file is absent. A path through a symbolic link is unknown, with cause
-   * UNSUPPORTED; an entry that the store has but that cannot be mirrored (a device, a socket) is
-   * unknown too, with the reason that a listing would give.
+   * <p>A path below a file is absent. A path through a symbolic link is unknown, with the cause
+   * UNSUPPORTED. An entry that cannot be mirrored, such as a device or a socket, is also unknown,
+   * with the reason that a listing would give.
    */
   StoreLookup status(String path, StoreDeadline deadline);
 
   /**
-   * Opens a listing of the direct children of a directory whose names are greater than `startAfter`
-   * (null: all of them). May be lazy: any failure may come from here or from {@link
-   * UfsListing#next}.
+   * Opens a listing of a directory's children. It may be lazy, so any failure may come from this
+   * method or from {@link UfsListing#next}.
    *
    * <p>A listing ends with REPLACED if its directory is deleted, renamed or replaced meanwhile.
    *
+   * @param startAfter only greater names are listed; null to list all
    * @throws UfsException ABSENT (never for the root), NOT_A_DIRECTORY, DENIED, UNSUPPORTED (a path
    *     through a symbolic link), UNKNOWN
    */
   UfsListing list(String path, String startAfter, StoreDeadline deadline);
 
   /**
-   * Opens a listing of everything below a directory whose keys are greater than `startAfter` (null:
-   * from the first) and not greater than `endAt` (null: to the last), both in unsigned UTF-8 bytes
-   * of keys as {@link UfsFlatListing} has them. Ranges of one directory may be listed by several
-   * threads at once. May be lazy, as {@link #list}. Of a directory that does not exist, and of a
-   * range in which nothing is, the listing is empty: a caller that must know the difference asks
-   * {@link #status}.
+   * Opens a listing of a range of the keys below a directory. Keys have the form that {@link
+   * UfsFlatListing} defines, and compare as unsigned UTF-8 bytes. Several threads may list ranges
+   * of one directory concurrently. Like {@link #list}, it may be lazy. A missing directory and an
+   * empty range both give an empty listing; use {@link #status} to distinguish them.
    *
-   * @throws UfsException UNSUPPORTED if {@link #supportsFlatListing()} does not hold, DENIED,
-   *     UNKNOWN
+   * @param startAfter the exclusive start of the range; null for the first key
+   * @param endAt the inclusive end of the range; null for the last key
+   * @throws UfsException UNSUPPORTED unless {@link #supportsFlatListing()} is true, DENIED, UNKNOWN
    */
   default UfsFlatListing listFlat(
       String path, String startAfter, String endAt, StoreDeadline deadline) {
@@ -128,12 +128,14 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
-   * Keys that cut what is below a directory in roughly equal parts, to be listed by {@link
-   * #listFlat}: the first part ends at the first key, the last begins after the last one. A guess
-   * from few requests, at most 2 per range and 8 more; parts may differ much, and may be empty.
+   * Returns keys that divide a directory's subtree into roughly equal ranges for {@link #listFlat}.
+   * The first range ends at the first key, and the last begins after the last key. The result is an
+   * estimate from at most 2 requests for each range, plus 8. Ranges may differ widely in size, and
+   * may be empty.
    *
-   * @param ranges how many parts are wanted; at least 1
-   * @return at most `ranges - 1` keys in strictly ascending order; empty if it is not worth cutting
+   * @param ranges the desired number of ranges; at least 1
+   * @return at most {@code ranges - 1} keys in strictly ascending order; empty if splitting is not
+   *     worthwhile
    * @throws UfsException as {@link #listFlat}
    */
   default List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
@@ -147,13 +149,13 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
-   * Creates one directory. Its parent must exist. Exclusive: anything at the path makes it fail.
-   * Attributes that are not given are the store's defaults. If it dies between creating and setting
-   * attributes the directory is there with default ones.
+   * Creates one directory. Its parent must exist, and the path must not. Attributes that are not
+   * given get the store's defaults. If the process dies before the attributes are set, the
+   * directory exists with the defaults.
    *
-   * @return what is there now
-   * @throws UfsException EXISTS, ABSENT (no parent), NOT_A_DIRECTORY (the parent is none), DENIED,
-   *     REFUSED, UNSUPPORTED, UNKNOWN
+   * @return the new directory's status
+   * @throws UfsException EXISTS, ABSENT (no parent), NOT_A_DIRECTORY (the parent is not a
+   *     directory), DENIED, REFUSED, UNSUPPORTED, UNKNOWN
    */
   UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline);
 
@@ -168,21 +170,21 @@ public interface UnderFileSystem extends AutoCloseable {
   void delete(String path, String expectedFingerprint, StoreDeadline deadline);
 
   /**
-   * Deletes a path and all that is below it, what cannot be mirrored included, children before
-   * their directory. Symbolic links are removed and not followed. The root is refused. Not atomic:
-   * any failure after the first deletion is UNKNOWN, and the call can be repeated.
+   * Deletes a path and its subtree, children before their directory, including entries that cannot
+   * be mirrored. Symbolic links are removed and not followed. The root is refused. The call is not
+   * atomic: any failure after the first deletion is UNKNOWN, and the call can be repeated.
    *
    * @throws UfsException ABSENT, DENIED, REFUSED, UNKNOWN
    */
   void deleteRecursive(String path, StoreDeadline deadline);
 
   /**
-   * Moves a file or a directory with all that is below it. Never replaces: anything at the
-   * destination makes it fail. The destination's parent must exist. Moving a directory below itself
-   * is REFUSED, and so is either path being the root. Where {@link #supportsAtomicRename()} does
-   * not hold, a process that dies may leave both names, or a part of the subtree at each.
+   * Moves a file, or a directory with its subtree. The destination must not exist, and its parent
+   * must. The call is REFUSED if either path is the root, or if it would move a directory into
+   * itself. Unless {@link #supportsAtomicRename()} is true, a process that dies may leave both
+   * names, or a part of the subtree under each.
    *
-   * @return what is at the destination now
+   * @return the destination's new status
    * @throws UfsException ABSENT (no source, or no parent of the destination), EXISTS,
    *     NOT_A_DIRECTORY, PRECONDITION, DENIED, REFUSED, UNSUPPORTED, UNKNOWN
    */
@@ -190,15 +192,15 @@ public interface UnderFileSystem extends AutoCloseable {
       String source, String destination, String expectedFingerprint, StoreDeadline deadline);
 
   /**
-   * Renames a file over a file, or a directory over an empty directory. If nothing is at the
-   * destination, this is a {@link #rename}. The old destination goes only when the new one is in
+   * Renames a file over a file, or a directory over an empty directory. If the destination is
+   * absent, this is a {@link #rename}. The old destination is removed only when the new one is in
    * place.
    *
    * <p>A store that can replace an entry in one step overrides this method. The default moves the
    * destination to a hidden name first, where it stays if the process dies.
    *
    * @param replacedFingerprint the expected fingerprint of the destination; null for any
-   * @return what is at the destination now
+   * @return the destination's new status
    * @throws UfsException as {@link #rename}; EXISTS if the destination has another fingerprint or
    *     type, or is a directory with entries
    */
@@ -251,28 +253,28 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
-   * Sets the attributes that are given and leaves the others. Not atomic across attributes: a
-   * failure after the first is UNKNOWN. Symbolic links are not followed and not changed:
+   * Sets the given attributes, and keeps the others. The call is not atomic: a failure after the
+   * first attribute is UNKNOWN. A symbolic link is neither followed nor changed, and gives
    * UNSUPPORTED.
    *
-   * @return what is there now
-   * @throws UfsException ABSENT, DENIED, REFUSED (for example an owner the store does not know),
-   *     UNSUPPORTED, UNKNOWN
+   * @return the entry's new status
+   * @throws UfsException ABSENT, DENIED, REFUSED (for example, an owner that the store does not
+   *     know), UNSUPPORTED, UNKNOWN
    */
   UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline);
 
   /**
-   * Whether two fingerprints are of one entry with one content: what differs may be its owner, its
-   * mode, or the number of its names. No I/O.
+   * Returns whether two fingerprints belong to the same entry with the same content. Its owner,
+   * mode and number of hard links may differ. No I/O.
    *
-   * @param known as seen earlier
-   * @param now as seen later
+   * @param known the earlier fingerprint
+   * @param now the later fingerprint
    */
   default boolean isSameContent(String known, String now) {
     return known.equals(now);
   }
 
-  /** Whether owner, group and mode are the store's own and can be set. */
+  /** Whether the store holds owner, group and mode, and can set them. */
   default boolean supportsOwnership() {
     return true;
   }
@@ -292,12 +294,12 @@ public interface UnderFileSystem extends AutoCloseable {
     return false;
   }
 
-  /** Whether the store itself lists in byte order, so that `startAfter` spares it work. */
+  /** Whether the store itself lists in byte order, so that {@code startAfter} saves work. */
   default boolean supportsOrderedListing() {
     return false;
   }
 
-  /** Whether a rename happens in one step, for a crash and for other programs. */
+  /** Whether a rename is atomic, both across a crash and as seen by other programs. */
   default boolean supportsAtomicRename() {
     return true;
   }
@@ -312,7 +314,7 @@ public interface UnderFileSystem extends AutoCloseable {
     return false;
   }
 
-  /** Whether `expectedFingerprint` is checked in the same step as the change. */
+  /** Whether {@code expectedFingerprint} is checked in the same step as the change. */
   default boolean supportsConditionalMutations() {
     return false;
   }
@@ -323,25 +325,25 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
-   * Whether requests hardly wait: they cost processor time of this host and little else, as those
-   * to a cached local disk do. More of them at once than there are processors gain nothing. No I/O;
-   * false before the first {@link #rootIdentity} at least.
+   * Whether requests use this host's CPU and hardly wait, as on a cached local disk. More
+   * concurrent requests than processors then gain nothing. No I/O; false at least until the first
+   * {@link #rootIdentity}.
    */
   default boolean isOnThisHost() {
     return false;
   }
 
-  /** Requests that went over the wire since the store was opened, failed ones included. No I/O. */
+  /** Returns the network requests since the store was opened, including failed ones. No I/O. */
   default StoreRequests requests() {
     return StoreRequests.NONE;
   }
 
-  /** What {@link #requests} cost. No I/O. */
+  /** Returns the prices of {@link #requests}. No I/O. */
   default StorePrices prices() {
     return StorePrices.NONE;
   }
 
-  /** Frees threads and connections. Idempotent. Calls under way may fail with UNAVAILABLE. */
+  /** Frees threads and connections. Idempotent. Running calls may fail with UNAVAILABLE. */
   @Override
   void close();
 }

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@link UnderFileSystem} promises, as tests. A store's module extends it; where stores may
- * differ, the store's `supportsX()` says which way it goes.
+ * Tests the contract of {@link UnderFileSystem}. Each store's module extends this class. Where
+ * stores may differ, the store's {@code supportsX()} methods select the expected behavior.
  */
 public abstract class AbstractUnderFileSystemTest {
   private UnderFileSystem store;
@@ -48,13 +48,13 @@ public abstract class AbstractUnderFileSystemTest {
   /** Opens the store over a root that exists and is empty before each test. */
   protected abstract UnderFileSystem open(UfsSettings settings) throws Exception;
 
-  /** Writes a file of so many bytes as another program would; its directory exists. */
+  /** Writes a file of this size as another program would. Its directory exists. */
   protected abstract void writeOutside(String path, int size) throws Exception;
 
   /** Makes a symbolic link as another program would; called only if the store has links. */
   protected abstract void linkOutside(String path, String target) throws Exception;
 
-  /** Settings to open with. */
+  /** The settings with which the store is opened. */
   protected UfsSettings settings() {
     return UfsSettings.of(Map.of());
   }
@@ -75,7 +75,7 @@ public abstract class AbstractUnderFileSystemTest {
     return store;
   }
 
-  /** A deadline that no healthy store needs. */
+  /** A deadline that a healthy store never reaches. */
   protected static StoreDeadline soon() {
     return StoreDeadline.after(Duration.ofSeconds(30));
   }
@@ -228,7 +228,7 @@ public abstract class AbstractUnderFileSystemTest {
 
   @Test
   void aListingShowsChildrenOnlyAndInNameOrder() {
-    // As texts of whole paths a-b and a.b sort between a and a/c; as names they follow a.
+    // As whole paths, a-b and a.b sort between a and a/c. As names, they follow a.
     directory("a");
     file("a/c");
     file("a-b");
@@ -777,7 +777,7 @@ public abstract class AbstractUnderFileSystemTest {
     }
     String third = present("f").fingerprint();
     store.delete("f", null, soon());
-    // Another size: a store's clock may not have ticked since.
+    // Use another size, because the store's clock may not have ticked.
     writeOutside("f", 3);
     assertThat(present("f").fingerprint()).isNotEqualTo(third);
   }
@@ -797,7 +797,7 @@ public abstract class AbstractUnderFileSystemTest {
   void timesAreUtcMillisecondsOfNow() throws Exception {
     long before = System.currentTimeMillis();
     writeOutside("f", 1);
-    // The clocks of stores tick coarsely, and may not be ours.
+    // A store's clock is coarse, and may differ from this host's.
     assertThat(present("f").mtimeMillis()).isBetween(before - 60_000, before + 60_000);
   }
 

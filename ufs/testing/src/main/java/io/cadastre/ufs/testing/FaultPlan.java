@@ -13,15 +13,16 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What goes wrong in a {@link MemoryStore}. Rules are tried in the order in which they were added;
- * all that match a request take effect, until one fails it. Thread-safe; rules may come and go
- * while requests run. Paths are the store's own, from its top, without a leading slash.
+ * The faults to inject into a {@link MemoryStore}. Rules are tried in the order in which they were
+ * added. All rules that match a request take effect, until one fails it. Thread-safe; rules may be
+ * added and removed while requests run. Paths are relative to the top of the store, without a
+ * leading slash.
  *
  * <pre>
  * plan.on(LIST).under("a").fail(Kind.DENIED);
  * plan.on(STATUS).call(3).times(1).delay(Duration.ofMillis(50));
- * Gate gate = plan.on(PAGE).at("big").page(1).pause();       // before its second page
- * plan.on(RENAME).times(1).loseAnswer();                     // done, but answered UNKNOWN
+ * Gate gate = plan.on(PAGE).at("big").page(1).pause();     // before its second page
+ * plan.on(RENAME).times(1).loseAnswer();                   // done, but fails with UNKNOWN
  * </pre>
  */
 public final class FaultPlan {
@@ -32,7 +33,7 @@ public final class FaultPlan {
     return new Rule(Set.of(operations));
   }
 
-  /** Takes all rules away. Requests that wait at a gate still wait for its release. */
+  /** Removes all rules. Requests that wait at a gate still wait for its release. */
   public void clear() {
     rules.clear();
   }
@@ -58,7 +59,7 @@ public final class FaultPlan {
     void happen(String path, StoreDeadline deadline);
   }
 
-  /** When, and then what. Takes effect with the call that says what. */
+  /** A condition and an action. The rule takes effect when its action is set. */
   public final class Rule {
     private final Set<StoreOperation> operations;
     private Predicate<String> paths = path -> true;
@@ -102,7 +103,7 @@ public final class FaultPlan {
       return this;
     }
 
-    /** No more than so often, counted from the first that is struck. */
+    /** Limits how many requests the rule affects, counted from the first that it does. */
     public Rule times(int count) {
       lastCall = count;
       return this;
@@ -120,20 +121,20 @@ public final class FaultPlan {
           });
     }
 
-    /** Does what was asked and then answers UNKNOWN. */
+    /** Executes the request, and then fails it with UNKNOWN. */
     public FaultPlan loseAnswer() {
       after = true;
       return fail(Kind.UNKNOWN, "injected loss of the answer");
     }
 
     /**
-     * Takes so long, or until the deadline; then the request was not done and its end is unknown.
+     * Delays the request. If the deadline passes first, it fails with UNKNOWN and is not executed.
      */
     public FaultPlan delay(Duration duration) {
       return add((path, deadline) -> sleep(duration, deadline));
     }
 
-    /** Waits at the gate before the request is done, beyond every deadline. */
+    /** Waits at the gate before the request is executed, regardless of its deadline. */
     public Gate pause() {
       Gate gate = new Gate();
       add((path, deadline) -> gate.pass());

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Pages of a directory as it is when each is asked for. */
+/** Lists a directory. Each page shows the directory's state when that page is requested. */
 final class MemoryListing implements UfsListing {
   private final MemoryUnderFileSystem files;
   private final String path;

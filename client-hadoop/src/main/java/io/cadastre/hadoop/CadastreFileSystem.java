@@ -37,9 +37,11 @@ import org.apache.hadoop.util.Progressable;
 
 /**
  * The namespace of a Cadastre cluster as a Hadoop file system. Names and attributes come from the
- * cluster, bytes from the store's own file system with the engine's own credentials. Listings give
- * all that planning a query needs, so the store is asked nothing. The cluster is the one of {@code
- * fs.cadastre.masters}, unless the path names another ({@link NamedClusters}). For many threads.
+ * cluster. File contents come from the store's own file system, with the engine's own credentials.
+ * Listings include everything that query planning needs, so planning sends no request to the store.
+ *
+ * <p>It uses the cluster in {@code fs.cadastre.masters}, unless the path names another one (see
+ * {@code NamedClusters}). Thread-safe.
  */
 public final class CadastreFileSystem extends FileSystem {
   private static final String SCHEME = "cadastre";
@@ -95,15 +97,17 @@ public final class CadastreFileSystem extends FileSystem {
     return uri;
   }
 
-  /** Tokens are those of the stores: see {@link #getChildFileSystems}. */
+  /**
+   * Returns null, because delegation tokens come from the stores: see {@link #getChildFileSystems}.
+   */
   @Override
   public String getCanonicalServiceName() {
     return null;
   }
 
   /**
-   * The stores of all mounts that this engine has a file system for, so that a job takes their
-   * tokens along.
+   * Returns the stores of all mounts for which this engine has a file system, so that a job
+   * collects their delegation tokens.
    */
   @Override
   public FileSystem[] getChildFileSystems() {
@@ -113,8 +117,8 @@ public final class CadastreFileSystem extends FileSystem {
         try {
           children.add(stores.of(Stores.path(storeUri)));
         } catch (IOException | IllegalArgumentException e) {
-          // The job may never read there. If it does, opening a file says what is missing. Hadoop
-          // reports a name service that it does not know as an IllegalArgumentException.
+          // The job may never read this store. If it does, opening a file reports what is missing.
+          // Hadoop reports an unknown name service as an IllegalArgumentException.
         }
       }
     } catch (IOException e) {
@@ -179,7 +183,7 @@ public final class CadastreFileSystem extends FileSystem {
     }
   }
 
-  /** The same for what should be there: nothing is below a file. */
+  /** Like {@link #call}, for a path that should exist. A path below a file is not found. */
   private <T> T find(Path path, Call<T> call) throws IOException {
     try {
       return call(path, call);
@@ -215,7 +219,7 @@ public final class CadastreFileSystem extends FileSystem {
     return new Statuses(listing, root, status -> filter.accept(status.getPath()));
   }
 
-  /** The same iterator, so that the caller can close it. */
+  /** Returns the listing's own iterator, unwrapped, so that the caller can close it. */
   @Override
   @SuppressWarnings("unchecked")
   public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
@@ -223,7 +227,7 @@ public final class CadastreFileSystem extends FileSystem {
     return (RemoteIterator<FileStatus>) located;
   }
 
-  /** One listing, however deep. */
+  /** Lists files with a single listing, however deep the subtree is. */
   @Override
   public RemoteIterator<LocatedFileStatus> listFiles(Path path, boolean recursive)
       throws IOException {
@@ -252,7 +256,7 @@ public final class CadastreFileSystem extends FileSystem {
     return find(path, name -> reads.open(name, none));
   }
 
-  /** What goes wrong is told by the future, as Hadoop wants it. */
+  /** Opens a file. Failures are reported through the future, as Hadoop expects. */
   @Override
   protected CompletableFuture<FSDataInputStream> openFileWithOptions(
       Path path, OpenFileParameters parameters) {
@@ -367,7 +371,7 @@ public final class CadastreFileSystem extends FileSystem {
     return call(path, name -> cluster.mounts()).locationOf(makeQualified(path));
   }
 
-  /** Not to be had: a file that is complete stays as it is, but for being replaced. */
+  /** Not supported: a complete file can be replaced, but not changed. */
   @Override
   public FSDataOutputStream append(Path path, int bufferSize, Progressable progress) {
     throw new UnsupportedOperationException(
@@ -427,7 +431,10 @@ public final class CadastreFileSystem extends FileSystem {
     }
   }
 
-  /** As HDFS does it: into a directory that is there; false if it cannot be. */
+  /**
+   * Renames as HDFS does: an existing directory receives the source, and an impossible rename
+   * returns false.
+   */
   @Override
   public boolean rename(Path source, Path destination) throws IOException {
     String from = name(source);
@@ -474,7 +481,9 @@ public final class CadastreFileSystem extends FileSystem {
     }
   }
 
-  /** For FileContext: the destination is the new path itself, and whatever goes wrong is said. */
+  /**
+   * Renames for FileContext: the destination is the new path itself, and every failure is thrown.
+   */
   @Override
   @Deprecated
   protected void rename(Path source, Path destination, Options.Rename... options)
@@ -493,7 +502,7 @@ public final class CadastreFileSystem extends FileSystem {
     setAttributes(path, "owner", owner, "group", group);
   }
 
-  /** Times of access are not kept. */
+  /** Sets the modification time. Access times are not stored. */
   @Override
   public void setTimes(Path path, long modified, long accessed) throws IOException {
     if (modified >= 0) {

@@ -8,14 +8,17 @@ import org.apache.hadoop.fs.DelegateToFileSystem;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 
-/** The same for Hadoop's FileContext: {@code fs.AbstractFileSystem.cadastre.impl} names it. */
+/**
+ * Adapts {@link CadastreFileSystem} to Hadoop's FileContext. Name this class in {@code
+ * fs.AbstractFileSystem.cadastre.impl}.
+ */
 public final class CadastreFs extends DelegateToFileSystem {
   /** Called by Hadoop. */
   public CadastreFs(URI uri, Configuration configuration) throws IOException, URISyntaxException {
     super(uri, new CadastreFileSystem(), configuration, uri.getScheme(), false);
   }
 
-  /** Replaces by one rename in the cluster. Hadoop's own way deletes the destination first. */
+  /** Replaces the destination with one rename. Hadoop's default deletes the destination first. */
   @Override
   @SuppressWarnings("deprecation")
   public void renameInternal(Path source, Path destination, boolean overwrite) throws IOException {

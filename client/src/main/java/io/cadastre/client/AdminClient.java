@@ -34,9 +34,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of operators: {@link MetadataClient#admin}. All block, for at most the call's timeout,
- * and are safe for use by many threads. A master is host:port. Those that only the leader answers
- * find it, and go on to the next one when it changes; a pinned view asks its master instead.
+ * The administrative calls of a cluster, as returned by {@link MetadataClient#admin}. Thread-safe.
+ * Each method blocks for at most the call's timeout. A master is given as host:port.
+ *
+ * <p>A call that needs the leader finds it, and follows a change of leader. A pinned view sends the
+ * call to its own master instead.
  */
 public final class AdminClient {
   private static final int SPARE_MILLIS = 5_000;
@@ -52,10 +54,11 @@ public final class AdminClient {
   }
 
   /**
-   * Asks all masters at once what they are, each for at most a second (the probe timeout), so that
-   * a frozen one delays nobody for longer; a second more if the client is closed meanwhile.
+   * Requests the status of all masters concurrently. Each request waits at most for the probe
+   * timeout, one second by default, so a frozen master causes no longer delay. It takes a second
+   * more if the client is closed meanwhile.
    *
-   * @return one answer or error per configured master, in their configured order
+   * @return one response or error for each configured master, in the configured order
    */
   public List<NodeAnswer> nodeInfos() {
     List<CompletableFuture<NodeAnswer>> answers =
@@ -63,20 +66,20 @@ public final class AdminClient {
     return answers.stream().map(CompletableFuture::join).toList();
   }
 
-  /** The settings, log levels and diagnostic files of single masters. */
+  /** Returns a client for the settings, log levels and diagnostic files of single masters. */
   public DiagnosticsClient diagnostics() {
     return new DiagnosticsClient(engine, call);
   }
 
-  /** Every member as the leader sees it. */
+  /** Returns all members as the leader sees them. */
   public QuorumInfo quorum() {
     return calls.atLeader(
         AdminServiceGrpc.getGetQuorumMethod(), QuorumRequest.getDefaultInstance(), answer -> {});
   }
 
   /**
-   * The same with what each member says of itself: how far it is, its release and its disk. One
-   * that does not answer within a second is away.
+   * Like {@link #quorum}, and adds each member's own report of its progress, release and disk. A
+   * member that does not respond within a second is reported as unreachable.
    */
   public QuorumInfo askedQuorum() {
     return calls.atLeader(
@@ -85,7 +88,7 @@ public final class AdminClient {
         answer -> {});
   }
 
-  /** Takes a snapshot of this master's journal now and purges the log behind it. */
+  /** Takes a snapshot on the given master now, and purges the log before it. */
   public CheckpointResult checkpoint(String master) {
     CheckpointResult result =
         calls.at(
@@ -97,8 +100,9 @@ public final class AdminClient {
   }
 
   /**
-   * Has all members compute their state hash at one index, and compares them. If that takes longer
-   * than the call's timeout, the result is INCOMPLETE and running: see {@link #resumeCheck}.
+   * Makes all members compute their state hash at one index, and compares the hashes. If that takes
+   * longer than the call's timeout, the result is INCOMPLETE and the check keeps running: see
+   * {@link #resumeCheck}.
    */
   public CheckStateResult checkState() {
     return resumeCheck(0);
@@ -128,7 +132,9 @@ public final class AdminClient {
         result -> throwIf(result.hasError(), result.getError()));
   }
 
-  /** This master's hash for the CheckState record at a state index; it may be PENDING still. */
+  /**
+   * Returns a master's hash for the CheckState record at a state index. It may still be PENDING.
+   */
   public StateHashResult stateHash(String master, long stateIndex) {
     return calls.at(
         engine.master(master),
@@ -137,12 +143,12 @@ public final class AdminClient {
   }
 
   /**
-   * Has a master back up the state behind the next {@link #checkState}, which the caller begins; it
-   * goes on by itself then.
+   * Makes a master back up the state of the next {@link #checkState}, which the caller must start.
+   * The backup then continues in the background.
    *
-   * @param repository URI of a store, or a directory of the master's machine, which is created if
-   *     its parent exists
-   * @param options of the store, as of a mount
+   * @param repository the URI of a store, or a directory on the master's machine, which is created
+   *     if its parent exists
+   * @param options the store's options, as for a mount
    */
   public BackupStatus startBackup(String master, String repository, Map<String, String> options) {
     BackupStatus begun =
@@ -158,7 +164,7 @@ public final class AdminClient {
     return begun;
   }
 
-  /** How the last backup that was begun at this master stands; one that failed says so. */
+  /** Returns the status of the last backup that was started on this master, including a failure. */
   public BackupStatus backup(String master) {
     return calls.at(
         engine.master(master),
@@ -166,7 +172,7 @@ public final class AdminClient {
         GetBackupRequest.getDefaultInstance());
   }
 
-  /** What this master has to say of itself, line by line. */
+  /** Returns a master's report about itself, as lines of text. */
   public Report report(String master) {
     return calls.at(
         engine.master(master),
@@ -175,8 +181,8 @@ public final class AdminClient {
   }
 
   /**
-   * The heaviest users, clients, operations and paths of the last seconds, and the running work,
-   * merged across all members. Needs no leader. For operators and superusers.
+   * Returns the heaviest users, clients, operations and paths of the last seconds, and the running
+   * work, merged across all members. Needs no leader. For operators and superusers.
    */
   public TopReport top(TopRequest request) {
     return calls.atAny(TopServiceGrpc.getGetTopMethod(), request);
@@ -194,7 +200,7 @@ public final class AdminClient {
         CancelCallRequest.newBuilder().setId(id).setCaller(call.caller()).build());
   }
 
-  /** Hands leadership over to the member of this name; returns when it leads. */
+  /** Transfers leadership to the named member, and returns when that member leads. */
   public TransferResult transferLeadership(String node) {
     TransferRequest request =
         TransferRequest.newBuilder().setNode(node).setTimeoutMillis(timeoutMillis()).build();
@@ -205,8 +211,9 @@ public final class AdminClient {
   }
 
   /**
-   * Changes who belongs to the cluster, or says what the change would be; returns when it is in
-   * force, or with what it waits for: then ask again. What is done already is left as it is.
+   * Changes the cluster's membership, or previews the change. It returns when the change is in
+   * effect, or else reports what the change is waiting for; call it again in that case. Completed
+   * steps are not repeated.
    */
   public ChangeMembersResult changeMembers(ChangeMembersRequest request) {
     return calls.atLeader(
@@ -216,19 +223,19 @@ public final class AdminClient {
   }
 
   /**
-   * Does what is asked for with the clusters that share stores, and tells how all stands; without a
-   * change only that.
+   * Applies the requested change to the peer clusters, if any, and returns the state of all of
+   * them.
    */
   public ClusterReport clusters(ManageRequest request) {
     return calls.atLeader(ClusterServiceGrpc.getManageMethod(), request, answer -> {});
   }
 
   /**
-   * Waits until what another cluster has changed in stores that both have, up to its state index,
-   * is known here: reads that begin later show it.
+   * Waits until this cluster has received a peer cluster's changes to shared stores, up to that
+   * cluster's state index. Reads that begin afterwards show those changes.
    */
   public void awaitCluster(String cluster, long stateIndex) {
-    // Less than the caller waits, so that he hears the answer.
+    // Shorter than the call's timeout, so that the caller receives the response.
     int patience = timeoutMillis() - Math.min(SPARE_MILLIS, timeoutMillis() / 4);
     calls.atLeader(
         ClusterServiceGrpc.getAwaitMethod(),

@@ -1,8 +1,8 @@
 package io.cadastre.client;
 
 /**
- * What a call gave, and where and when it was read.
+ * The result of a call, and the master and state that served it.
  *
- * @param <T> the kind of value; a message of the API
+ * @param <T> the type of the value, usually a message of the API
  */
 public record Answer<T>(T value, Served served) {}

@@ -6,8 +6,8 @@ import io.cadastre.core.inode.proto.Xattr;
 import java.util.Map;
 
 /**
- * Which attributes of an inode to change, and to what; what is not named stays. Immutable: each
- * method gives a new value.
+ * The changes to an inode's attributes. Attributes that are not set keep their values. Immutable:
+ * each method returns a new instance.
  */
 public final class AttributeChanges {
   public static final AttributeChanges NONE =
@@ -27,17 +27,17 @@ public final class AttributeChanges {
     return new AttributeChanges(changes.toBuilder().setGroup(group).build());
   }
 
-  /** POSIX permission bits, 0 to 07777. */
+  /** Sets the POSIX permission bits, 0 to 07777. */
   public AttributeChanges mode(int mode) {
     return new AttributeChanges(changes.toBuilder().setMode(mode).build());
   }
 
-  /** UTC milliseconds. */
+  /** Sets the modification time, in UTC milliseconds. */
   public AttributeChanges mtimeMillis(long millis) {
     return new AttributeChanges(changes.toBuilder().setMtimeMillis(millis).build());
   }
 
-  /** Bytes of a file; outside mounts only. */
+  /** Sets the size of a file in bytes. Allowed only outside mounts. */
   public AttributeChanges size(long size) {
     return new AttributeChanges(changes.toBuilder().setSize(size).build());
   }
@@ -58,7 +58,7 @@ public final class AttributeChanges {
     return new AttributeChanges(changes.toBuilder().addRemoveXattrs(name).build());
   }
 
-  /** Only if the inode's change index is this one, else INODE_CHANGED. */
+  /** Makes the call fail with INODE_CHANGED unless the inode has this change index. */
   public AttributeChanges ifChangeIndex(long changeIndex) {
     return new AttributeChanges(changes.toBuilder().setIfChangeIndex(changeIndex).build());
   }

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Who calls: travels with each call. With SIMPLE authentication the masters take it as given.
+ * The caller's identity, which is sent with each call. With SIMPLE authentication, the masters
+ * trust it without verification.
  *
- * @param user a user name; empty: whoever the client's token names
- * @param groups names of the user's groups, may be empty
+ * @param user a user name; empty for the user of the client's token
+ * @param groups the names of the user's groups; may be empty
  */
 public record CallerIdentity(String user, List<String> groups) {
   public CallerIdentity {
@@ -15,7 +16,7 @@ public record CallerIdentity(String user, List<String> groups) {
     groups = List.copyOf(groups);
   }
 
-  /** The user of this process, without groups. */
+  /** Returns the user of this process, without groups. */
   public static CallerIdentity ofProcess() {
     return new CallerIdentity(System.getProperty("user.name"), List.of());
   }

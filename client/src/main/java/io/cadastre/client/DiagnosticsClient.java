@@ -34,13 +34,13 @@ public final class DiagnosticsClient {
     this.settings = settings;
   }
 
-  /** The master's name, and the members that it knows. */
+  /** Returns the master's name, and the members that it knows. */
   public KnownMembers members(String master) {
     return call(
         master, DiagnosticsServiceGrpc.getGetMembersMethod(), MembersRequest.getDefaultInstance());
   }
 
-  /** The settings in force, with secrets redacted. */
+  /** Returns the effective settings, with secrets redacted. */
   public MasterSettings settings(String master) {
     return call(
         master,

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The settings of a {@link MetadataClient}; only the masters have no default. */
+/** Builds a {@link MetadataClient}. Every setting except the masters has a default. */
 public final class MetadataClientBuilder {
   static final Duration DEFAULT_PROBE_PAUSE = Duration.ofMillis(30);
 
@@ -45,13 +45,13 @@ public final class MetadataClientBuilder {
 
   MetadataClientBuilder() {}
 
-  /** Client addresses of the masters, host:port; those that do not answer are skipped. */
+  /** Sets the masters' client addresses, as host:port. Unreachable masters are skipped. */
   public MetadataClientBuilder masters(List<String> newMasters) {
     masters = List.copyOf(newMasters);
     return this;
   }
 
-  /** As {@link #masters(List)}: `host:port,host:port,...`. */
+  /** Sets the masters' client addresses from the form {@code host:port,host:port,...}. */
   public MetadataClientBuilder masters(String commaSeparated) {
     return masters(
         List.of(commaSeparated.split(",", -1)).stream()
@@ -61,50 +61,57 @@ public final class MetadataClientBuilder {
   }
 
   /**
-   * Who calls; by default whom the token or the certificate names, without one the user of this
-   * process.
+   * Sets the calling user. The default is the user of the token or the certificate, or else the
+   * user of this process.
    */
   public MetadataClientBuilder user(String newUser) {
     user = newUser;
     return this;
   }
 
-  /**
-   * Where the user's groups come from; asked once, by {@link #build}. By default there are none.
-   */
+  /** Sets the source of the user's groups, which {@link #build} calls once. The default is none. */
   public MetadataClientBuilder groups(Supplier<List<String>> newGroups) {
     groups = newGroups;
     return this;
   }
 
-  /** The cluster that must answer; another one's answer is EPOCH_CHANGED. By default any. */
+  /**
+   * Sets the expected cluster id. A call to any other cluster fails with EPOCH_CHANGED. By default,
+   * any cluster is accepted.
+   */
   public MetadataClientBuilder clusterId(String newClusterId) {
     clusterId = newClusterId;
     return this;
   }
 
-  /** How long a call may take in all, retries included; by default 30 s. */
+  /** Sets the total time that a call may take, including retries. The default is 30 seconds. */
   public MetadataClientBuilder callTimeout(Duration timeout) {
     callTimeout = timeout;
     return this;
   }
 
   /**
-   * How long one question "who leads?" to one master may take, by default 1 s, before its
-   * connection is made anew; up to four times that when it stays mute.
+   * Sets how long a master may take to report the leader before the client reconnects to it. For a
+   * master that stays silent, the timeout grows to at most four times this. The default is 1
+   * second.
    */
   public MetadataClientBuilder probeTimeout(Duration timeout) {
     probeTimeout = timeout;
     return this;
   }
 
-  /** The pause between two such questions to one master while nobody leads; by default 30 ms. */
+  /**
+   * Sets the pause between two probes of a master while there is no leader. The default is 30 ms.
+   */
   public MetadataClientBuilder probePause(Duration pause) {
     probePause = pause;
     return this;
   }
 
-  /** A leader that says nothing for this long with calls outstanding is doubted; 700 ms. */
+  /**
+   * Sets how long the leader may be silent, with calls pending, before the client checks whether it
+   * still leads. The default is 700 ms.
+   */
   public MetadataClientBuilder silentAfter(Duration silence) {
     silentAfter = silence;
     return this;
@@ -115,67 +122,79 @@ public final class MetadataClientBuilder {
     return this;
   }
 
-  /** False: one attempt is one call. For test harnesses. */
+  /** Turns retries on or off. Without them, each call makes one attempt, as test harnesses need. */
   public MetadataClientBuilder retries(boolean enabled) {
     retry = retry.withEnabled(enabled);
     return this;
   }
 
-  /** Calls queued and unanswered, beyond which a new one is refused as BUSY; by default 16,384. */
+  /**
+   * Sets the limit on queued and pending calls, beyond which a new call fails with BUSY. The
+   * default is 16,384.
+   */
   public MetadataClientBuilder maxOutstanding(int calls) {
     maxOutstanding = calls;
     return this;
   }
 
-  /** The most calls in one frame, up to {@link FrameLimits#MAX_CALLS}; by default 512. */
+  /**
+   * Sets the maximum number of calls in one frame, up to {@value FrameLimits#MAX_CALLS}. The
+   * default is 512.
+   */
   public MetadataClientBuilder maxFrameCalls(int calls) {
     maxFrameCalls = calls;
     return this;
   }
 
-  /** The most bytes in one frame (a single larger call goes alone); by default 256 KiB. */
+  /** Sets the maximum size of a frame. A larger call is sent alone. The default is 256 KiB. */
   public MetadataClientBuilder maxFrameBytes(int bytes) {
     maxFrameBytes = bytes;
     return this;
   }
 
-  /** Pages of one listing that may lie unread in this process; by default 4. */
+  /** Sets how many unread pages of a listing this process may buffer. The default is 4. */
   public MetadataClientBuilder listPrefetchPages(int pages) {
     listPrefetchPages = pages;
     return this;
   }
 
-  /** Where futures complete. By default the client's I/O thread, where callbacks must not block. */
+  /**
+   * Sets the executor on which futures complete. The default is the client's I/O thread, where
+   * callbacks must not block.
+   */
   public MetadataClientBuilder callbackExecutor(Executor executor) {
     callbackExecutor = executor;
     return this;
   }
 
-  /** As {@link MetadataClient#withSyncOfChanges}, for all changes of this client. */
+  /** Applies {@link MetadataClient#withSyncOfChanges} to all mutations of this client. */
   public MetadataClientBuilder syncOfChanges(ReadOptions options) {
     syncOfChanges = options;
     return this;
   }
 
-  /** As {@link MetadataClient#withReadOptions}, for all reads of this client. */
+  /** Applies {@link MetadataClient#withReadOptions} to all reads of this client. */
   public MetadataClientBuilder readOptions(ReadOptions options) {
     reads = options;
     return this;
   }
 
-  /** As {@link MetadataClient#withReadFrom}, for all reads of this client; by default AUTO. */
+  /**
+   * Applies {@link MetadataClient#withReadFrom} to all reads of this client. The default is AUTO.
+   */
   public MetadataClientBuilder readFrom(ReadFrom newReadFrom) {
     readFrom = newReadFrom;
     return this;
   }
 
   /**
-   * Goes on where another client is: reads of level SESSION, which is that of all reads without
-   * {@linkplain #readOptions options}, see at least what that one had seen. They fail with
-   * EPOCH_CHANGED if the token is one of another cluster, or of an earlier life of this one.
+   * Continues another client's session. Reads at level SESSION see at least what that client had
+   * seen, and this level becomes the default for reads without {@linkplain #readOptions options}.
+   * They fail with EPOCH_CHANGED if the token belongs to another cluster, or to an earlier epoch of
+   * this one.
    *
-   * @param token what {@link MetadataClient#session} gave there
-   * @throws MetadataException INVALID_ARGUMENT if it is damaged
+   * @param token the result of the other client's {@link MetadataClient#session}
+   * @throws MetadataException INVALID_ARGUMENT if the token is damaged
    */
   public MetadataClientBuilder session(String token) {
     session = SessionToken.parse(token);
@@ -183,10 +202,10 @@ public final class MetadataClientBuilder {
   }
 
   /**
-   * Connects by TLS. By default nothing is encrypted, which masters allow on loopback only.
+   * Connects with TLS. By default nothing is encrypted, which masters allow only on loopback.
    *
-   * @param files the CAs to believe, and perhaps a certificate that says who calls; read anew when
-   *     they have changed
+   * @param files the trusted CAs, and optionally a client certificate; they are reloaded when they
+   *     change
    */
   public MetadataClientBuilder tls(TlsFiles files) {
     tls = Optional.of(files);
@@ -194,12 +213,12 @@ public final class MetadataClientBuilder {
   }
 
   /**
-   * Proves by a token who calls: {@code cadastre security token create} makes one. It goes over TLS
-   * only, except on this machine.
+   * Authenticates with an access token, as created by {@code cadastre security token create}.
+   * Except on this machine, the token is sent only over TLS.
    *
-   * @param reference where it is: {@code file:PATH} or {@code env:NAME}, never the token itself. It
-   *     is read anew for each connection and stream, so a file may change
-   * @throws MetadataException INVALID_ARGUMENT if it is neither
+   * @param reference the token's location, {@code file:PATH} or {@code env:NAME}, and never the
+   *     token itself. It is read again for each connection and stream, so the file may change
+   * @throws MetadataException INVALID_ARGUMENT if the reference has neither form
    */
   public MetadataClientBuilder token(String reference) {
     try {
@@ -209,7 +228,7 @@ public final class MetadataClientBuilder {
     }
   }
 
-  /** As above. */
+  /** Authenticates with an access token, like {@link #token(String)}. */
   public MetadataClientBuilder token(SecretReference reference) {
     token =
         Optional.of(
@@ -248,10 +267,10 @@ public final class MetadataClientBuilder {
   }
 
   /**
-   * The client; connects when first used.
+   * Builds the client, which connects on first use.
    *
-   * @throws MetadataException INVALID_ARGUMENT naming a wrong setting; EPOCH_CHANGED if the session
-   *     is one of another cluster than {@link #clusterId}
+   * @throws MetadataException INVALID_ARGUMENT, naming an invalid setting; EPOCH_CHANGED if the
+   *     session belongs to a cluster other than {@link #clusterId}
    */
   public MetadataClient build() {
     HostLookups.keepFresh();

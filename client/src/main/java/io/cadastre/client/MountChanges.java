@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What of a mount to change; what is not named stays.
+ * The changes to a mount. Settings that are not named keep their values.
  *
- * @param writable whether operations may change the store; empty: as it is
- * @param set options to set or replace, value by name
- * @param remove names of options to remove
- * @param acceptRoot whether the store's root that is there now is taken for the one that was
- *     mounted
- * @param activate whether the store of a mount that was restored from a backup is asked from now on
+ * @param writable whether operations may change the store; empty to keep the current value
+ * @param set the options to set or replace, by name
+ * @param remove the names of the options to remove
+ * @param acceptRoot whether to accept the store's current root as the mounted one
+ * @param activate whether to activate a mount that was restored from a backup, so that its store is
+ *     used again
  */
 public record MountChanges(
     Optional<Boolean> writable,

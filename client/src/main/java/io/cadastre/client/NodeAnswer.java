@@ -5,11 +5,11 @@ import io.cadastre.core.error.MetadataException;
 import java.util.Optional;
 
 /**
- * What one master said of itself, or why it did not.
+ * One master's status, or the reason why it is unavailable.
  *
- * @param master its client address, host:port
- * @param info its answer; empty if it gave none
- * @param error why there is no answer; empty if there is one
+ * @param master the master's client address, as host:port
+ * @param info the status; empty if the request failed
+ * @param error the failure; empty if the request succeeded
  */
 public record NodeAnswer(
     String master, Optional<NodeInfo> info, Optional<MetadataException> error) {

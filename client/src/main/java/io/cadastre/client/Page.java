@@ -7,12 +7,12 @@ import java.util.List;
 /**
  * One page of a listing.
  *
- * @param entries in key order
- * @param served the view that the page was read from; the same state index for all pages unless one
- *     says {@code newerView}
- * @param resumeToken to go on after this page with {@link ListOptions#withResumeToken}
- * @param newerView this page and later ones come from a newer view than the ones before
- * @param last nothing follows
+ * @param entries the entries, in key order
+ * @param served the view that the page was read from; all pages have the same state index unless
+ *     one has {@code newerView} set
+ * @param resumeToken resumes the listing after this page, with {@link ListOptions#withResumeToken}
+ * @param newerView whether this page and later ones come from a newer view than the earlier ones
+ * @param last whether this is the last page
  */
 public record Page(
     List<FileStatus> entries,

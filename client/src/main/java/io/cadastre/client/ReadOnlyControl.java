@@ -39,9 +39,9 @@ public final class ReadOnlyControl {
    * commits until the switch is turned off.
    *
    * @param reason shown to callers whose changes are refused; may be empty
-   * @param waiting told of each status in which changes are still finishing
+   * @param waiting receives each status in which changes are still finishing
    * @throws MetadataException PARTIAL if changes are still finishing at the timeout, and the switch
-   *     stays on; CANCELLED if somebody turns it off during the wait
+   *     stays on; CANCELLED if the switch is turned off during the wait
    */
   public Switched turnOn(String reason, Consumer<ReadOnlyStatus> waiting) {
     long start = System.nanoTime();

@@ -3,19 +3,20 @@ package io.cadastre.client;
 import io.cadastre.core.api.proto.ServedAt;
 
 /**
- * Where and when an answer was read; for a mutation, where and at which index it was applied.
+ * The master and the state that served a read, or that applied a mutation.
  *
- * @param stateIndex the state index of the answer
- * @param term the term in which the answering master served
- * @param node the name of the answering master
- * @param ageMillis milliseconds by which the answer may lag behind the newest state; 0 for
- *     linearizable answers, -1 if that is not known, as the master has heard of no leader yet
- * @param staleReason why the answer could not be compared with its store; empty if nothing is wrong
- * @param epoch which life of the cluster the state index is of; 0 if the master does not say it
+ * @param stateIndex the state index of the result
+ * @param term the term in which the master served the call
+ * @param node the name of the master
+ * @param ageMillis how far the result may lag behind the newest state; 0 for linearizable reads,
+ *     and -1 if it is unknown because the master has not heard from a leader yet
+ * @param staleReason why the result could not be compared with its store; empty if it is not stale
+ * @param epoch the cluster epoch that the state index belongs to; 0 if the master does not report
+ *     it
  */
 public record Served(
     long stateIndex, long term, String node, int ageMillis, String staleReason, long epoch) {
-  /** Of a master that does not say its epoch. */
+  /** Creates an instance for a master that does not report its epoch. */
   public Served(long stateIndex, long term, String node, int ageMillis, String staleReason) {
     this(stateIndex, term, node, ageMillis, staleReason, 0);
   }

@@ -7,9 +7,9 @@ import io.cadastre.core.inode.proto.InodeKind;
 import java.nio.file.Path;
 
 /**
- * Where this machine finds the bytes of the namespace's files: masters hold metadata only, so bytes
- * go straight between here and the store. Stores that are no file system of this machine have
- * clients of their own.
+ * Finds the contents of the namespace's files on this machine. Masters hold only metadata, so
+ * clients read and write contents directly in the store. For a store that is not a file system of
+ * this machine, use the store's own client.
  */
 public final class StoreFiles {
   private static final String SCHEME = "file://";
@@ -17,9 +17,9 @@ public final class StoreFiles {
   private StoreFiles() {}
 
   /**
-   * The bytes of a file that is complete.
+   * Returns the local path of a complete file's contents.
    *
-   * @throws MetadataException if it is none, or its bytes are elsewhere
+   * @throws MetadataException if the entry is not a complete file, or its contents are not local
    */
   public static Path readable(String path, FileStatus status) {
     if (status.getKind() != InodeKind.FILE) {
@@ -33,10 +33,10 @@ public final class StoreFiles {
   }
 
   /**
-   * Where the bytes of a path are, or go.
+   * Returns the local path at which a file's contents are read or written.
    *
-   * @param storeUri as the master gave it; taken literally, as all of Cadastre's paths
-   * @throws MetadataException if that is no file system of this machine
+   * @param storeUri as returned by the master; it is taken literally, like all of Cadastre's paths
+   * @throws MetadataException if the URI is not in a file system of this machine
    */
   public static Path at(String path, String storeUri) {
     if (storeUri.isEmpty()) {

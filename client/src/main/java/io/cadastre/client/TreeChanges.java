@@ -3,7 +3,7 @@ package io.cadastre.client;
 import io.cadastre.core.api.proto.ChangeTree;
 
 /**
- * What is changed of a path and all that is below it; what is empty stays as it is.
+ * The changes to a path and its subtree. An empty string keeps the current value.
  *
  * @param mode octal digits, or clauses such as {@code u+rwX,go-w}
  */

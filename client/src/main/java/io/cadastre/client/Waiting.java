@@ -3,19 +3,23 @@ package io.cadastre.client;
 import java.time.Duration;
 
 /**
- * What a client does while it finds no leader, beside trying on until a call's time is over.
+ * Controls what a client does while it finds no leader, besides retrying until the call's timeout.
  *
- * @param patience after this long without anything but refused connections at every address, calls
- *     fail as DEADLINE_EXCEEDED; zero: they never do. A cluster that restarts refuses connections
- *     too, so give it the time for that. An address that cannot be a master's is not waited for
- * @param listener told once, on the client's I/O thread, a second after a search began that goes on
+ * @param patience if every address has only refused connections for this long, calls fail early
+ *     with DEADLINE_EXCEEDED; zero disables this. A restarting cluster also refuses connections, so
+ *     allow time for a restart. The client does not wait for an address that cannot be a master's
+ * @param listener notified once, on the client's I/O thread, when a search for the leader has
+ *     lasted one second
  */
 public record Waiting(Duration patience, Listener listener) {
-  /** Who wants to know that the client waits. */
+  /** Receives notifications while the client waits. */
   public interface Listener {
     /**
-     * @param answered whether any master answers; then it is a leader that is missing
-     * @param refused whether every address refuses connections, so that the patience counts
+     * Called when the client has not found a leader yet.
+     *
+     * @param answered whether any master responds, so that only a leader is missing
+     * @param refused whether every address refuses connections, so that {@link Waiting#patience}
+     *     applies
      */
     void noLeaderYet(boolean answered, boolean refused);
 
@@ -28,7 +32,7 @@ public record Waiting(Duration patience, Listener listener) {
     default void running(String progress) {}
   }
 
-  /** Tries on, and tells nobody. */
+  /** Keeps retrying, and notifies no listener. */
   public static final Waiting SILENTLY = new Waiting(Duration.ZERO, (answered, refused) -> {});
 
   public Waiting {

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * One setting: its name, type, default, scopes and description. All instances are in {@link
+ * One setting: its name, type, default, scopes and description. All instances are in {@code
  * ConfigKeys}.
  */
 public final class ConfigKey<T> {
@@ -50,17 +50,19 @@ public final class ConfigKey<T> {
     return name;
   }
 
-  /** Unit of the value for people: "duration", "bytes", "entries", ...; "" if there is none. */
+  /** Returns the value's unit for display, such as "duration" or "bytes"; empty if it has none. */
   public String unit() {
     return type.unit();
   }
 
-  /** What is allowed, in short: "10ms to 1m"; "" if anything of the unit is. */
+  /**
+   * Returns the allowed range, such as "10ms to 1m"; empty if every value of the unit is allowed.
+   */
   public String range() {
     return type.range();
   }
 
-  /** What a user should write, with the range. */
+  /** Describes the expected form and range of a value, for error messages. */
   public String expected() {
     return type.expected();
   }
@@ -69,7 +71,7 @@ public final class ConfigKey<T> {
     return scopes;
   }
 
-  /** What it does, one or two sentences. */
+  /** Returns a description of the setting, in one or two sentences. */
   public String doc() {
     return doc;
   }
@@ -79,12 +81,12 @@ public final class ConfigKey<T> {
     return secret;
   }
 
-  /** The default as it would be written in a file; on this machine, if it depends on that. */
+  /** Returns the default as it would be written in a file. It may depend on this machine. */
   public String defaultText() {
     return defaultText.get();
   }
 
-  /** The default as the reference page says it, such as "64MB" or "max(2, cores)". */
+  /** Returns the default as the reference page shows it, such as "64MB" or "max(2, cores)". */
   public String defaultDoc() {
     return defaultDoc;
   }
@@ -98,23 +100,24 @@ public final class ConfigKey<T> {
     return machineDefault;
   }
 
-  /** The value of a default's text. */
+  /** Parses the text of a default. */
   T parseDefault(String text) {
     // Skips the rules for typed text: the installation's directory may have any name.
     return type.parse(text);
   }
 
-  /** The text as it may be shown: itself, or three stars if it is a secret. */
+  /** Returns the text for display, or three asterisks if it is a secret. */
   public String shown(String text) {
     return secret && !text.isEmpty() ? "***" : text;
   }
 
   /**
-   * Reads a value.
+   * Parses a value.
    *
-   * @param origin where the text comes from, for the error: "conf/x.properties:12", "-D", "policy
-   *     /a"
-   * @throws MetadataException INVALID_ARGUMENT naming key, value, origin and what was expected
+   * @param origin the source of the text, for the error, such as "conf/x.properties:12", "-D" or
+   *     "policy /a"
+   * @throws MetadataException INVALID_ARGUMENT, naming the key, the value, the origin and what was
+   *     expected
    */
   public T parse(String text, String origin) {
     return parse(text, name, origin);
@@ -126,8 +129,8 @@ public final class ConfigKey<T> {
   }
 
   /**
-   * The text of a value in the shortest form that every release reads, for what outlives this
-   * process; a value that is written so already stays as it is.
+   * Returns a value in the shortest form that every release can read, for data that outlives this
+   * process. A value that already has this form is unchanged.
    *
    * @param text a value of this key
    */
@@ -136,8 +139,8 @@ public final class ConfigKey<T> {
   }
 
   /**
-   * Says how a value is read, if it is valid but probably not what was meant. An invalid value gets
-   * no warning: {@link #parse} reports it.
+   * Explains how a value is interpreted, if it is valid but probably not what was meant. An invalid
+   * value gets no warning: {@link #parse} reports it.
    *
    * @param field the key or option, for the message
    */

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The settings of one process: what was set, and defaults for the rest. Immutable and valid: every
- * value was parsed when it was built.
+ * The settings of one process: the explicit values, and defaults for the rest. Immutable, and
+ * always valid, because every value is parsed when the configuration is built.
  */
 public final class Configuration {
   /** The value of one key, and the name or alias under which it was set. */
@@ -27,12 +27,12 @@ public final class Configuration {
     this.formerNames = List.copyOf(formerNames);
   }
 
-  /** Nothing set. */
+  /** Returns the configuration in which every key has its default. */
   public static Configuration defaults() {
     return DEFAULTS;
   }
 
-  /** The value in force. */
+  /** Returns the key's effective value. */
   public <T> T get(ConfigKey<T> key) {
     Setting setting = settings.get(key);
     if (setting == null) {
@@ -63,7 +63,9 @@ public final class Configuration {
     return moved;
   }
 
-  /** Where the value in force comes from: "conf/x.properties:12", "-D" or "default". */
+  /**
+   * Returns the source of the effective value, such as "conf/x.properties:12", "-D" or "default".
+   */
   public String origin(ConfigKey<?> key) {
     Setting setting = settings.get(key);
     return setting == null ? "default" : setting.origin();
@@ -99,7 +101,9 @@ public final class Configuration {
     return settings.containsKey(key);
   }
 
-  /** The value in force as it may be shown: as it was written, secrets as three stars. */
+  /**
+   * Returns the effective value as it was written, for display. A secret becomes three asterisks.
+   */
   public String shown(ConfigKey<?> key) {
     Setting setting = settings.get(key);
     return key.shown(setting == null ? defaultText(key) : setting.text());
@@ -113,10 +117,10 @@ public final class Configuration {
   }
 
   /**
-   * This configuration with one more key set.
+   * Returns a copy of this configuration with one more key set.
    *
-   * @throws io.cadastre.core.error.MetadataException INVALID_ARGUMENT if the text is not a value of
-   *     the key
+   * @throws io.cadastre.core.error.MetadataException INVALID_ARGUMENT if the text is not a valid
+   *     value of the key
    */
   public Configuration with(ConfigKey<?> key, String text, String origin) {
     Map<ConfigKey<?>, Setting> longer = new LinkedHashMap<>(settings);

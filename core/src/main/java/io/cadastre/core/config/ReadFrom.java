@@ -2,13 +2,13 @@ package io.cadastre.core.config;
 
 import java.util.Locale;
 
-/** Which masters a client asks when it reads. All other calls go to the leader. */
+/** Selects the masters to which a client sends reads. All other calls go to the leader. */
 public enum ReadFrom {
-  /** Listings and counts: any master. Single lookups: the leader, which answers them soonest. */
+  /** Listings and counts go to any master, and single lookups to the leader, which is fastest. */
   AUTO,
-  /** The leader. */
+  /** All reads go to the leader. */
   LEADER,
-  /** Any master, whatever is read. */
+  /** All reads may go to any master. */
   ANY;
 
   /**
@@ -21,7 +21,7 @@ public enum ReadFrom {
     return WrittenText.read(ValueTypes.oneOf(ReadFrom.class), text, field, "", false);
   }
 
-  /** As people write it. */
+  /** Returns the name in lower case, as it is written in the configuration. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -3,11 +3,11 @@ package io.cadastre.core.config;
 import java.io.IOException;
 
 /**
- * Where a secret is found, which is written down instead of the secret itself: {@code env:NAME} or
- * {@code file:PATH}. What is there may change, and counts from the next time that it is read.
+ * The location of a secret, {@code env:NAME} or {@code file:PATH}, which is stored instead of the
+ * secret itself. The secret may change, and each read returns its current value.
  */
 public final class SecretReference {
-  /** What to write. */
+  /** Describes the accepted forms, for error messages. */
   public static final String FORMS = "file:PATH or env:NAME, never the secret itself";
 
   private static final String ENVIRONMENT = "env:";
@@ -20,7 +20,10 @@ public final class SecretReference {
   }
 
   /**
-   * @throws IllegalArgumentException if it is neither form; what was written is not repeated
+   * Parses a reference.
+   *
+   * @throws IllegalArgumentException if the text has neither form; the message does not repeat the
+   *     text
    */
   public static SecretReference of(String text) {
     if (!isReference(text)) {
@@ -29,20 +32,20 @@ public final class SecretReference {
     return new SecretReference(text);
   }
 
-  /** Whether this says where a secret is, and is none. */
+  /** Returns whether the text is a reference, as opposed to a secret itself. */
   public static boolean isReference(String text) {
     return text.startsWith(ENVIRONMENT) || text.startsWith(FILE);
   }
 
-  /** Whether it is in a file, which may change while this process runs. */
+  /** Returns whether the secret is in a file, which may change while this process runs. */
   public boolean isInFile() {
     return text.startsWith(FILE);
   }
 
   /**
-   * The secret as it is now.
+   * Reads the secret's current value.
    *
-   * @throws IOException saying why there is none; never what is there
+   * @throws IOException if it cannot be read; the message never includes its contents
    */
   public String read() throws IOException {
     if (isInFile()) {

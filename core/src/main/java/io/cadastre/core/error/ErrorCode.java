@@ -1,17 +1,18 @@
 package io.cadastre.core.error;
 
 /**
- * Every way a call can fail, in one list. The wire mapping lives in one table beside the generated
- * API; the CLI's exit codes in another. A code is never renamed: clients branch on the name.
+ * All the ways in which a call can fail. One table next to the generated API maps the codes to the
+ * wire format, and another maps them to the command line's exit codes. A code is never renamed,
+ * because clients branch on its name.
  */
 public enum ErrorCode {
-  /** A field of the request is wrong; the text names the field and what was expected. */
+  /** A field of the request is invalid. The message names the field and what was expected. */
   INVALID_ARGUMENT(Fault.CALLER, Retry.NEVER),
-  /** A path is malformed: not absolute, not UTF-8, has `.` or `..`, or is too long. */
+  /** A path is malformed: not absolute, not UTF-8, has {@code .} or {@code ..}, or is too long. */
   INVALID_PATH(Fault.CALLER, Retry.NEVER),
-  /** Nothing is at the path. */
+  /** The path does not exist. */
   NOT_FOUND(Fault.CALLER, Retry.NEVER),
-  /** Something is already at the path. */
+  /** The path already exists. */
   ALREADY_EXISTS(Fault.CALLER, Retry.NEVER),
   /** A directory was expected. */
   NOT_A_DIRECTORY(Fault.CALLER, Retry.NEVER),
@@ -19,13 +20,13 @@ public enum ErrorCode {
   NOT_A_FILE(Fault.CALLER, Retry.NEVER),
   /** The directory still has entries. */
   NOT_EMPTY(Fault.CALLER, Retry.NEVER),
-  /** Owner, group and mode do not allow it. */
+  /** The inode's owner, group and mode do not allow the operation. */
   PERMISSION_DENIED(Fault.CALLER, Retry.NEVER),
   /** The mount, or the whole cluster, is read-only. */
   READ_ONLY(Fault.CALLER, Retry.NEVER),
-  /** The mount was restored from a backup and not activated: nothing is asked of its store. */
+  /** The mount was restored from a backup and is not activated, so its store is not used. */
   MOUNT_INACTIVE(Fault.CALLER, Retry.NEVER),
-  /** Rename between two mounts, or between a mount and what lies outside. */
+  /** The rename is between two mounts, or between a mount and a path outside it. */
   CROSS_MOUNT(Fault.CALLER, Retry.NEVER),
   /** The operation would move, replace or remove a mount point, or a directory that holds one. */
   MOUNT_INSIDE(Fault.CALLER, Retry.NEVER),
@@ -39,32 +40,29 @@ public enum ErrorCode {
   FILE_STATE(Fault.CALLER, Retry.NEVER),
   /** The subtree differs from its store; sync it first, or delete it unchecked. */
   OUT_OF_SYNC(Fault.CALLER, Retry.NEVER),
-  /** The request or one of its records exceeds a limit; the text names it. */
+  /** The request or one of its records exceeds a limit, which the message names. */
   TOO_LARGE(Fault.CALLER, Retry.NEVER),
-  /** The request is not of a kind that this version knows. */
+  /** This version does not support the request. */
   UNSUPPORTED(Fault.CALLER, Retry.NEVER),
-  /** The caller did not prove who it is. */
+  /** The caller is not authenticated. */
   UNAUTHENTICATED(Fault.CALLER, Retry.NEVER),
   /** The operation id was used before for a different request, or by another user. */
   OPERATION_ID_REUSED(Fault.CALLER, Retry.NEVER),
   /** The operation id is too old to tell whether the operation took effect. */
   OPERATION_ID_EXPIRED(Fault.CALLER, Retry.NEVER),
-  /** The view of a resume token is gone; start again or allow a newer one. */
+  /** The view of a resume token is gone. Restart the listing, or allow a newer view. */
   VIEW_EXPIRED(Fault.CALLER, Retry.NEVER),
-  /** The request is for another cluster, or for an earlier life of this one. */
+  /** The request is for another cluster, or for an earlier epoch of this one. */
   EPOCH_CHANGED(Fault.CALLER, Retry.NEVER),
 
   /** A user has cancelled the call. A change was undone. */
   CANCELLED(Fault.CALLER, Retry.NEVER),
 
-  /** This master does not lead; the context may name the one that does. Nothing was done. */
+  /** This master is not the leader; the context may name the leader. Nothing was done. */
   NOT_LEADER(Fault.CLUSTER, Retry.ELSEWHERE),
   /** A queue, table or limit is full. Nothing was done. */
   BUSY(Fault.CLUSTER, Retry.LATER),
-  /**
-   * The path is locked by another operation for longer than the caller would wait. Nothing was
-   * done.
-   */
+  /** Another operation held the path's lock for longer than the caller waited. Nothing was done. */
   LOCK_TIMEOUT(Fault.CLUSTER, Retry.LATER),
   /** This master is starting, stopping or installing a snapshot. Nothing was done. */
   UNAVAILABLE(Fault.CLUSTER, Retry.ELSEWHERE),
@@ -76,9 +74,11 @@ public enum ErrorCode {
    */
   OUTCOME_UNKNOWN(Fault.CLUSTER, Retry.SAME_ID),
 
-  /** The store did not answer, or answered with an error. The namespace has not changed. */
+  /** The store did not respond, or returned an error. The namespace has not changed. */
   STORE_UNAVAILABLE(Fault.STORE, Retry.LATER),
-  /** The store refused: its own permissions, quota or state. The namespace has not changed. */
+  /**
+   * The store refused because of its permissions, quota or state. The namespace has not changed.
+   */
   STORE_REFUSED(Fault.STORE, Retry.NEVER),
   /** The store's root is not the one that was mounted. */
   STORE_ROOT_CHANGED(Fault.STORE, Retry.NEVER),
@@ -92,7 +92,7 @@ public enum ErrorCode {
   /** Stored data fails its own checks. */
   CORRUPT(Fault.BUG, Retry.NEVER);
 
-  /** Who has to act. */
+  /** The party that caused an error, and has to act on it. */
   public enum Fault {
     CALLER,
     CLUSTER,
@@ -104,11 +104,11 @@ public enum ErrorCode {
   public enum Retry {
     /** The same call will fail again. */
     NEVER,
-    /** After a pause, at the same master. */
+    /** Retry after a pause, at the same master. */
     LATER,
-    /** At once, at another master. */
+    /** Retry immediately, at another master. */
     ELSEWHERE,
-    /** Only with the same operation id. */
+    /** Retry only with the same operation id. */
     SAME_ID
   }
 
@@ -129,9 +129,9 @@ public enum ErrorCode {
   }
 
   /**
-   * Whether this answer to a change also says that no earlier attempt under its operation id took
-   * effect. A master gives the others before it looks the id up, or while an earlier attempt may
-   * still be under way.
+   * Returns whether this response to a mutation also proves that no earlier attempt with its
+   * operation id took effect. A master returns the other codes before it looks the id up, or while
+   * an earlier attempt may still be running.
    */
   public boolean settlesEarlierAttempts() {
     return switch (this) {
@@ -141,13 +141,13 @@ public enum ErrorCode {
     };
   }
 
-  /** Whether a client may send the same call again by itself. */
+  /** Returns whether a client may retry the call automatically. */
   public boolean retryable() {
     return retry != Retry.NEVER;
   }
 
   /**
-   * The code of this name, or {@link #INTERNAL} if a newer peer sent one that is not known here.
+   * Returns the code with this name, or {@link #INTERNAL} for an unknown name from a newer peer.
    */
   public static ErrorCode byName(String name) {
     for (ErrorCode code : values()) {

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The one exception that crosses component borders: a code, a constant text for the user, and
- * key/value context. It never carries a stack trace to a client.
+ * The only exception that crosses component boundaries. It has a code, a constant message for the
+ * user, and key/value context. A stack trace is never sent to a client.
  */
 public final class MetadataException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class MetadataException extends RuntimeException {
   private final ErrorCode code;
   private final transient Map<String, String> context = new LinkedHashMap<>();
 
-  /** Null: it follows from the code. */
+  /** Null if the advice follows from the code. */
   private transient RetryAdvice advice;
 
   public MetadataException(ErrorCode code, String message) {
@@ -21,19 +21,18 @@ public final class MetadataException extends RuntimeException {
   }
 
   public MetadataException(ErrorCode code, String message, Throwable cause) {
-    // Expected failures are control flow on hot paths: a stack trace is worth its price only for
-    // our own defects.
+    // Expected failures are control flow on hot paths, so only a bug is worth a stack trace.
     super(message, cause, false, code.fault() == ErrorCode.Fault.BUG);
     this.code = code;
   }
 
-  /** Adds context, shown behind the text as `key=value`; returns this. */
+  /** Adds context, which is shown after the message as {@code key=value}, and returns this. */
   public MetadataException with(String key, Object value) {
     context.put(key, String.valueOf(value));
     return this;
   }
 
-  /** Replaces the advice that follows from the code, such as by a master's; returns this. */
+  /** Overrides the advice that follows from the code, for example with a master's; returns this. */
   public MetadataException withAdvice(RetryAdvice given) {
     advice = given;
     return this;

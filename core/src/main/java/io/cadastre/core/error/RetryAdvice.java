@@ -1,9 +1,9 @@
 package io.cadastre.core.error;
 
 /**
- * What a client does about an error: whether it sends the request again, and what it may tell its
- * caller about a change. {@link #of} is the only rule. Masters send its result with every error,
- * and clients obey that result instead of looking at the code.
+ * Tells a client how to handle an error: whether to retry the request, and what it may report about
+ * a mutation's outcome. One rule derives the advice from the error. Masters send it with every
+ * error, and clients follow it instead of interpreting the code.
  */
 public record RetryAdvice(Retry retry, Outcome outcome) {
   /** Context key of an OUTCOME_UNKNOWN that no retry will resolve. */
@@ -20,7 +20,7 @@ public record RetryAdvice(Retry retry, Outcome outcome) {
     LIMITED
   }
 
-  /** What became of a change. */
+  /** The outcome of a mutation. */
   public enum Outcome {
     /** Final: no attempt with this operation id took effect, and none will. */
     FAILED,

@@ -1,4 +1,6 @@
 package io.cadastre.core.mount;
 
-/** One option of a mount. A secret's value is a reference (env:NAME, file:PATH), never itself. */
+/**
+ * One option of a mount. A secret is given as a reference, {@code env:NAME} or {@code file:PATH}.
+ */
 public record MountOption(String name, String value) {}

@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a process has its certificate, with those between it and the CA, the key of it, and the CAs
- * that it believes. Who only calls others needs no certificate of its own.
+ * The TLS files of a process. A process that only makes calls needs no certificate of its own.
+ *
+ * @param certificate the process's certificate, followed by any intermediate certificates
+ * @param key the certificate's private key
+ * @param authorities the certificates of the trusted CAs
  */
 public record TlsFiles(Optional<Path> certificate, Optional<Path> key, Path authorities) {
   static final String CERTIFICATE = ConfigKeys.TLS_CERTIFICATE.name();
@@ -16,7 +19,9 @@ public record TlsFiles(Optional<Path> certificate, Optional<Path> key, Path auth
   static final String CA = ConfigKeys.TLS_CA.name();
 
   /**
-   * @throws MetadataException INVALID_ARGUMENT if there is a certificate and no key, or the reverse
+   * Checks that the certificate and the key are set together.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if only one of them is set
    */
   public TlsFiles {
     if (certificate.isPresent() != key.isPresent()) {
@@ -28,7 +33,7 @@ public record TlsFiles(Optional<Path> certificate, Optional<Path> key, Path auth
     }
   }
 
-  /** As configured; empty if nothing is encrypted. */
+  /** Returns the configured files, or empty if TLS is off. */
   public static Optional<TlsFiles> of(Configuration configuration) {
     return configuration
         .get(ConfigKeys.TLS_CA)

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a caller shows to say who he is: {@code cad_ID_SECRET}. The id is in lists and logs, the
- * secret nowhere; {@link #toString} leaves it out.
+ * A bearer token with which a caller authenticates: {@code cad_ID_SECRET}. The id appears in lists
+ * and logs. The secret never does, and {@link #toString} omits it.
  */
 public final class AccessToken {
   private static final int SECRET_BYTES = 32;
@@ -31,7 +31,7 @@ public final class AccessToken {
     this.text = text;
   }
 
-  /** A new one, which nobody can guess. */
+  /** Creates a random token that cannot be guessed. */
   public static AccessToken create() {
     StringBuilder id = new StringBuilder();
     for (int i = 0; i < ID_LENGTH; i++) {
@@ -43,7 +43,7 @@ public final class AccessToken {
     return new AccessToken(id.toString(), "cad_" + id + "_" + text);
   }
 
-  /** Empty if the text is no token of a cluster. */
+  /** Parses a token; empty if the text does not have the form of a cluster's token. */
   public static Optional<AccessToken> parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()
@@ -60,12 +60,12 @@ public final class AccessToken {
     return id;
   }
 
-  /** The token itself, for its owner alone. */
+  /** Returns the token itself, which only its owner may see. */
   public String secretText() {
     return text;
   }
 
-  /** SHA-256 of the token, in hexadecimal digits. */
+  /** Returns the token's SHA-256 digest, in hexadecimal. */
   public String digest() {
     try {
       return HexFormat.of()

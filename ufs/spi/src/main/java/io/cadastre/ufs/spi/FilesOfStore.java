@@ -11,25 +11,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What the files of all stores have in common: they are listed and deleted as a mount of the same
- * root would do it. A store adds how it reads and writes bytes.
+ * The base class for a store's {@link UfsFiles}. It lists and deletes files as a mount of the same
+ * root would. A subclass adds how contents are read and written.
  *
- * <p>Where a file can be seen before it is whole, it is written under a name of its own first
- * ({@link #unfinishedIn}). A process that dies meanwhile leaves that behind: no list shows it, and
- * it is removed when somebody makes a file in that directory two days later.
+ * <p>If a store can show a partly written file, the file is first written under a temporary name
+ * ({@link #unfinishedIn}). A process that dies meanwhile leaves that file behind. Listings hide it,
+ * and it is removed when a file is created in its directory two days or more later.
  */
 public abstract class FilesOfStore implements UfsFiles {
   private static final String UNFINISHED = ".unfinished-";
   private static final long LEFT_BEHIND_MILLIS = TimeUnit.DAYS.toMillis(2);
 
-  /** The same root, as a mount has it. */
+  /** The same root, opened as a mount would open it. */
   protected final UnderFileSystem store;
 
   private final Set<String> swept = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /**
-   * @param store is closed with the files
+   * Creates the files of a store.
+   *
+   * @param store closed together with this object
    */
   protected FilesOfStore(UnderFileSystem store) {
     this.store = store;
@@ -97,7 +99,7 @@ public abstract class FilesOfStore implements UfsFiles {
     return bytes(file, mostBytes, deadline);
   }
 
-  /** As {@link #read}, its arguments checked. */
+  /** Implements {@link #read}, after the arguments were checked. */
   protected abstract byte[] bytes(String file, int mostBytes, StoreDeadline deadline);
 
   @Override
@@ -107,7 +109,7 @@ public abstract class FilesOfStore implements UfsFiles {
     return make(file, content, deadline);
   }
 
-  /** As {@link #create}, its arguments checked. */
+  /** Implements {@link #create}, after the arguments were checked. */
   protected abstract boolean make(String file, byte[] content, StoreDeadline deadline);
 
   @Override
@@ -123,7 +125,7 @@ public abstract class FilesOfStore implements UfsFiles {
     }
   }
 
-  /** As {@link #delete}, its arguments checked; ABSENT is no failure. */
+  /** Implements {@link #delete}, after the arguments were checked. ABSENT counts as success. */
   protected void remove(String file, StoreDeadline deadline) {
     StoreLookup found = store.status(file, deadline);
     if (found instanceof StoreLookup.Unknown unknown) {
@@ -156,12 +158,14 @@ public abstract class FilesOfStore implements UfsFiles {
     }
   }
 
-  /** A new name for what is not whole yet. */
+  /** Returns a new temporary name for a file that is still being written. */
   protected static String unfinishedIn(String directory) {
     return UfsPath.child(directory, UNFINISHED + UUID.randomUUID());
   }
 
-  /** Removes what was left behind in a directory that exists, the first time that it is asked. */
+  /**
+   * Removes old temporary files from an existing directory, on the first call for that directory.
+   */
   protected final void sweep(String directory, StoreDeadline deadline) {
     if (!swept.add(directory)) {
       return;
@@ -179,13 +183,13 @@ public abstract class FilesOfStore implements UfsFiles {
     left.forEach(file -> delete(file, deadline));
   }
 
-  /** For {@link #bytes}: there is more than is wanted. */
+  /** Returns the error for {@link #bytes} when a file exceeds the limit. */
   protected final UfsException tooLong(String file, int mostBytes) {
     return new UfsException(
         Kind.REFUSED, uriOf(file) + " exceeds the limit of " + mostBytes + " bytes");
   }
 
-  /** What is at a path is no file. */
+  /** Returns the error for a path that is not a file. */
   protected final UfsException notAFile(String path, String reason) {
     return new UfsException(Kind.REFUSED, uriOf(path) + " is not a file: " + reason);
   }

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The moment after which the caller no longer waits, on this process's monotonic clock. Immutable.
+ * The time after which the caller stops waiting, on this process's monotonic clock. Immutable.
  *
- * @param atNanos in the time of {@link System#nanoTime()}
+ * @param atNanos a value of {@link System#nanoTime()}
  */
 public record StoreDeadline(long atNanos) {
-  /** Longest deadline: a day. Longer ones are cut to it, so that nothing waits for ever. */
+  /** Longer deadlines are shortened to one day, so that nothing waits forever. */
   private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   public static StoreDeadline afterMillis(long millis) {
@@ -21,12 +21,12 @@ public record StoreDeadline(long atNanos) {
     return afterMillis(duration.toMillis());
   }
 
-  /** Nanoseconds left; 0 when it has passed. */
+  /** Returns the remaining nanoseconds, or 0 if the deadline has passed. */
   public long remainingNanos() {
     return Math.max(0, atNanos - System.nanoTime());
   }
 
-  /** Milliseconds left, rounded up; 0 when it has passed. */
+  /** Returns the remaining milliseconds, rounded up, or 0 if the deadline has passed. */
   public long remainingMillis() {
     return (remainingNanos() + 999_999) / 1_000_000;
   }
@@ -36,9 +36,9 @@ public record StoreDeadline(long atNanos) {
   }
 
   /**
-   * To be called before each request to a store.
+   * Checks the deadline. Call this before each request to a store.
    *
-   * @throws UfsException UNAVAILABLE if the deadline has passed: the request was not sent
+   * @throws UfsException UNAVAILABLE if the deadline has passed, so that the request is not sent
    */
   public void check() {
     if (expired()) {
@@ -49,7 +49,7 @@ public record StoreDeadline(long atNanos) {
     }
   }
 
-  /** The earlier of the two. */
+  /** Returns the earlier of the two deadlines. */
   public StoreDeadline orEarlier(StoreDeadline other) {
     return atNanos - other.atNanos <= 0 ? this : other;
   }

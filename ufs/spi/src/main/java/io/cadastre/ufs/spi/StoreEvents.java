@@ -5,38 +5,38 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a store tells of its own changes, whoever makes them: a queue of notifications, a log of
- * edits, a kernel's watches. An event only says where to look; what is there is asked of the store.
- * So events may come twice, late, and in any order, but none may be missing without {@link
- * Batch#gap}.
+ * A source of a store's change notifications, for changes by any program: for example a queue, an
+ * edit log, or a kernel's watches. An event only names a place, and the master then looks that
+ * place up in the store. So events may arrive twice, late or out of order, but none may be lost
+ * without a {@link Batch#gap}.
  *
- * <p>Opened by an {@link UnderFileSystemFactory}; needs nothing to be reachable until it is first
- * read. One thread reads; {@link #close} may come from another.
+ * <p>An {@link UnderFileSystemFactory} opens it, and nothing has to be reachable until the first
+ * read. One thread reads; another may call {@link #close}.
  */
 public interface StoreEvents extends AutoCloseable {
 
-  /** What may differ from before. */
+  /** What may have changed. */
   enum Scope {
-    /** What is at the place, or not any more. */
+    /** The entry at the place, which may have been created, changed or removed. */
     ENTRY,
-    /** That, and all below it. */
+    /** The entry and its subtree. */
     SUBTREE,
     /**
-     * What was at the place has gone, and with it perhaps directories above it: of a store in which
-     * these are there only as long as something is in them.
+     * The entry was removed, possibly together with its ancestors. This is for stores in which a
+     * directory exists only while it has entries.
      */
     REMOVED
   }
 
-  /** Something was made, changed or removed at a place. */
+  /** An entry was created, changed or removed at a place. */
   record Change(StorePlace place, Scope scope) {}
 
   /**
-   * What was read.
+   * The events of one read.
    *
-   * @param position where to go on behind it, in the source's own terms; journaled
-   * @param gap why something may be missing before or in this batch; empty if nothing is
-   * @param receipts for {@link #taken}; of no meaning to others
+   * @param position where to resume after this batch, in the source's own format; it is journaled
+   * @param gap why events may be missing before or in this batch; empty if none are
+   * @param receipts opaque values for {@link #taken}
    */
   record Batch(List<Change> changes, String position, Optional<String> gap, List<String> receipts) {
     public Batch {
@@ -46,32 +46,33 @@ public interface StoreEvents extends AutoCloseable {
   }
 
   /**
-   * Names what is read: the same for all mounts that name the same source. It is journaled and
-   * shown, and has no secret in it. At most 512 characters. No I/O.
+   * Returns the source's name, which is the same for all mounts that use it. It is journaled and
+   * shown, so it must contain no secret. At most 512 characters. No I/O.
    */
   String name();
 
   /**
-   * Asked before a mount names the source: whether it is there and may be read. Takes nothing.
+   * Checks that the source exists and is readable, before a mount uses it. Consumes no events.
    *
    * @throws UfsException as {@link #next}
    */
   void check(StoreDeadline deadline);
 
   /**
-   * Waits for events until the deadline, and returns what has come by then; may be nothing. What
-   * was returned and not {@link #taken} comes again, at once or later.
+   * Waits for events until the deadline, and returns those that have arrived, possibly none. A
+   * batch that is not {@link #taken} is delivered again, immediately or later.
    *
-   * @param position behind which to go on; empty for who has never read: then events begin now, and
-   *     the first batch says so by a gap
-   * @param most changes, about
+   * @param position the position to resume after; empty for a first read, in which case events
+   *     begin now and the first batch reports a gap
+   * @param most the approximate maximum number of changes
    * @throws UfsException ABSENT (there is no such source), DENIED, UNSUPPORTED, REFUSED,
    *     UNAVAILABLE, UNKNOWN
    */
   Batch next(String position, int most, StoreDeadline deadline);
 
   /**
-   * A batch is journaled: the source may forget it. If it does not, the batch comes again.
+   * Acknowledges a batch that was journaled, so that the source may discard it. If the source keeps
+   * it, the batch is delivered again.
    *
    * @throws UfsException as {@link #next}
    */

@@ -2,20 +2,20 @@ package io.cadastre.ufs.spi;
 
 import java.util.Optional;
 
-/** The answer to "what is at this path?": present, absent, or not known. */
+/** The result of looking up a path in a store: present, absent or unknown. */
 public sealed interface StoreLookup {
 
-  /** The store has it. */
+  /** The store has the entry. */
   record Present(UfsStatus status) implements StoreLookup {}
 
   /** The store is reachable, its root is in place, and it has nothing at the path. */
   record Absent() implements StoreLookup {}
 
   /**
-   * It is not known. Never to be treated as absent.
+   * The result is unknown. It must never be treated as absent.
    *
    * @param reason for the user: what happened, and what to do if anything can be done
-   * @param cause what the store failed with; its kind and {@link UfsException#retryable()} say more
+   * @param cause the store's failure; see its kind and {@link UfsException#retryable()}
    */
   record Unknown(String reason, UfsException cause) implements StoreLookup {}
 

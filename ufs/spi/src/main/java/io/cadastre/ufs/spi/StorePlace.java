@@ -4,11 +4,12 @@ import io.cadastre.core.error.MetadataException;
 import java.util.Map;
 
 /**
- * Where something is in a store, by one name whatever the mount, host or cluster: two that reach
- * the same bytes have the same place.
+ * A location in a store, under a name that does not depend on the mount, host or cluster. Two
+ * mounts that reach the same data have the same place.
  *
- * @param realm the store: `s3:aws:bucket`, `nfs:filer`, `disk:UUID`, `hdfs:service`
- * @param path in it, without a slash at either end; empty for its top
+ * @param realm identifies the store, such as {@code s3:aws:bucket}, {@code nfs:filer}, {@code
+ *     disk:UUID} or {@code hdfs:service}
+ * @param path the path in the store, without a slash at either end; empty for its top
  */
 public record StorePlace(String realm, String path) {
   private static final int LONGEST_NAME = 100;
@@ -19,34 +20,39 @@ public record StorePlace(String realm, String path) {
     }
   }
 
-  /** The place of a location whose scheme and authority name the store on every host. */
+  /**
+   * Returns the place of a location whose scheme and authority identify the store on every host.
+   */
   public static StorePlace of(UfsLocation location) {
     return new StorePlace(location.scheme() + ":" + location.authority(), trimmed(location.path()));
   }
 
-  /** A path without its slashes at both ends. */
+  /** Removes the leading and trailing slashes of a path. */
   public static String trimmed(String path) {
     return path.replaceAll("^/+|/+$", "");
   }
 
-  /** The place of a path relative to this one. */
+  /** Returns the place of a path relative to this one. */
   public StorePlace resolve(String relativePath) {
     return relativePath.isEmpty()
         ? this
         : new StorePlace(realm, path.isEmpty() ? relativePath : path + "/" + relativePath);
   }
 
-  /** Whether one lies in the other, or both are the same: `a/b` is not in `a/bc`. */
+  /**
+   * Returns whether the places are equal, or one contains the other. {@code a/b} does not contain
+   * {@code a/bc}.
+   */
   public boolean intersects(StorePlace other) {
     return realm.equals(other.realm)
         && (UfsPath.isPrefix(path, other.path) || UfsPath.isPrefix(other.path, path));
   }
 
   /**
-   * With the name that the mount gives to its store by {@link UfsSettings#STORE_NAME}, if it does:
-   * for where one store has two names.
+   * Returns this place under the name in the mount's {@link UfsSettings#STORE_NAME} option, if it
+   * is set. The option is for a store that is known by two names.
    *
-   * @throws MetadataException INVALID_ARGUMENT if that is not a valid name
+   * @throws MetadataException INVALID_ARGUMENT if the name is not valid
    */
   public StorePlace named(Map<String, String> options) {
     String name = name(options);
@@ -54,9 +60,9 @@ public record StorePlace(String realm, String path) {
   }
 
   /**
-   * The store's name by the options of a mount; empty if it has none.
+   * Returns the store's name from a mount's options, or empty if it has none.
    *
-   * @throws MetadataException INVALID_ARGUMENT if it is not valid
+   * @throws MetadataException INVALID_ARGUMENT if the name is not valid
    */
   public static String name(Map<String, String> options) {
     String name = options.getOrDefault(UfsSettings.STORE_NAME, "").strip();

@@ -5,11 +5,11 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What an operator of a store bills for requests, in dollars for a thousand of a kind. A kind
- * without a price costs nothing. Immutable.
+ * A store provider's prices, in dollars for a thousand requests of each kind. A kind without a
+ * price is free. Immutable.
  */
 public final class StorePrices {
-  /** Nothing is known of what requests cost. */
+  /** The prices are unknown. */
   public static final StorePrices NONE = new StorePrices(Map.of());
 
   private final Map<Kind, Double> dollarsPerThousand = new EnumMap<>(Kind.class);
@@ -22,7 +22,7 @@ public final class StorePrices {
     return !dollarsPerThousand.isEmpty();
   }
 
-  /** An estimate: what a bill rounds, and what it grants for free, is not in it. */
+  /** Estimates the cost of the requests, without a bill's rounding or free allowances. */
   public double dollars(StoreRequests requests) {
     double dollars = 0;
     for (Map.Entry<Kind, Double> price : dollarsPerThousand.entrySet()) {

@@ -4,23 +4,23 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Requests that really went to a store over the wire, by kind: each page, each retry, each look
- * before a change. This is what a store's operator bills. Immutable.
+ * The number of network requests that a store has received, by kind. It includes each page, each
+ * retry and each lookup before a change, as the store's provider bills them. Immutable.
  */
 public final class StoreRequests {
-  /** Those of a store that does not count. */
+  /** The value for a store that does not count its requests. */
   public static final StoreRequests NONE = new StoreRequests(Map.of());
 
-  /** Kinds as object stores price them. */
+  /** The kinds of request, as object stores price them. */
   public enum Kind {
     LIST,
     HEAD,
     GET,
-    /** Writing, the steps of a multipart upload included. */
+    /** A write, including the steps of a multipart upload. */
     PUT,
-    /** Copying within the store, of a whole object or of a part. */
+    /** A copy of an object or a part within the store. */
     COPY,
-    /** Deleting, one key or many by one request. */
+    /** A request that deletes one or many keys. */
     DELETE,
     OTHER
   }
@@ -39,7 +39,7 @@ public final class StoreRequests {
     return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** What was sent since an earlier snapshot. */
+  /** Returns the requests that were sent since an earlier snapshot. */
   public StoreRequests since(StoreRequests earlier) {
     Map<Kind, Long> sent = new EnumMap<>(Kind.class);
     for (Kind kind : Kind.values()) {
@@ -48,7 +48,7 @@ public final class StoreRequests {
     return new StoreRequests(sent);
   }
 
-  /** Kinds with their counts, for example `{LIST=3, HEAD=1}`. */
+  /** Kinds with their counts, for example {@code {LIST=3, HEAD=1}}. */
   @Override
   public String toString() {
     return counts.toString();

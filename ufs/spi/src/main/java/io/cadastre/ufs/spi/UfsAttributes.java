@@ -6,10 +6,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Attributes to set; those that are empty are left as they are, or as the store makes them.
+ * The attributes to set. An empty one keeps its current value, or gets the store's default.
  *
- * @param mode permission bits, 0 to 07777
- * @param mtimeMillis UTC milliseconds
+ * @param mode the permission bits, 0 to 07777
+ * @param mtimeMillis the modification time, in UTC milliseconds
  */
 public record UfsAttributes(
     Optional<String> owner, Optional<String> group, OptionalInt mode, OptionalLong mtimeMillis) {

@@ -4,29 +4,29 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * All entries below one directory that a store keeps under keys of their own, in pages, without
- * descending: files, links, and the directories that exist by themselves. A directory that is only
- * implied by what is below it is not in it; only stores without directories of their own have such,
- * and {@link UfsStatus#impliedDirectory} is what they say of them. Used by one thread at a time.
- * Closed by who opened it, also after a failure.
+ * Lists a directory's whole subtree in pages, without descending. It shows the entries that have a
+ * key of their own: files, links and explicit directories. It omits a directory that is only
+ * implied by the keys below it. Only stores without real directories have those, and their status
+ * is {@link UfsStatus#impliedDirectory}. Used by one thread at a time. The caller must close it,
+ * also after a failure.
  *
- * <p><b>Keys.</b> An entry's key is its path relative to the listed directory; that of a directory
- * has a slash at its end: `a/b.txt`, `a/c/`. The listed directory itself has no entry.
+ * <p><b>Keys.</b> An entry's key is its path relative to the listed directory. A directory's key
+ * ends with a slash: {@code a/b.txt}, {@code a/c/}. The listed directory itself has no entry.
  *
- * <p><b>Order.</b> Keys strictly ascend in unsigned UTF-8 bytes of the whole key, within a page and
- * from page to page; so do those of unreadable entries, and every key of a page is greater than
- * every key of the pages before it, of either list. That is not the order of a tree walk: `a-b`
- * comes before `a/c`.
+ * <p><b>Order.</b> Keys strictly ascend in unsigned UTF-8 bytes, within a page and across pages. So
+ * do the keys of unreadable entries, and every key of a page is greater than every key in either
+ * list of an earlier page. This is not the order of a tree walk: {@code a-b} comes before {@code
+ * a/c}.
  *
- * <p><b>What it shows, never short.</b> As {@link UfsListing}, for the keys of the range that was
- * asked for.
+ * <p><b>Contents and completeness.</b> The rules of {@link UfsListing} apply to the keys of the
+ * requested range.
  */
 public interface UfsFlatListing extends AutoCloseable {
 
   /**
-   * The next page; may be empty, also when more follow.
+   * Returns the next page, which may be empty even if more follow.
    *
-   * @throws UfsException as {@link UnderFileSystem#listFlat}; the listing is then of no more use
+   * @throws UfsException as {@link UnderFileSystem#listFlat}; the listing cannot be used afterwards
    * @throws IllegalStateException after the last page, a failure or {@link #close}
    */
   Page next(StoreDeadline deadline);
@@ -37,9 +37,9 @@ public interface UfsFlatListing extends AutoCloseable {
   /**
    * One page.
    *
-   * @param entries what the store has, in order
-   * @param unreadable what is there but could not be read or cannot be mirrored, under its key:
-   *     unknown, not absent
+   * @param entries the store's entries, in order
+   * @param unreadable the entries that exist but could not be read or cannot be mirrored, by key;
+   *     they are unknown, not absent
    * @param last whether the listing ends with this page
    */
   record Page(List<Entry> entries, List<UfsListing.UnreadableEntry> unreadable, boolean last) {
@@ -52,8 +52,8 @@ public interface UfsFlatListing extends AutoCloseable {
   /**
    * One entry.
    *
-   * @param key relative to the listed directory, with a slash at its end for a directory
-   * @param status what {@link UnderFileSystem#status} would say of it
+   * @param key relative to the listed directory, with a trailing slash for a directory
+   * @param status what {@link UnderFileSystem#status} would return for it
    */
   record Entry(String key, UfsStatus status) {
     public Entry {
@@ -61,7 +61,7 @@ public interface UfsFlatListing extends AutoCloseable {
       Objects.requireNonNull(status, "status");
     }
 
-    /** The path relative to the listed directory. */
+    /** Returns the path relative to the listed directory. */
     public String path() {
       return key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
     }

@@ -3,28 +3,29 @@ package io.cadastre.ufs.spi;
 import java.util.List;
 
 /**
- * The children of one directory in pages. Used by one thread at a time. Closed by who opened it,
- * also after a failure.
+ * Lists the children of one directory in pages. Used by one thread at a time. The caller must close
+ * it, also after a failure.
  *
- * <p><b>Order.</b> Names strictly ascend in unsigned UTF-8 bytes, within a page and from page to
- * page; so do the exact names of unreadable entries, and every name of a page is greater than every
- * name of the pages before it, of either list.
+ * <p><b>Order.</b> Names strictly ascend in unsigned UTF-8 bytes, within a page and across pages.
+ * So do the exact names of unreadable entries, and every name of a page is greater than every name
+ * in either list of an earlier page.
  *
- * <p><b>What it shows.</b> An entry that was there from before {@link UnderFileSystem#list} until
- * the last page is in it. One that came or went meanwhile may be or may not be. Each is shown as it
- * was at some moment after the listing was opened. If a name is neither listed nor unreadable, and
- * the last page was read, then it was absent at some moment since.
+ * <p><b>Contents.</b> The listing includes every entry that exists from before {@link
+ * UnderFileSystem#list} until the last page. An entry that is created or deleted meanwhile may or
+ * may not appear. Each entry is shown as it was at some time after the listing was opened. If the
+ * last page was read, a name that is neither listed nor unreadable was absent at some time since
+ * then.
  *
- * <p><b>Never short.</b> A listing ends only by a page that says {@link Page#last()}. Everything
- * else that stops it is an exception; then nothing may be concluded from the names that were not
- * seen.
+ * <p><b>Completeness.</b> A listing ends only with a page whose {@link Page#last()} is true.
+ * Anything else that stops it throws an exception, and nothing may then be concluded about the
+ * names that were not seen.
  */
 public interface UfsListing extends AutoCloseable {
 
   /**
-   * The next page; may be empty, also when more follow.
+   * Returns the next page, which may be empty even if more follow.
    *
-   * @throws UfsException as {@link UnderFileSystem#list}; the listing is then of no more use
+   * @throws UfsException as {@link UnderFileSystem#list}; the listing cannot be used afterwards
    * @throws IllegalStateException after the last page, a failure or {@link #close}
    */
   Page next(StoreDeadline deadline);
@@ -35,9 +36,9 @@ public interface UfsListing extends AutoCloseable {
   /**
    * One page.
    *
-   * @param entries what the store has, in order
-   * @param unreadable what is there but could not be read or cannot be mirrored: unknown, not
-   *     absent
+   * @param entries the store's entries, in order
+   * @param unreadable the entries that exist but could not be read or cannot be mirrored; they are
+   *     unknown, not absent
    * @param last whether the listing ends with this page
    */
   record Page(List<UfsStatus> entries, List<UnreadableEntry> unreadable, boolean last) {
@@ -50,10 +51,10 @@ public interface UfsListing extends AutoCloseable {
   /**
    * An entry that exists and is not mirrored.
    *
-   * @param name the name; where it is not valid UTF-8, its bytes that are not are written `\xNN`
-   * @param exact whether `name` is the very name; false if it was escaped, so that it stands for no
-   *     path of the namespace
-   * @param reason for the user, for example `special file` or `permission denied`
+   * @param name the name, with bytes that are not valid UTF-8 written as {@code \xNN}
+   * @param exact whether the name is the real one; false if it was escaped, and so matches no path
+   *     of the namespace
+   * @param reason for the user, for example {@code special file} or {@code permission denied}
    */
   record UnreadableEntry(String name, boolean exact, String reason) {}
 

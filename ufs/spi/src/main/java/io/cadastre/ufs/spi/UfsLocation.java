@@ -5,12 +5,13 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Where a store's root is: `scheme://authority/path`. Taken literally: `%20` is three characters
- * and not a space, as in all of Cadastre's paths.
+ * The location of a store's root: {@code scheme://authority/path}. Like all of Cadastre's paths, it
+ * is taken literally, so {@code %20} is three characters and not a space.
  *
- * @param scheme lower case, for example `file`
- * @param authority host, bucket or name; empty for local files
- * @param path absolute, without `.`, `..`, doubled or trailing slashes; `/` for the top
+ * @param scheme in lower case, for example {@code file}
+ * @param authority the host, bucket or name; empty for local files
+ * @param path absolute, without {@code .}, {@code ..}, or doubled or trailing slashes; {@code /}
+ *     for the top
  */
 public record UfsLocation(String scheme, String authority, String path) {
   /** Longest URI accepted, in characters. */
@@ -23,7 +24,7 @@ public record UfsLocation(String scheme, String authority, String path) {
   }
 
   /**
-   * Parses what a user wrote: a URI, or an absolute path for local files.
+   * Parses a URI, or an absolute path for local files.
    *
    * @throws MetadataException INVALID_ARGUMENT, naming what was expected
    */
@@ -86,8 +87,9 @@ public record UfsLocation(String scheme, String authority, String path) {
   }
 
   /**
-   * Whether one lies in the other, or both are the same. Exact only for locations made canonical by
-   * their factory ({@link UnderFileSystems#canonical}): a symbolic link hides what it leads to.
+   * Returns whether the locations are equal, or one contains the other. The result is exact only
+   * for canonical locations ({@link UnderFileSystems#canonical}), because a symbolic link hides its
+   * target.
    */
   public boolean intersects(UfsLocation other) {
     return scheme.equals(other.scheme)
@@ -99,7 +101,7 @@ public record UfsLocation(String scheme, String authority, String path) {
     return UfsPath.isPrefix(above.substring(1), below.substring(1));
   }
 
-  /** The location of a path relative to this one. */
+  /** Returns the location of a path relative to this one. */
   public UfsLocation resolve(String relativePath) {
     if (relativePath.isEmpty()) {
       return this;
@@ -108,7 +110,7 @@ public record UfsLocation(String scheme, String authority, String path) {
         scheme, authority, path.equals("/") ? "/" + relativePath : path + "/" + relativePath);
   }
 
-  /** The URI, `file:///data/a`. */
+  /** Returns the URI, such as {@code file:///data/a}. */
   public String uri() {
     return scheme + "://" + authority + path;
   }

@@ -2,15 +2,18 @@ package io.cadastre.ufs.spi;
 
 import io.cadastre.core.path.NamespacePath;
 
-/** Paths relative to a store's root: empty for the root, else `a/b`. */
+/**
+ * Operations on paths relative to a store's root, such as {@code a/b}. The root is the empty
+ * string.
+ */
 public final class UfsPath {
   private UfsPath() {}
 
   /**
    * Returns the path if it is well-formed.
    *
-   * @throws IllegalArgumentException if it has a slash at an end, an empty component, `.` or `..`,
-   *     a NUL, an unpaired surrogate, or a component longer than {@value
+   * @throws IllegalArgumentException if it has a slash at an end, an empty component, {@code .} or
+   *     {@code ..}, a NUL, an unpaired surrogate, or a component longer than {@value
    *     NamespacePath#MAX_COMPONENT_BYTES} bytes
    */
   public static String check(String path) {
@@ -38,12 +41,12 @@ public final class UfsPath {
     return path.isEmpty();
   }
 
-  /** The path of a child. */
+  /** Returns the path of a child. */
   public static String child(String parent, String name) {
     return parent.isEmpty() ? name : parent + "/" + name;
   }
 
-  /** The path above; the root for a path of one component. */
+  /** Returns the parent path, which is the root for a path of one component. */
   public static String parent(String path) {
     if (path.isEmpty()) {
       throw new IllegalArgumentException("the root has no parent");
@@ -51,12 +54,12 @@ public final class UfsPath {
     return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
-  /** The last component; empty for the root. */
+  /** Returns the last component, or empty for the root. */
   public static String name(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** Whether `below` is `path` or lies under it. */
+  /** Returns whether the second path equals the first, or is below it. */
   public static boolean isPrefix(String path, String below) {
     return path.isEmpty()
         || below.equals(path)

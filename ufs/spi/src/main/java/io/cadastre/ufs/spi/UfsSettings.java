@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a store is opened with: the mount's own options, and the limits that the process sets.
+ * The settings with which a store is opened: the mount's options, and the limits of the process.
  *
- * @param options of the mount, by key, with references to secrets already resolved; never shown
- * @param listingSortMemoryBytes most heap that sorting may take, for all listings of the store
- *     together, before they spill to disk: `cadastre.ufs.listing.sort.memory`
- * @param listingPageEntries most entries in a page
- * @param spillDirectory where sorted runs are spilled; it must exist
+ * @param options the mount's options by key, with secret references already resolved; never shown
+ * @param listingSortMemoryBytes the heap that all listings of the store together may use for
+ *     sorting, before they spill to disk: {@code cadastre.ufs.listing.sort.memory}
+ * @param listingPageEntries the maximum number of entries in a page
+ * @param spillDirectory the existing directory to which sorted runs are spilled
  */
 public record UfsSettings(
     Map<String, String> options,
@@ -24,23 +24,23 @@ public record UfsSettings(
     int listingPageEntries,
     Path spillDirectory) {
 
-  /** Option of any mount: most requests at its store at once. */
+  /** An option of every mount: the maximum number of concurrent requests to its store. */
   public static final String REQUESTS_CONCURRENCY = "requests.concurrency";
 
-  /** Option of any mount: most requests to its store in a second. */
+  /** An option of every mount: the maximum number of requests to its store in a second. */
   public static final String REQUESTS_PER_SECOND = "requests.per.second";
 
-  /** Option of any mount: names its store, where other clusters know it by another URI. */
+  /** An option of every mount: names its store, if other clusters know it by another URI. */
   public static final String STORE_NAME = "store.name";
 
-  /** Options of any mount. They are taken out by the server; no store is given them. */
+  /** The options that every mount accepts. The server removes them, so no store receives them. */
   public static final Set<String> COMMON_OPTIONS =
       Set.of(REQUESTS_CONCURRENCY, REQUESTS_PER_SECOND, STORE_NAME);
 
-  /** Default of `cadastre.ufs.listing.sort.memory`, in bytes. */
+  /** Default of {@code cadastre.ufs.listing.sort.memory}, in bytes. */
   public static final long DEFAULT_LISTING_SORT_MEMORY_BYTES = 64L << 20;
 
-  /** Default of entries in a page. A page of a directory with common names is about 200 KB. */
+  /** The default number of entries in a page. With typical names, a page takes about 200 KB. */
   public static final int DEFAULT_LISTING_PAGE_ENTRIES = 1_000;
 
   public UfsSettings {
@@ -55,7 +55,7 @@ public record UfsSettings(
     }
   }
 
-  /** These options, with default limits. */
+  /** Returns settings with the given options and default limits. */
   public static UfsSettings of(Map<String, String> options) {
     return new UfsSettings(
         options,
@@ -81,9 +81,9 @@ public record UfsSettings(
   }
 
   /**
-   * Whether an option is `true`; false if it is not given.
+   * Whether an option is {@code true}; false if it is not given.
    *
-   * @throws MetadataException INVALID_ARGUMENT if it is neither `true` nor `false`
+   * @throws MetadataException INVALID_ARGUMENT if it is neither {@code true} nor {@code false}
    */
   public boolean flag(String key) {
     String text = option(key).map(String::strip).orElse("false");
@@ -94,10 +94,10 @@ public record UfsSettings(
   }
 
   /**
-   * To be called by a factory before anything else.
+   * Rejects unknown options. A factory must call this first.
    *
-   * @throws MetadataException INVALID_ARGUMENT for an option that is not in `known`, with the
-   *     nearest that is
+   * @throws MetadataException INVALID_ARGUMENT for an unknown option, suggesting the nearest known
+   *     one
    */
   public void checkOptions(String scheme, Set<String> known) {
     for (String key : options.keySet()) {
@@ -124,7 +124,7 @@ public record UfsSettings(
         .orElseGet(() -> "known: " + String.join(", ", sorted));
   }
 
-  /** Keys only: a value may be a secret. */
+  /** Shows only the keys of the options, because a value may be a secret. */
   @Override
   public String toString() {
     return "UfsSettings[options="

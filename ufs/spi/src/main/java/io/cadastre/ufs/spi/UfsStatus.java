@@ -3,21 +3,21 @@ package io.cadastre.ufs.spi;
 import java.util.Objects;
 
 /**
- * What a store says of one entry. Immutable.
+ * A store's metadata for one entry. Immutable.
  *
  * @param name the last component of its path; empty for the root
- * @param kind what it is
- * @param size bytes; 0 for directories; for a symbolic link what the store says
- * @param mtimeMillis last modification, UTC milliseconds, rounded down
- * @param owner name of the owner, or the number as text where it has no name; empty if the store
- *     has none
- * @param group as owner
- * @param mode permission bits, 0 to 07777
- * @param fingerprint equal for as long as the entry is unchanged, different once its content, size,
- *     owner, group or mode has changed; compared as text, at most 256 characters. That of a
- *     directory names the directory itself: it stays when children come and go, and need not change
- *     with its attributes. Empty if the store has nothing to offer.
- * @param linkTarget target of a SYMLINK as stored; empty otherwise
+ * @param kind the type of the entry
+ * @param size the size in bytes; 0 for a directory, and as the store reports it for a symbolic link
+ * @param mtimeMillis the modification time in UTC milliseconds, rounded down
+ * @param owner the owner's name, or its number as text if it has no name; empty if the store has no
+ *     owners
+ * @param group the group, in the same form as the owner
+ * @param mode the permission bits, 0 to 07777
+ * @param fingerprint text of at most 256 characters that stays equal while the entry is unchanged,
+ *     and differs once its content, size, owner, group or mode has changed. A directory's
+ *     fingerprint identifies the directory itself: it does not change with its children, and need
+ *     not change with its attributes. Empty if the store has no fingerprints
+ * @param linkTarget the stored target of a SYMLINK; otherwise empty
  */
 public record UfsStatus(
     String name,
@@ -51,7 +51,9 @@ public record UfsStatus(
     }
   }
 
-  /** A directory that is a name and nothing more, in a store that has none of its own. */
+  /**
+   * Returns the status of a directory that is only a prefix, in a store without real directories.
+   */
   public static UfsStatus impliedDirectory(String name) {
     return new UfsStatus(name, Kind.DIRECTORY, 0, 0, "", "", IMPLIED_MODE, "", "");
   }

@@ -11,23 +11,23 @@ import java.util.Set;
  */
 public interface UnderFileSystemFactory {
 
-  /** The schemes it serves, lower case; not empty. */
+  /** Returns the schemes that this factory serves, in lower case; never empty. */
   Set<String> schemes();
 
   /**
-   * Opens the store at a location. Reads and checks all of the settings, and refuses what it does
-   * not know; does not need the store to be reachable, since a master must start while it is not.
+   * Opens the store at a location. It must validate all settings, and reject unknown ones. It must
+   * not require the store to be reachable, because a master has to start during a store's outage.
    *
-   * @throws MetadataException INVALID_ARGUMENT for an option or a location that cannot work
+   * @throws MetadataException INVALID_ARGUMENT for an invalid option or location
    */
   UnderFileSystem create(UfsLocation location, UfsSettings settings);
 
   /**
-   * Opens a location for small whole files of Cadastre's own. Checks settings as {@link #create}
-   * does, and does not need the store to be reachable either.
+   * Opens a location for Cadastre's own small files. Like {@link #create}, it validates the
+   * settings, and does not require the store to be reachable.
    *
-   * @throws MetadataException INVALID_ARGUMENT as there; UNSUPPORTED if the store keeps no such
-   *     files
+   * @throws MetadataException INVALID_ARGUMENT as in {@link #create}; UNSUPPORTED if the store
+   *     cannot hold such files
    */
   default UfsFiles openFiles(UfsLocation location, UfsSettings settings) {
     throw new MetadataException(
@@ -38,18 +38,18 @@ public interface UnderFileSystemFactory {
   }
 
   /**
-   * Opens what tells of changes at a location, if the settings ask for that. Checks settings as
-   * {@link #create} does. No I/O.
+   * Opens the source of change events for a location, if the settings configure one. Validates the
+   * settings like {@link #create}. No I/O.
    *
-   * @throws MetadataException INVALID_ARGUMENT as there
+   * @throws MetadataException INVALID_ARGUMENT as in {@link #create}
    */
   default Optional<StoreEvents> openEvents(UfsLocation location, UfsSettings settings) {
     return Optional.empty();
   }
 
   /**
-   * The one form of a location under which it is compared with others. May ask the store, for
-   * example to resolve symbolic links; what cannot be asked is left as it is.
+   * Returns the canonical form of a location, in which it is compared with others. May contact the
+   * store, for example to resolve symbolic links. A part that cannot be resolved is left unchanged.
    */
   default UfsLocation canonical(UfsLocation location) {
     return location;

@@ -7,26 +7,24 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The stores that this process can open, by scheme. Immutable and thread-safe; made once at start.
- */
+/** The stores that this process can open, by scheme. Immutable; created once at startup. */
 public final class UnderFileSystems {
   private final Map<String, UnderFileSystemFactory> factories = new TreeMap<>();
 
-  /** Those on the class path. */
+  /** Finds the factories on the class path. */
   public UnderFileSystems() {
     this(UnderFileSystems.class.getClassLoader());
   }
 
-  /** Those that a class loader sees. */
+  /** Finds the factories that are visible to a class loader. */
   public UnderFileSystems(ClassLoader loader) {
     this(ServiceLoader.load(UnderFileSystemFactory.class, loader));
   }
 
   /**
-   * Exactly these.
+   * Uses exactly the given factories.
    *
-   * @throws IllegalStateException if two serve one scheme
+   * @throws IllegalStateException if two of them serve the same scheme
    */
   public UnderFileSystems(Iterable<UnderFileSystemFactory> known) {
     for (UnderFileSystemFactory factory : known) {
@@ -66,10 +64,10 @@ public final class UnderFileSystems {
   }
 
   /**
-   * Opens a URI for small whole files of Cadastre's own.
+   * Opens a URI for Cadastre's own small files.
    *
-   * @throws MetadataException INVALID_ARGUMENT for a URI, scheme or option that is not known;
-   *     UNSUPPORTED for a store that keeps no such files
+   * @throws MetadataException INVALID_ARGUMENT for an unknown URI, scheme or option; UNSUPPORTED if
+   *     the store cannot hold such files
    */
   public UfsFiles openFiles(String uri, UfsSettings settings) {
     UfsLocation location = UfsLocation.parse(uri);
@@ -77,9 +75,9 @@ public final class UnderFileSystems {
   }
 
   /**
-   * Opens what tells of changes below a URI, if the settings ask for that.
+   * Opens the source of change events below a URI, if the settings configure one.
    *
-   * @throws MetadataException INVALID_ARGUMENT for a URI, scheme or option that is not known
+   * @throws MetadataException INVALID_ARGUMENT for an unknown URI, scheme or option
    */
   public Optional<StoreEvents> openEvents(String uri, UfsSettings settings) {
     UfsLocation location = UfsLocation.parse(uri);
@@ -87,8 +85,8 @@ public final class UnderFileSystems {
   }
 
   /**
-   * The canonical location of a URI, for comparing with {@link UfsLocation#intersects}. May ask the
-   * store: blocks.
+   * Returns the canonical location of a URI, for use with {@link UfsLocation#intersects}. May block
+   * on a request to the store.
    */
   public UfsLocation canonical(String uri) {
     UfsLocation location = UfsLocation.parse(uri);

@@ -1,8 +1,10 @@
 /**
- * The command line, `cadastre`. Open {@link io.cadastre.cli.CadastreCommand} first: it lists the
- * groups, which are a package each, a command a file. Talks to the cluster through {@link
- * io.cadastre.client.MetadataClient} alone, and to a stopped master's storage through {@link
- * io.cadastre.cli.base.JournalTools}. Nobody imports it. Invariant: no command ends the process;
- * {@link io.cadastre.cli.Main} does, with a code of {@link io.cadastre.cli.base.ExitCodes}.
+ * The {@code cadastre} command line. Open {@link io.cadastre.cli.CadastreCommand} first: it lists
+ * the command groups. Each group has a package, and each command a file.
+ *
+ * <p>Commands reach the cluster only through {@link io.cadastre.client.MetadataClient}, and a
+ * stopped master's storage through {@link io.cadastre.cli.base.JournalTools}. No other package
+ * imports this one. Invariant: no command exits the process; {@link io.cadastre.cli.Main} does,
+ * with a code from {@link io.cadastre.cli.base.ExitCodes}.
  */
 package io.cadastre.cli;

@@ -1,11 +1,12 @@
 /**
- * The Java client. Open {@link io.cadastre.client.MetadataClient} first (what users see), then
- * `CallEngine` (how a call is sent, repeated and answered).
+ * The Java client. Users start with {@link io.cadastre.client.MetadataClient}. Contributors then
+ * open {@code CallEngine}, which shows how a call is sent, retried and completed.
  *
- * <p>Imports `core.api`, `core.error`, `core.inode`, `core.tls`, `core.token`, `core.config`,
- * `core.net` and gRPC; imported by `cli`, `bench` and tests, never by `server` or `journal`.
+ * <p>Imports {@code core.api}, {@code core.error}, {@code core.inode}, {@code core.tls}, {@code
+ * core.token}, {@code core.config}, {@code core.net} and gRPC. Imported by {@code cli}, {@code
+ * bench} and tests, never by {@code server} or {@code journal}.
  *
- * <p>Invariant: all that changes inside a client changes on its one I/O thread; other threads only
- * put calls into its queue and wait on futures.
+ * <p>Invariant: a client's state changes only on its single I/O thread. Other threads only add
+ * calls to its queue and wait for futures.
  */
 package io.cadastre.client;

@@ -1,8 +1,8 @@
 /**
- * A master over real stores that need libraries of their own: S3 served by s3proxy, HDFS by its
- * minicluster. What is expected of each is in the abstract tests of {@code server}, and of changes
- * through the master in {@link io.cadastre.stores.AbstractWriteThroughTest}; the other classes here
- * say how another program changes such a store. Open {@link io.cadastre.stores.S3StoreFixture}
- * first. Nobody imports this package.
+ * Tests a master over real stores that need their own libraries: S3 served by s3proxy, and HDFS by
+ * its minicluster. Open {@link io.cadastre.stores.S3StoreFixture} first. The expected behavior is
+ * in the abstract tests of {@code server}, and for mutations in {@link
+ * io.cadastre.stores.AbstractWriteThroughTest}. The other classes define how another program
+ * changes each store. No other package imports this one.
  */
 package io.cadastre.stores;

@@ -1,6 +1,7 @@
 /**
- * `cadastre cross-cluster`: clusters that have the same stores and tell each other what they change
- * there. Open {@link io.cadastre.cli.crosscluster.CrossClusterStatusCommand}. Imported by the root
- * command only. Invariant: all of it is said and asked at the leader of one's own cluster.
+ * {@code cadastre cross-cluster}: manages the peer clusters, which mount the same stores and report
+ * their changes to each other. Open {@link io.cadastre.cli.crosscluster.CrossClusterStatusCommand}
+ * first. Imported only by the root command. Invariant: every request goes to the leader of the
+ * user's own cluster.
  */
 package io.cadastre.cli.crosscluster;

@@ -1,7 +1,7 @@
 /**
- * `cadastre fs`: the namespace. Open {@link io.cadastre.cli.fs.FsCommand}, the list; then one
- * command a file. {@link io.cadastre.cli.fs.Listing} is how all of them walk a directory. Imported
- * by the root command only. Invariant: memory stays flat however large the directory is; pages are
- * printed as they come.
+ * {@code cadastre fs}: the commands for the namespace, one in each file. Open {@link
+ * io.cadastre.cli.fs.FsCommand} first, which lists them. All of them walk a directory with {@link
+ * io.cadastre.cli.fs.Listing}. Imported only by the root command. Invariant: pages are printed as
+ * they arrive, so memory use does not depend on a directory's size.
  */
 package io.cadastre.cli.fs;

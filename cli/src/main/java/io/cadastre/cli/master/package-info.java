@@ -1,6 +1,6 @@
 /**
- * `cadastre master start` and `report`. Open {@link io.cadastre.cli.master.MasterStartCommand}.
- * Imported by the root command only. Invariant: the server is reached by its class name alone, so
- * that the command line compiles without it.
+ * {@code cadastre master start} and {@code report}. Open {@link
+ * io.cadastre.cli.master.MasterStartCommand} first. Imported only by the root command. Invariant:
+ * the server is referenced only by its class name, so that the command line compiles without it.
  */
 package io.cadastre.cli.master;

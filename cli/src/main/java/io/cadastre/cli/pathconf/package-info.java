@@ -1,7 +1,7 @@
 /**
- * `cadastre path-conf`: settings for a path and everything below it. Open {@link
- * io.cadastre.cli.pathconf.PathConfShowCommand}, which knows the order of precedence. Imported by
- * the root command only. Invariant: keys and values are checked by the master, with the list of
- * keys that the configuration file has.
+ * {@code cadastre path-conf}: settings for a path and its subtree. Open {@link
+ * io.cadastre.cli.pathconf.PathConfShowCommand} first, which has the order of precedence. Imported
+ * only by the root command. Invariant: the master validates keys and values, against the same list
+ * of keys as the configuration file.
  */
 package io.cadastre.cli.pathconf;

@@ -1,2 +1,5 @@
-/** {@code cadastre security}: the certificates of a cluster. */
+/**
+ * {@code cadastre security}: manages the certificates and access tokens of a cluster. Open {@link
+ * io.cadastre.cli.security.SecurityCommand} first.
+ */
 package io.cadastre.cli.security;

@@ -1,5 +1,6 @@
 /**
- * The journal's offline classes behind {@link io.cadastre.cli.base.JournalTools}: the only door
- * from the commands to the journal. Only {@link io.cadastre.cli.Main} and its kind import it.
+ * Implements {@link io.cadastre.cli.base.JournalTools} with the journal's offline classes. This is
+ * the commands' only access to the journal. Only entry points such as {@link io.cadastre.cli.Main}
+ * import it.
  */
 package io.cadastre.cli.tools;

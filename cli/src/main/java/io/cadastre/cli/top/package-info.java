@@ -1,5 +1,6 @@
 /**
- * `cadastre top`. Open {@link io.cadastre.cli.top.TopCommand} first. The masters merge and sort the
- * report; this package only prints it. Invariant: no name or path can steer the terminal.
+ * {@code cadastre top}. Open {@link io.cadastre.cli.top.TopCommand} first. The masters merge and
+ * sort the report; this package only prints it. Invariant: no name or path can send control
+ * sequences to the terminal.
  */
 package io.cadastre.cli.top;

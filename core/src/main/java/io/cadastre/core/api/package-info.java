@@ -1,10 +1,12 @@
 /**
- * What stands beside the generated messages and stubs of `cadastre.api` (in `core.api.proto`): how
- * an error travels. Open {@link io.cadastre.core.api.StatusMapper} first, the one table.
+ * Support for the generated messages and stubs of {@code cadastre.api}, which are in {@code
+ * core.api.proto}: mainly how an error is transmitted. Open {@link
+ * io.cadastre.core.api.StatusMapper} first, which has the only mapping table.
  *
- * <p>Imports protobuf, gRPC and `core.error`; imported by `client` and `server.rpc`.
+ * <p>Imports protobuf, gRPC and {@code core.error}; imported by {@code client} and {@code
+ * server.rpc}.
  *
- * <p>Invariant: a {@link io.cadastre.core.error.MetadataException} that goes to the wire and back
- * keeps its code, text and context, whether it travels as a message or as a gRPC status.
+ * <p>Invariant: a {@link io.cadastre.core.error.MetadataException} keeps its code, message and
+ * context over the wire, whether it is sent as a message or as a gRPC status.
  */
 package io.cadastre.core.api;

@@ -1,7 +1,6 @@
 /**
- * What can go wrong: {@link io.cadastre.core.error.ErrorCode}, the one list, and {@link
- * io.cadastre.core.error.MetadataException}, which carries a code across components. A leaf:
- * imports the JDK only; everybody may import it. How a code travels is `core.api`'s business, not
- * known here.
+ * Errors. {@link io.cadastre.core.error.ErrorCode} lists all of them, and {@link
+ * io.cadastre.core.error.MetadataException} carries a code between components. Imports only the
+ * JDK; any package may import it. {@code core.api} maps the codes to the wire format.
  */
 package io.cadastre.core.error;

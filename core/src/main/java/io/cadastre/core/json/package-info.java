@@ -1,7 +1,7 @@
 /**
- * The one JSON form of what people see. Open {@link io.cadastre.core.json.StatusJson} first; {@link
- * io.cadastre.core.json.Json} is an object under construction. Pure functions of their input.
- * Imports the generated messages and {@code core.error} only; everybody may import it. Invariant:
- * programs read it, so members are added, and never renamed or taken away.
+ * The JSON output that users see. Open {@link io.cadastre.core.json.StatusJson} first; {@link
+ * io.cadastre.core.json.Json} builds an object. All functions are pure. Imports only the generated
+ * messages and {@code core.error}; any package may import it. Invariant: programs read this output,
+ * so fields may be added, but are never renamed or removed.
  */
 package io.cadastre.core.json;

@@ -1,5 +1,5 @@
 /**
- * What this machine's network gives: {@link io.cadastre.core.net.FreePorts}, {@link
- * io.cadastre.core.net.HostLookups}. A leaf: imports the JDK only; everybody may import it.
+ * Network utilities for this machine: {@link io.cadastre.core.net.FreePorts} and {@link
+ * io.cadastre.core.net.HostLookups}. Imports only the JDK; any package may import it.
  */
 package io.cadastre.core.net;

@@ -1,5 +1,6 @@
 /**
- * Paths of the namespace: {@link io.cadastre.core.path.NamespacePath}, validated once at the border
- * and trusted from there on. Imports the JDK and `core.error`; everybody may import it.
+ * Paths of the namespace. A {@link io.cadastre.core.path.NamespacePath} is validated once, when it
+ * enters the system, and trusted afterwards. Imports the JDK and {@code core.error}; any package
+ * may import it.
  */
 package io.cadastre.core.path;

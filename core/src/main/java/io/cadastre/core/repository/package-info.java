@@ -1,6 +1,6 @@
 /**
- * Where Cadastre keeps files of its own, such as backups: {@link
- * io.cadastre.core.repository.RepositoryFiles}. Here, since the journal writes them and stores keep
- * them, which do not know each other. Imports nothing of ours.
+ * {@link io.cadastre.core.repository.RepositoryFiles}, the interface for Cadastre's own files, such
+ * as backups. It is in {@code core} because the journal writes these files and the stores hold
+ * them, and neither depends on the other. Imports no other Cadastre package.
  */
 package io.cadastre.core.repository;

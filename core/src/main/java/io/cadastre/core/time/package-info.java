@@ -1,7 +1,7 @@
 /**
- * Time as a thing that is passed in: {@link io.cadastre.core.time.TimeSource}, and {@link
- * io.cadastre.core.time.ManualTimeSource} for tests of any module. A leaf: imports the JDK only;
- * everybody may import it. Invariant: code that waits or expires asks its TimeSource, never the
- * system.
+ * Injectable clocks: {@link io.cadastre.core.time.TimeSource}, and {@link
+ * io.cadastre.core.time.ManualTimeSource} for the tests of any module. Imports only the JDK; any
+ * package may import it. Invariant: code that waits or expires reads its TimeSource, never the
+ * system clock.
  */
 package io.cadastre.core.time;

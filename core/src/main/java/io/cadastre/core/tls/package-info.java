@@ -1,2 +1,5 @@
-/** Certificates: reading them, believing them, making them. No library but the JDK. */
+/**
+ * Reads, verifies and creates TLS certificates, using no library but the JDK. Open {@link
+ * io.cadastre.core.tls.ReloadingTls} first.
+ */
 package io.cadastre.core.tls;

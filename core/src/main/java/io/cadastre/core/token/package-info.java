@@ -1,6 +1,6 @@
 /**
- * Access tokens: {@link io.cadastre.core.token.AccessToken} is what a caller shows, {@link
- * io.cadastre.core.token.TokenTable} what the cluster knows of it. Invariant: the cluster never
- * holds a token, only its digest. Imports the JDK only.
+ * Access tokens. A caller presents an {@link io.cadastre.core.token.AccessToken}, and the cluster
+ * checks it against its {@link io.cadastre.core.token.TokenTable}. Imports only the JDK. Invariant:
+ * the cluster stores only a token's digest, never the token.
  */
 package io.cadastre.core.token;

@@ -1,8 +1,10 @@
 /**
- * What makes two replicas the same: {@link io.cadastre.journal.snapshot.StateHash}, over every row
- * of one moment. Checkpoints, which one member sends to another. Imports `journal.apply`,
- * `journal.record` and `journal.store`; may be imported by `journal.raft`, `journal.backup`,
- * `journal.tools` and the server. Invariant: the hash depends on rows only, never on how they lie
- * on disk.
+ * State hashes and checkpoints. A {@link io.cadastre.journal.snapshot.StateHash} covers every row
+ * at one state index, and shows whether two replicas are equal. A checkpoint is a copy of the inode
+ * store that one member sends to another.
+ *
+ * <p>Imports {@code journal.apply}, {@code journal.record} and {@code journal.store}. May be
+ * imported by {@code journal.raft}, {@code journal.backup}, {@code journal.tools} and the server.
+ * Invariant: the hash depends only on the rows, never on their layout on disk.
  */
 package io.cadastre.journal.snapshot;

@@ -1,10 +1,11 @@
 /**
- * Looking at the storage directory of a stopped master, preparing a new one, and reading the
- * history of a path from a repository ({@link io.cadastre.journal.tools.PathHistory}). Open {@link
- * io.cadastre.journal.tools.JournalVerify} first. Imports the rest of `journal`, but neither
- * RocksDB nor Ratis; may be imported by the commands. Invariant: nothing here changes a storage
- * that a master uses (every tool takes the storage lock), and nothing but {@link
- * io.cadastre.journal.tools.StorageFormat} and {@link io.cadastre.journal.tools.JournalRestore}
- * changes one at all.
+ * Offline tools that inspect a stopped master's storage directory, prepare a new one, and read a
+ * path's history from a repository ({@link io.cadastre.journal.tools.PathHistory}). Open {@link
+ * io.cadastre.journal.tools.JournalVerify} first.
+ *
+ * <p>Imports the rest of {@code journal}, but neither RocksDB nor Ratis; may be imported by the
+ * commands. Invariants: every tool takes the storage lock, so none changes storage that a master is
+ * using. Only {@link io.cadastre.journal.tools.StorageFormat} and {@link
+ * io.cadastre.journal.tools.JournalRestore} change storage at all.
  */
 package io.cadastre.journal.tools;

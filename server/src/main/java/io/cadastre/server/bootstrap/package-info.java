@@ -1,6 +1,7 @@
 /**
- * Starting a master: {@link io.cadastre.server.bootstrap.ServerMain} is the process, {@link
- * io.cadastre.server.bootstrap.MasterServer} the wiring. Imports everything; nobody imports it.
- * Invariant: components get what they need by constructor, here and nowhere else.
+ * Starts a master. {@link io.cadastre.server.bootstrap.ServerMain} is the process, and {@link
+ * io.cadastre.server.bootstrap.MasterServer} wires its components. It may import every package, and
+ * no package imports it. Invariant: components receive their dependencies through constructors, and
+ * only from this package.
  */
 package io.cadastre.server.bootstrap;

@@ -1,16 +1,16 @@
 /**
- * What a replica keeps in memory of the inode store. Open {@link
- * io.cadastre.server.cache.DirectoryCache} first: directories by parent and name, with which paths
- * are resolved. {@link io.cadastre.server.cache.DirectoryFacts} holds what the freshness check of a
- * mounted path needs of each directory, and {@link io.cadastre.server.cache.FileRows} the files
- * that it reads most.
+ * A replica's in-memory caches of the inode store. Open {@link
+ * io.cadastre.server.cache.DirectoryCache} first: it holds directories by parent and name, for path
+ * resolution. {@link io.cadastre.server.cache.DirectoryFacts} holds the state of each directory
+ * that the freshness check of a mounted path needs, and {@link io.cadastre.server.cache.FileRows}
+ * the files that it reads most.
  *
- * <p>Caches follow the applied records, on followers as on the leader: the applier invalidates what
- * it changes before it publishes the index at which the change can be seen. They are bounded, and
- * losing an entry costs a read of the store, never a wrong answer.
+ * <p>The caches follow the applied records, on followers and on the leader: the applier invalidates
+ * what it changes before it publishes the new state index. They are bounded, and an evicted entry
+ * costs one read of the inode store, never a wrong result.
  *
- * <p>Imports `core`, `journal` and Caffeine; `server.transaction`, `server.namespace` and
- * `server.sync` may import it. Invariant: what a cache gives to a view is what the view's own store
- * snapshot holds.
+ * <p>Imports {@code core}, {@code journal} and Caffeine; {@code server.transaction}, {@code
+ * server.namespace} and {@code server.sync} may import it. Invariant: a cache returns for a view
+ * exactly what that view's snapshot holds.
  */
 package io.cadastre.server.cache;

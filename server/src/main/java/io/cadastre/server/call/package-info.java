@@ -1,9 +1,11 @@
 /**
- * A call, whatever wire it came by: where it comes in ({@link io.cadastre.server.call.Calls}, open
- * it first), who calls ({@link io.cadastre.server.call.CallerResolver}), whose share it counts
- * against ({@link io.cadastre.server.call.CallAdmission}), what answers it ({@link
- * io.cadastre.server.call.CallHandler}), and the line that it leaves ({@link
- * io.cadastre.server.call.AuditLog}). Imports `server.namespace` and `core.api`, no gRPC service;
- * used by `server.rpc` and `server.http`. Invariant: every call leaves one audit line.
+ * Handles a call independently of its protocol. Open {@link io.cadastre.server.call.Calls} first,
+ * which is the entry point. {@link io.cadastre.server.call.CallerResolver} identifies the caller,
+ * {@link io.cadastre.server.call.CallAdmission} charges the call to a user's share, {@link
+ * io.cadastre.server.call.CallHandler} runs it, and {@link io.cadastre.server.call.AuditLog}
+ * records it.
+ *
+ * <p>Imports {@code server.namespace} and {@code core.api}, but no gRPC service; used by {@code
+ * server.rpc} and {@code server.http}. Invariant: every call writes one audit line.
  */
 package io.cadastre.server.call;

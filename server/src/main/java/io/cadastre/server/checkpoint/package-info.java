@@ -1,7 +1,8 @@
 /**
- * Checkpoints on the wire: lending them to members that are behind the log ({@link
- * io.cadastre.server.checkpoint.CheckpointGrpcService}), and fetching one while this master runs
- * ({@link io.cadastre.server.checkpoint.CheckpointFetch}, open it first). Imports `journal`; may be
- * imported by the wiring alone. Invariant: nothing here closes or changes the store in use.
+ * Transfers checkpoints between members. Open {@link io.cadastre.server.checkpoint.CheckpointFetch}
+ * first: it fetches a checkpoint while this master runs. {@link
+ * io.cadastre.server.checkpoint.CheckpointGrpcService} serves checkpoints to members that are too
+ * far behind the log. Imports {@code journal}; only the wiring may import it. Invariant: nothing
+ * here closes or changes the inode store that is in use.
  */
 package io.cadastre.server.checkpoint;

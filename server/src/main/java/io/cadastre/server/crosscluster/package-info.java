@@ -1,10 +1,10 @@
 /**
- * Clusters that share stores tell each other what they have changed there. Open {@link
- * io.cadastre.server.crosscluster.PeerFollower} first: the leader asks each cluster that has
- * mounted the same for what has changed behind the position that it has journaled. {@link
- * io.cadastre.server.crosscluster.ChangeSource} is the other side. What is announced is only held
- * for changed: the store says what is there, when somebody reads it.
+ * Exchanges store changes with peer clusters. Open {@link
+ * io.cadastre.server.crosscluster.PeerFollower} first: the leader polls each cluster that mounts
+ * the same stores for the changes after its journaled position. {@link
+ * io.cadastre.server.crosscluster.ChangeSource} serves those requests. A reported change only
+ * invalidates its path, which a sync then compares with the store.
  *
- * <p>Nothing here waits in the way of a caller. No wire here: see {@code server.rpc}.
+ * <p>Nothing here delays a caller. The network code is in {@code server.rpc}.
  */
 package io.cadastre.server.crosscluster;

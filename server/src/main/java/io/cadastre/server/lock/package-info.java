@@ -1,19 +1,19 @@
 /**
- * Locks on paths, held by operations from planning until their journal entry is applied. Open
- * {@link io.cadastre.server.lock.LockTable} first: there is one per leadership term. What to lock
- * is a {@link io.cadastre.server.lock.LockRequest}, a set of keys with a mode each; what is held is
- * a {@link io.cadastre.server.lock.LockedPaths}, which belongs to nobody's thread but to whoever
- * has the handle.
+ * Path locks, which an operation holds from planning until its journal entry is applied. Open
+ * {@link io.cadastre.server.lock.LockTable} first: each leadership term has one. A {@link
+ * io.cadastre.server.lock.LockRequest} is a set of keys, each with a mode. Granted locks are a
+ * {@link io.cadastre.server.lock.LockedPaths}, which belongs to the holder of the handle and not to
+ * a thread.
  *
- * <p>A lock is on a path, not on an inode: files are found by path only. An operation on a path
- * holds every proper ancestor shared, the root included, so that an exclusive lock on a directory's
- * path shuts out everybody below it.
+ * <p>A lock is on a path, not on an inode, because files are found only by path. An operation holds
+ * all ancestors of its path shared, including the root, so an exclusive lock on a directory
+ * excludes every operation below it.
  *
- * <p>A request is granted as a whole or not at all, and who waits holds nothing, so there is no
- * deadlock whatever the order of the keys. No thread ever blocks for a lock.
+ * <p>A request is granted as a whole or not at all, and a waiter holds nothing, so there is no
+ * deadlock whatever the order of the keys. No call occupies a thread while it waits for a lock.
  *
- * <p>Imports `core` only; `server.transaction`, `server.namespace` and `server.sync` may import it.
- * Invariant: at every instant a key has either no holder, or any number of shared ones, or exactly
- * one exclusive one.
+ * <p>Imports only {@code core}; {@code server.transaction}, {@code server.namespace} and {@code
+ * server.sync} may import it. Invariant: a key has either no holder, any number of shared holders,
+ * or exactly one exclusive holder.
  */
 package io.cadastre.server.lock;

@@ -1,8 +1,11 @@
 /**
- * Open stores: {@link io.cadastre.server.mount.MountedFileSystems} maps mounts to wrapped under
- * file systems, {@link io.cadastre.server.mount.RekeyedStore} reads secrets in files again when
- * they change. Imports `core.mount`, `core.time`, `ufs.spi` and `ufs.decorate`; used by
- * `server.sync`, `server.namespace` and `server.bootstrap`. Invariant: every request to a store has
- * a deadline, and no answer is believed before its root is known to be the one that was mounted.
+ * The open stores. {@link io.cadastre.server.mount.MountedFileSystems} maps each mount to its
+ * decorated store, and {@link io.cadastre.server.mount.RekeyedStore} reloads secrets when their
+ * files change.
+ *
+ * <p>Imports {@code core.mount}, {@code core.time}, {@code ufs.spi} and {@code ufs.decorate}; used
+ * by {@code server.sync}, {@code server.namespace} and {@code server.bootstrap}. Invariant: every
+ * request to a store has a deadline, and a response is trusted only if the store's root is still
+ * the one that was mounted.
  */
 package io.cadastre.server.mount;

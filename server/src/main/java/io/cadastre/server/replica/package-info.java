@@ -1,6 +1,7 @@
 /**
- * Reads on every master. {@link io.cadastre.server.replica.ReplicaReads} says when a read may be
- * answered, and from what. Invariant: what a follower shows was shown by the leader before, and a
- * linearizable read rides only on a question to the leader that was sent after it arrived.
+ * Reads on any master. Open {@link io.cadastre.server.replica.ReplicaReads} first: it decides when
+ * a read may be answered, and from which state. Invariants: a follower shows only states that the
+ * leader has already published, and a linearizable read relies only on a ReadIndex request that was
+ * sent after the read arrived.
  */
 package io.cadastre.server.replica;

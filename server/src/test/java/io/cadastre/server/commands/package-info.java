@@ -1,5 +1,5 @@
 /**
- * Commands of the command line against a running master: what people type, what they see, and what
- * is there afterwards. Open {@link io.cadastre.server.commands.CommandsAgainstMaster} first.
+ * Runs the command line against a running master, and checks each command's output and effect. Open
+ * {@link io.cadastre.server.commands.CommandsAgainstMaster} first.
  */
 package io.cadastre.server.commands;

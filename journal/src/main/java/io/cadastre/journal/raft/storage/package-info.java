@@ -1,8 +1,10 @@
 /**
- * What a storage directory must be before Raft starts on it: whose it is ({@link
- * io.cadastre.journal.raft.storage.NodeIdentity}), that nobody else uses it, and that log and store
- * fit together ({@link io.cadastre.journal.raft.storage.LogCheck}, open it first). Imported by
- * `journal.raft` and by the offline tools; imports nothing of `journal.raft` itself. Invariant:
- * what cannot be the torn end of a write is refused, and nothing is changed.
+ * Checks a storage directory before Raft starts on it: which master owns it ({@link
+ * io.cadastre.journal.raft.storage.NodeIdentity}), that no other process uses it, and that its log
+ * and inode store match. Open {@link io.cadastre.journal.raft.storage.LogCheck} first.
+ *
+ * <p>Imported by {@code journal.raft} and by the offline tools; imports nothing from {@code
+ * journal.raft} itself. Invariant: any damage other than a torn final write is refused, and nothing
+ * is changed in that case.
  */
 package io.cadastre.journal.raft.storage;

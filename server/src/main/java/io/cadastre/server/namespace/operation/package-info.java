@@ -1,7 +1,7 @@
 /**
- * One class per mutation of the namespace, read top to bottom: resolve, check, build the records,
- * return. Imports `server.transaction`, `server.lock`, `core`, `journal.record` and the types of
- * `ufs.spi`; used by `server.namespace` only. Invariant: an operation changes nothing; its whole
- * effect is the plan that it returns.
+ * One class for each mutation of the namespace. Each resolves its paths, checks them, and returns
+ * its records. Imports {@code server.transaction}, {@code server.lock}, {@code core}, {@code
+ * journal.record} and the types of {@code ufs.spi}; used only by {@code server.namespace}.
+ * Invariant: an operation changes nothing; its whole effect is the plan that it returns.
  */
 package io.cadastre.server.namespace.operation;

@@ -1,13 +1,21 @@
 /**
- * What the leader does by itself, as tasks that {@link io.cadastre.server.transaction.LeaderTasks}
- * runs: {@link io.cadastre.server.namespace.upkeep.Reclaimer} removes detached subtrees, {@link
- * io.cadastre.server.namespace.upkeep.OperationExpirer} old answers, {@link
- * io.cadastre.server.namespace.upkeep.IntentSettler} finds out what became of store changes, {@link
- * io.cadastre.server.namespace.upkeep.TreeChanger} makes recursive changes of attributes, {@link
- * io.cadastre.server.namespace.upkeep.FormatRaiser} raises the format after an upgrade, {@link
- * io.cadastre.server.namespace.upkeep.TotalsCounter} counts existing rows for the totals. Imports
- * `server.transaction`, `server.sync`, `namespace.through`, `namespace.operation`,
- * `namespace.listing` and `journal`; used by `server.bootstrap`. Invariant: a piece of work is
- * bounded, journaled, and can be taken up by the next leader where it was left.
+ * The leader's background tasks, which {@link io.cadastre.server.transaction.LeaderTasks} runs.
+ *
+ * <ul>
+ *   <li>{@link io.cadastre.server.namespace.upkeep.Reclaimer} removes detached subtrees.
+ *   <li>{@link io.cadastre.server.namespace.upkeep.OperationExpirer} removes old stored responses.
+ *   <li>{@link io.cadastre.server.namespace.upkeep.IntentSettler} determines the outcome of store
+ *       changes.
+ *   <li>{@link io.cadastre.server.namespace.upkeep.TreeChanger} changes attributes recursively.
+ *   <li>{@link io.cadastre.server.namespace.upkeep.FormatRaiser} raises the format level after an
+ *       upgrade.
+ *   <li>{@link io.cadastre.server.namespace.upkeep.TotalsCounter} counts existing rows for the
+ *       totals.
+ * </ul>
+ *
+ * <p>Imports {@code server.transaction}, {@code server.sync}, {@code namespace.through}, {@code
+ * namespace.operation}, {@code namespace.listing} and {@code journal}; used by {@code
+ * server.bootstrap}. Invariant: each piece of work is bounded and journaled, so the next leader can
+ * resume it.
  */
 package io.cadastre.server.namespace.upkeep;

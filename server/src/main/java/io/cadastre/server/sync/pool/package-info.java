@@ -1,8 +1,8 @@
 /**
- * The threads that syncs share: {@link io.cadastre.server.sync.pool.SyncPool} gives them out so
- * that no mount takes all, {@link io.cadastre.server.sync.pool.SyncPace} has them rest while
- * callers want the processors, {@link io.cadastre.server.sync.pool.InTurn} asks many things a few
- * at a time, {@link io.cadastre.server.sync.pool.StoreWaiters} bounds the callers that wait for one
- * store. Used by `server.sync` and `server.bootstrap`.
+ * The threads that syncs share. Open {@link io.cadastre.server.sync.pool.SyncPool} first: it
+ * assigns threads so that no mount takes all of them. {@link io.cadastre.server.sync.pool.SyncPace}
+ * throttles syncs while callers need the CPUs, {@link io.cadastre.server.sync.pool.InTurn} runs
+ * many tasks a few at a time, and {@link io.cadastre.server.sync.pool.StoreWaiters} limits the
+ * callers that wait for one store. Used by {@code server.sync} and {@code server.bootstrap}.
  */
 package io.cadastre.server.sync.pool;

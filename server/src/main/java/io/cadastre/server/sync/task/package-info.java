@@ -1,9 +1,9 @@
 /**
- * Syncs that nobody waits for: {@link io.cadastre.server.sync.task.SyncTasks} works off the loads
- * that were asked for in the background, whoever leads; {@link
- * io.cadastre.server.sync.task.SyncSchedules} begins runs by the clock; {@link
- * io.cadastre.server.sync.task.SyncOverview} shows all that. Imports `server.sync`; used by
- * `server.namespace` and `server.bootstrap`. Invariant: what a task has done is in its journaled
- * row, so that a later leader goes on there.
+ * Background syncs. Open {@link io.cadastre.server.sync.task.SyncTasks} first: it runs the
+ * background loads on the current leader. {@link io.cadastre.server.sync.task.SyncSchedules} starts
+ * scheduled runs, and {@link io.cadastre.server.sync.task.SyncOverview} reports on both.
+ *
+ * <p>Imports {@code server.sync}; used by {@code server.namespace} and {@code server.bootstrap}.
+ * Invariant: a task's progress is in its journaled row, so that a later leader can resume it.
  */
 package io.cadastre.server.sync.task;

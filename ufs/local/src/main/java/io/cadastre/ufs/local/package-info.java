@@ -1,12 +1,12 @@
 /**
- * The store of a directory of this host: local disks, and network file systems that the host has
- * mounted. Open {@link io.cadastre.ufs.local.LocalUnderFileSystem} first: it lists how each odd
- * entry is treated and which races remain.
+ * The store for a directory of this host, on a local disk or a mounted network file system. Open
+ * {@link io.cadastre.ufs.local.LocalUnderFileSystem} first: it lists how each unusual entry is
+ * treated, and which races remain.
  *
- * <p>Imports `ufs.spi`, `core.error` and the JDK. Found through {@link java.util.ServiceLoader} by
- * {@link io.cadastre.ufs.local.LocalUnderFileSystemFactory}; nobody imports it.
+ * <p>Imports {@code ufs.spi}, {@code core.error} and the JDK. {@link java.util.ServiceLoader} finds
+ * it through {@link io.cadastre.ufs.local.LocalUnderFileSystemFactory}, and no package imports it.
  *
- * <p>Invariant: "no such file" is believed only when the root is there and every directory on the
- * way was looked at; it never leads out of the root.
+ * <p>Invariants: "no such file" is trusted only after the root and every ancestor were checked, and
+ * no path leads out of the root.
  */
 package io.cadastre.ufs.local;

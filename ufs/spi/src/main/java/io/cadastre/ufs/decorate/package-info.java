@@ -1,23 +1,29 @@
 /**
- * Wrappers that add one trait to any store: {@link io.cadastre.ufs.decorate.BreakerUnderFileSystem}
- * leaves a store alone that does not answer, {@link
- * io.cadastre.ufs.decorate.DeadlineUnderFileSystem} cuts callers loose from a store that hangs,
- * {@link io.cadastre.ufs.decorate.RootGuardUnderFileSystem} refuses to believe a root that is not
- * the mounted one, {@link io.cadastre.ufs.decorate.CountingUnderFileSystem} counts requests, {@link
- * io.cadastre.ufs.decorate.RatedUnderFileSystem} sends them no faster than a mount allows, {@link
- * io.cadastre.ufs.decorate.ObservedUnderFileSystem} times them, {@link
- * io.cadastre.ufs.decorate.ContextLoaderUnderFileSystem} gives a plug-in its class loader.
+ * Decorators that each add one behavior to any store. They are applied in this order, outermost
+ * first:
  *
- * <p>Order when all are used, outermost first: breaker, deadline, root guard, counting, rate,
- * observed, class loader, the store.
+ * <ol>
+ *   <li>{@link io.cadastre.ufs.decorate.BreakerUnderFileSystem} stops sending requests to a store
+ *       that does not respond.
+ *   <li>{@link io.cadastre.ufs.decorate.DeadlineUnderFileSystem} releases callers from a store that
+ *       hangs.
+ *   <li>{@link io.cadastre.ufs.decorate.RootGuardUnderFileSystem} rejects a root that is not the
+ *       mounted one.
+ *   <li>{@link io.cadastre.ufs.decorate.CountingUnderFileSystem} counts requests.
+ *   <li>{@link io.cadastre.ufs.decorate.RatedUnderFileSystem} enforces the mount's rate limit.
+ *   <li>{@link io.cadastre.ufs.decorate.ObservedUnderFileSystem} times requests.
+ *   <li>{@link io.cadastre.ufs.decorate.ContextLoaderUnderFileSystem} sets a plug-in's class
+ *       loader.
+ * </ol>
  *
- * <p>The files of a store ({@link io.cadastre.ufs.spi.UfsFiles}) have {@link
- * io.cadastre.ufs.decorate.DeadlineFiles} and {@link io.cadastre.ufs.decorate.ContextLoaderFiles}.
+ * <p>{@link io.cadastre.ufs.decorate.DeadlineFiles} and {@link
+ * io.cadastre.ufs.decorate.ContextLoaderFiles} decorate a store's {@link
+ * io.cadastre.ufs.spi.UfsFiles}.
  *
- * <p>Imports `ufs.spi`, `core.time`, `core.error` and the JDK. Imported by the server's mount
- * package and by tests.
+ * <p>Imports {@code ufs.spi}, {@code core.time}, {@code core.error} and the JDK. Imported by the
+ * server's mount package and by tests.
  *
- * <p>Invariant: a wrapper never turns an unknown into an absent, and keeps the contract of {@link
- * io.cadastre.ufs.spi.UnderFileSystem} for what it adds.
+ * <p>Invariant: a decorator never turns unknown into absent, and keeps the contract of {@link
+ * io.cadastre.ufs.spi.UnderFileSystem}.
  */
 package io.cadastre.ufs.decorate;

@@ -1,14 +1,14 @@
 /**
- * What Cadastre asks of an under store. Open {@link io.cadastre.ufs.spi.UnderFileSystem} first: its
- * javadoc is the contract, and `AbstractUnderFileSystemTest` of the module `ufs/testing` is the
- * same contract as tests. {@link io.cadastre.ufs.spi.UnderFileSystems} finds and opens stores by
- * URI. {@link io.cadastre.ufs.spi.UfsFiles} are small files of Cadastre's own, which no mount has;
- * their contract as tests is `AbstractUfsFilesTest`.
+ * The interfaces that a store implements. Open {@link io.cadastre.ufs.spi.UnderFileSystem} first:
+ * its Javadoc is the contract, and {@code AbstractUnderFileSystemTest} in the module {@code
+ * ufs/testing} tests that contract. {@link io.cadastre.ufs.spi.UnderFileSystems} finds and opens
+ * stores by URI. {@link io.cadastre.ufs.spi.UfsFiles} holds Cadastre's own small files,
+ * independently of mounts, and {@code AbstractUfsFilesTest} tests its contract.
  *
- * <p>Imports the JDK, `core.path` and `core.error`. Imported by the stores, by `ufs.decorate` and
- * by the server's mount, namespace and sync packages.
+ * <p>Imports the JDK, {@code core.path} and {@code core.error}. Imported by the stores, by {@code
+ * ufs.decorate}, and by the server's mount, namespace and sync packages.
  *
- * <p>Invariant: three answers, never two. A store says present, absent, or that it does not know;
- * an error of any kind is the third and never the second.
+ * <p>Invariant: a lookup has three results: present, absent or unknown. An error of any kind is
+ * unknown, never absent.
  */
 package io.cadastre.ufs.spi;

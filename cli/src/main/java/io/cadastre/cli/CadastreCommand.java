@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The root of all commands; {@link CommandLines} makes the parser around it. */
+/** The root of all commands. {@link CommandLines} builds the parser for it. */
 @Subcommands({
   FsCommand.class,
   PathConfCommand.class,
@@ -54,7 +54,7 @@ import picocli.CommandLine.ScopeType;
 final class CadastreCommand extends CommandGroup implements CliContext.Holder {
   @Mixin private final GlobalOptions options = new GlobalOptions();
 
-  /** How results are written; all columns are always there. */
+  /** The output format. Text always includes all columns. */
   enum Format {
     JSON,
     TEXT,

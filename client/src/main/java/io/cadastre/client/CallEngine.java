@@ -18,12 +18,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The border between the caller's threads and the client's I/O thread: takes calls into a bounded
- * lock-free queue, wakes the I/O thread at most once for all that queue up meanwhile, and lets
- * callers wait. Thread-safe.
+ * The boundary between the callers' threads and the client's I/O thread. It puts calls into a
+ * bounded lock-free queue, wakes the I/O thread once for all calls that are queued meanwhile, and
+ * lets callers wait for the results. Thread-safe.
  */
 final class CallEngine {
-  /** The largest single call in bytes; masters refuse more than their own, lower, record limit. */
+  /** The largest single call in bytes. Masters also enforce their own, lower, limit on records. */
   static final int MAX_CALL_BYTES = 2 << 20;
 
   private static final Duration CLOSING = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ final class CallEngine {
   private volatile boolean closed;
 
   /**
-   * @param session what another client has seen
+   * @param session the state that another client has seen
    */
   CallEngine(ClientSettings settings, SessionToken session) {
     this.settings = settings;
@@ -66,9 +66,9 @@ final class CallEngine {
   }
 
   /**
-   * Notes where a message outside the streams of calls was read.
+   * Records the state that served a message outside the pipelined streams.
    *
-   * @throws MetadataException UNAVAILABLE if that was in a lower epoch than this client has seen
+   * @throws MetadataException UNAVAILABLE if its epoch is lower than one that this client has seen
    */
   void saw(ServedAt served, CallSettings call) {
     if (call.pin() == null && epochs.supersedes(served)) {
@@ -80,7 +80,7 @@ final class CallEngine {
     seen.saw(served);
   }
 
-  /** The master of this address, configured or not. */
+  /** Returns the channel to this address, whether it is configured or not. */
   MasterChannel master(String address) {
     return masters.get(address);
   }
@@ -92,7 +92,9 @@ final class CallEngine {
         : completedOn(settings.callbackExecutor(), answer);
   }
 
-  /** A future that gets the same value or error on the executor; here, if that refuses. */
+  /**
+   * Returns a future with the same result, completed on the executor, or inline if that rejects.
+   */
   private static <T> CompletableFuture<T> completedOn(
       Executor executor, CompletableFuture<T> source) {
     CompletableFuture<T> target = new CompletableFuture<>();
@@ -132,7 +134,7 @@ final class CallEngine {
     return seen.get().index();
   }
 
-  /** What this client has seen up to now; asks for the cluster's id if that is not known yet. */
+  /** Returns what this client has seen so far. Requests the cluster's id if it is not known yet. */
   SessionToken session(CallSettings call) {
     SeenIndex.State state = seen.get();
     String cluster = dispatcher.replicas().cluster();
@@ -145,9 +147,9 @@ final class CallEngine {
   }
 
   /**
-   * The leader, waiting for one if none is known.
+   * Returns the leader, and waits for one if none is known.
    *
-   * @throws MetadataException UNAVAILABLE if none is found within the time
+   * @throws MetadataException UNAVAILABLE if none is found within the timeout
    */
   Leader leader(Duration timeout) {
     return awaitLeader(
@@ -164,17 +166,17 @@ final class CallEngine {
   }
 
   /**
-   * The master for a read that any may answer: one that does not lead, else the leader.
+   * Returns the master for a read that any master may serve: a follower, or else the leader.
    *
    * @param refusals how many masters have refused the read
-   * @return with term 0 if it does not lead
-   * @throws MetadataException UNAVAILABLE if none is found within the time
+   * @return the master, with term 0 if it is a follower
+   * @throws MetadataException UNAVAILABLE if none is found within the timeout
    */
   Leader replica(int refusals, Duration timeout) {
     return awaitLeader(timeout, found -> dispatcher.findReplica(refusals, found));
   }
 
-  /** The master of this name; empty if none that answers has it. */
+  /** Finds the master with this name; empty if no reachable master has it. */
   Optional<MasterChannel> named(String node) {
     Optional<MasterChannel> known = dispatcher.replicas().named(node);
     if (known.isPresent()) {
@@ -189,7 +191,7 @@ final class CallEngine {
   }
 
   /**
-   * Asks a master what it is, for at most the time of such a question; a second more if the client
+   * Requests a master's status. Waits for at most the probe timeout, or a second more if the client
    * is closed meanwhile.
    */
   CompletableFuture<NodeAnswer> ask(MasterChannel master) {
@@ -202,7 +204,7 @@ final class CallEngine {
                 info == null
                     ? NodeAnswer.failed(master.address(), failure)
                     : NodeAnswer.of(master.address(), info)));
-    // What comes once the client's thread has ended is not told to anybody.
+    // A response is never delivered once the client's I/O thread has ended.
     return answer.completeOnTimeout(
         NodeAnswer.failed(
             master.address(),
@@ -213,19 +215,19 @@ final class CallEngine {
         TimeUnit.NANOSECONDS);
   }
 
-  /** A master that does not lead has answered a read outside the streams of calls. */
+  /** Records that a follower has served a read outside the pipelined streams. */
   void replicaAnswered() {
     loop.later(() -> dispatcher.replicas().answered());
   }
 
-  /** The same for one that refused it, or broke off. */
+  /** Records that a follower has refused such a read, or has disconnected. */
   void replicaRefused(MasterChannel master, ErrorCode code) {
     loop.later(() -> dispatcher.replicas().refused(master, code));
   }
 
   /**
-   * Asks all masters whether this leader still leads, and gives the one that does. For a stream
-   * that went silent. Ends with the time if neither it nor another one says that it leads.
+   * Probes all masters after a stream has gone silent, and returns the current leader. Times out if
+   * no master reports that it leads.
    */
   Leader verify(Leader doubtful, Duration timeout) {
     return awaitLeader(
@@ -242,7 +244,7 @@ final class CallEngine {
         });
   }
 
-  /** A master said that it does not lead, or broke off. */
+  /** Records that a master is not the leader, or has disconnected. */
   void lost(MasterChannel master, String hint) {
     loop.later(() -> dispatcher.finder().lost(master, hint));
   }
@@ -288,7 +290,7 @@ final class CallEngine {
     return pending.future;
   }
 
-  /** Wakes the I/O thread unless it is on its way; false once it has ended. */
+  /** Wakes the I/O thread unless a wake-up is pending; false once the thread has ended. */
   private boolean schedule() {
     if (scheduled.compareAndSet(false, true)) {
       try {

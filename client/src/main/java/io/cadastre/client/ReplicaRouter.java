@@ -11,28 +11,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses the master for reads that any master may answer: one that does not lead, while there is
- * one. Of those that answer quickest it is another one for each client, so that no list's first
- * master gets them all. For one client it stays the same, whose caches are warm, until that one is
- * slow, refuses, or is gone.
+ * Chooses the master for reads that any master may serve: a follower, if there is one. Among the
+ * fastest followers, each client prefers a different one, so that the first master in a list does
+ * not get all the reads. A client keeps its choice, whose caches are warm, until that master is
+ * slow, refuses a read, or is gone.
  *
- * <p>Knows masters by their addresses and asks none: {@link #due} says who is to be asked what it
- * is. For one thread, but for what says otherwise.
+ * <p>It identifies masters by address and sends no requests: {@link #due} returns the masters to
+ * probe. Used by one thread, unless a method says otherwise.
  */
 final class ReplicaRouter {
-  /** How old the answer of a master that serves may be before it is asked again what it is. */
+  /** The interval between probes of a master that is serving reads. */
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** For how long a master is left that refused a read, or is gone. */
+  /** How long a master is avoided after it has refused a read, or is gone. */
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The same for one whose release lets only the leader answer. */
+  /** How long a master is avoided if its release serves reads only on the leader. */
   private static final long OLDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How often it is looked who is due: a read must not go through all masters. */
+  /** How often to check for due probes, so that not every read iterates over all masters. */
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Masters are equally quick up to twice the time of the quickest and this much. */
+  /** Masters count as equally fast up to twice the fastest round trip plus this margin. */
   private static final long EQUAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final class Replica {
@@ -42,13 +42,13 @@ final class ReplicaRouter {
     private String group = "";
     private boolean leads;
 
-    /** Until it says what it is, after {@link #leftNanos}. */
+    /** Whether it is avoided, until it responds to a probe after {@link #leftNanos}. */
     private boolean left = true;
 
     private long leftNanos;
     private long askNanos;
 
-    /** The quickest answer of late. */
+    /** The fastest recent round trip. */
     private long roundTripNanos = Long.MAX_VALUE;
 
     private Replica(long rank, long nowNanos) {
@@ -67,12 +67,10 @@ final class ReplicaRouter {
 
   private volatile String cluster;
 
-  /**
-   * Of the last leader; a master of another one is left from before a recovery. Null: not known.
-   */
+  /** The last leader's Raft group, or null. A master of another group predates a recovery. */
   private String group;
 
-  /** Whether the cluster is known: an address may be that of another one's master. */
+  /** Whether the cluster is known. An address may belong to another cluster's master. */
   private boolean joined;
 
   private long term;
@@ -81,8 +79,8 @@ final class ReplicaRouter {
   private String chosen;
 
   /**
-   * @param client tells this client from others
-   * @param cluster the id of the cluster that must answer; empty: that of the first leader
+   * @param client distinguishes this client from others
+   * @param cluster the expected cluster id; empty for that of the first leader
    */
   ReplicaRouter(long client, String cluster) {
     this.client = client;
@@ -90,20 +88,17 @@ final class ReplicaRouter {
     this.joined = !cluster.isEmpty();
   }
 
-  /** The address of the master to read from; null: the leader. */
+  /** The address of the master to read from; null for the leader. */
   String chosen() {
     return chosen;
   }
 
-  /** The id of the cluster; empty if it is not known yet. From any thread. */
+  /** The id of the cluster; empty if it is not known yet. Thread-safe. */
   String cluster() {
     return cluster;
   }
 
-  /**
-   * The address of the master of this name; null if none has said that it is called so. From any
-   * thread.
-   */
+  /** The address of the master with this name; null if none has reported that name. Thread-safe. */
   String named(String node) {
     return replicas.entrySet().stream()
         .filter(known -> known.getValue().node.equals(node))
@@ -112,7 +107,7 @@ final class ReplicaRouter {
         .orElse(null);
   }
 
-  /** Those that are to be asked now what they are; each is told here only once. */
+  /** Returns the masters to probe now. Each is returned only once for each probe. */
   List<String> due(Collection<String> masters, long nowNanos) {
     List<String> due = new ArrayList<>();
     for (String master : masters) {
@@ -135,14 +130,14 @@ final class ReplicaRouter {
     return true;
   }
 
-  /** A master has said what it is. */
+  /** Records a master's response to a probe. */
   void heard(String master, NodeInfo info, long roundTripNanos, long nowNanos) {
     Replica replica = replica(master, nowNanos);
     replica.node = info.getNode();
     replica.cluster = info.getClusterId();
     replica.group = GroupIds.of(info);
     replica.leads = info.getRole().equals(LeaderFinder.LEADER_ROLE);
-    // A master that got slow shows after a few looks, one slow answer does not count.
+    // A slow master shows after a few probes; a single slow response has little effect.
     replica.roundTripNanos =
         Math.min(roundTripNanos, Math.min(replica.roundTripNanos, Long.MAX_VALUE / 4) * 2);
     if (!replica.left || nowNanos - replica.leftNanos >= 0) {
@@ -152,7 +147,7 @@ final class ReplicaRouter {
     choose();
   }
 
-  /** A master refused a read with this code, broke off, or did not say in time what it is. */
+  /** Records that a master has refused a read with this code, disconnected, or timed out. */
   void refused(String master, ErrorCode code, long nowNanos) {
     Replica replica = replica(master, nowNanos);
     replica.left = true;
@@ -160,7 +155,7 @@ final class ReplicaRouter {
     choose();
   }
 
-  /** This master leads. In a new term all are asked anew: what they refused may be over. */
+  /** Records the leader. In a new term all masters are probed again, as a refusal may be over. */
   void leads(String master, long newTerm, long nowNanos) {
     cluster = replica(master, nowNanos).cluster;
     group = replica(master, nowNanos).group;
@@ -173,7 +168,7 @@ final class ReplicaRouter {
     choose();
   }
 
-  /** All masters were heard or had their time, and none leads. */
+  /** Records that all masters have responded or timed out, and none leads. */
   void nobodyLeads() {
     List<String> clusters =
         replicas.values().stream()
@@ -181,7 +176,7 @@ final class ReplicaRouter {
             .map(replica -> replica.cluster)
             .distinct()
             .toList();
-    // Else one of the addresses is another cluster's, and only a leader can tell which.
+    // With several ids, an address belongs to another cluster, and only a leader shows which.
     if (!joined && clusters.size() == 1) {
       cluster = clusters.get(0);
       joined = true;
@@ -221,7 +216,7 @@ final class ReplicaRouter {
         && (group == null || replica.group.equals(group));
   }
 
-  /** Another order of the masters for each client (rendezvous hashing): FNV-1a, then mixed. */
+  /** Ranks the masters differently for each client (rendezvous hashing): FNV-1a, then mixed. */
   private long rank(String master) {
     long hash = client ^ 0xcbf29ce484222325L;
     for (int i = 0; i < master.length(); i++) {

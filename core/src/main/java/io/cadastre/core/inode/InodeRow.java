@@ -13,24 +13,24 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The stored form of an inode: a fixed-width head that apply may change in place without knowing
- * the rest, and an {@link InodeBody} behind it. All numbers big-endian.
+ * The stored form of an inode: a fixed-width header that apply can change in place, followed by an
+ * {@link InodeBody}. All numbers are big-endian.
  *
  * <pre>
  * offset  bytes  field
  *      0      1  format of the row (1)
- *      1      8  state index of the last change, whoever made it
+ *      1      8  state index of the last change, from any source
  *      9      8  mtime, UTC ms
  *     17      8  ctime, UTC ms
  *     25      8  child count (directories)
- *     33      8  own sync mark: cluster time, UTC ms; 0 = never asked
+ *     33      8  own sync mark: cluster time, UTC ms; 0 = never compared
  *     41      8  own sync mark: state index
  *     49      n  InodeBody, protobuf
  * </pre>
  *
- * <p>Child count is changed by sums, all other head fields only grow: both commute, so the order in
- * which records of one batch reach a row does not matter. All methods are pure; arrays are never
- * kept.
+ * <p>The child count changes by sums, and all other header fields only grow. Both operations
+ * commute, so the order in which the records of one batch reach a row does not matter. The class is
+ * stateless, and never retains an array.
  */
 public final class InodeRow {
   /** Format written by this version. */
@@ -52,7 +52,7 @@ public final class InodeRow {
   private static final int SYNCED_MILLIS = 33;
   private static final int SYNCED_INDEX = 41;
 
-  /** Wire type of a number of variable length, and the most that its last byte is shifted by. */
+  /** The protobuf wire type of a varint. Its last byte is shifted by at most MAX_SHIFT. */
   private static final int VARINT = 0;
 
   private static final int MAX_SHIFT = 63;
@@ -73,7 +73,7 @@ public final class InodeRow {
     return row;
   }
 
-  /** The row with another body and these times; child count and sync mark stay. */
+  /** Copies the row with another body and these times, and keeps its child count and sync mark. */
   public static byte[] withBody(byte[] row, long mtimeMillis, long ctimeMillis, InodeBody body) {
     int size = body.getSerializedSize();
     byte[] changed = new byte[HEAD_BYTES + size];
@@ -121,7 +121,7 @@ public final class InodeRow {
     return get(row, MTIME);
   }
 
-  /** Whether the modification time is known: there are stores whose directories have none. */
+  /** Whether the modification time is known. In some stores, directories have none. */
   public static boolean hasMtime(byte[] row) {
     if (mtimeMillis(row) != 0 || !isDirectory(row)) {
       return true;
@@ -147,8 +147,8 @@ public final class InodeRow {
   }
 
   /**
-   * Gives a new row what only apply changes: the old row's child count, and its own sync mark if
-   * that is newer. The planner's copy of these may be out of date. Changes the first array.
+   * Copies the fields that only apply changes into a new row: the old row's child count, and its
+   * sync mark if that is newer. The planner's values may be out of date. Modifies the first array.
    */
   public static void carryOver(byte[] row, byte[] old) {
     set(row, CHILD_COUNT, get(old, CHILD_COUNT));
@@ -177,7 +177,7 @@ public final class InodeRow {
   }
 
   /**
-   * The part of the row behind the head.
+   * Parses the part of the row after the header.
    *
    * @throws MetadataException CORRUPT
    */
@@ -200,8 +200,8 @@ public final class InodeRow {
   }
 
   /**
-   * A number of the body. Id and kind are its first two fields, as bodies are written in the order
-   * of fields, so they are read without the parser, which every lookup would have to make.
+   * Reads a numeric field of the body. Bodies are written in field order, and the id and the kind
+   * come first, so a lookup can read them without creating a parser.
    */
   private static long scan(byte[] row, int field) {
     int at = HEAD_BYTES;

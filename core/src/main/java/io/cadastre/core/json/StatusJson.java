@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class StatusJson {
   private StatusJson() {}
 
-  /** All fields, times in UTC milliseconds with ISO-8601 beside. */
+  /** Returns all fields. Each time is given both in UTC milliseconds and in ISO-8601. */
   public static Json of(FileStatus status, String path) {
     return Json.object()
         .put("path", path)
@@ -63,7 +63,7 @@ public final class StatusJson {
     return Base64.getEncoder().encodeToString(value.toByteArray());
   }
 
-  /** Empty if the bytes are no UTF-8. */
+  /** Decodes the bytes; empty if they are not valid UTF-8. */
   public static Optional<String> utf8(ByteString value) {
     try {
       return Optional.of(

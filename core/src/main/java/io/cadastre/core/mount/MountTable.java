@@ -10,14 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All mounts at one moment. Immutable, so it may be read by any thread; a change makes a new table,
- * in time proportional to the number of mounts. Looking a path up takes one step per component and
- * copies nothing of it.
+ * All mounts at one point in time. Immutable. A change creates a new table, in time proportional to
+ * the number of mounts. A lookup takes one step for each component, and does not copy the path.
  */
 public final class MountTable {
   private static final MountTable EMPTY = new MountTable(List.of());
 
-  /** One component of the paths of mounts; a node without a mount has one further down. */
+  /** One component of the mounts' paths. A node without a mount has a descendant with one. */
   private static final class Node {
     private final Map<String, Node> children = new HashMap<>();
     private MountPoint mount;
@@ -60,7 +59,7 @@ public final class MountTable {
   }
 
   /**
-   * This table with a mount put in; one with the same id is replaced.
+   * Returns a table that includes this mount, in place of any mount with the same id.
    *
    * @throws IllegalArgumentException if a mount with another id is at its path
    */
@@ -70,7 +69,7 @@ public final class MountTable {
     return new MountTable(longer);
   }
 
-  /** This table without the mount of this id; the same one if it is not there. */
+  /** Returns a table without the mount with this id, or this table if it has no such mount. */
   public MountTable without(long mountId) {
     List<MountPoint> shorter = others(mountId);
     return shorter.size() == mounts.size() ? this : of(shorter);
@@ -115,12 +114,12 @@ public final class MountTable {
     return node != null && node.mount != null;
   }
 
-  /** Whether a mount is at this path or hangs below it: no store decides about such an entry. */
+  /** Whether a mount is at or below this path. A store's state never changes such an entry. */
   public boolean isMountPointOrAbove(NamespacePath path) {
     return isMountPoint(path) || holdsMountBelow(path);
   }
 
-  /** Whether a mount hangs strictly below this path. */
+  /** Whether a mount is strictly below this path. */
   public boolean holdsMountBelow(NamespacePath path) {
     Node node = node(path);
     return node != null && !node.children.isEmpty();

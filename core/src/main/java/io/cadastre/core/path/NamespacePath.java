@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A path in the namespace: absolute, normalised, immutable. `/` is the root; no trailing slash, no
- * empty component, no `.` or `..`, no NUL, valid UTF-8, each component at most {@value
- * #MAX_COMPONENT_BYTES} bytes and the whole at most {@value #MAX_PATH_BYTES} bytes of UTF-8. Paths
- * order by their components in unsigned UTF-8 bytes, ancestors first, which is the order in which
- * locks are taken.
+ * An absolute, normalized path in the namespace. Immutable. {@code /} is the root. A path is valid
+ * UTF-8, and has no trailing slash, empty component, {@code .}, {@code ..} or NUL. A component has
+ * at most {@value #MAX_COMPONENT_BYTES} bytes of UTF-8, and the whole path at most {@value
+ * #MAX_PATH_BYTES}. Paths sort by their components in unsigned UTF-8 bytes, ancestors first, which
+ * is also the order of lock keys.
  */
 public final class NamespacePath implements Comparable<NamespacePath> {
   /** Longest component, in bytes of UTF-8. */
@@ -73,7 +73,7 @@ public final class NamespacePath implements Comparable<NamespacePath> {
     return new NamespacePath(normal ? path : "/" + String.join("/", components), components);
   }
 
-  /** Whether this is a name that a component may have. */
+  /** Whether this name is a valid path component. */
   public static boolean isValidComponent(String name) {
     return problemOf(name) == null;
   }
@@ -192,7 +192,7 @@ public final class NamespacePath implements Comparable<NamespacePath> {
     return new NamespacePath(joined, longer);
   }
 
-  /** Whether this is `other` or lies above it. */
+  /** Whether this path equals the other one, or is its ancestor. */
   public boolean isPrefixOf(NamespacePath other) {
     return other.components.length >= components.length
         && other.text.startsWith(text)
@@ -201,7 +201,7 @@ public final class NamespacePath implements Comparable<NamespacePath> {
             || other.text.charAt(text.length()) == '/');
   }
 
-  /** What of this path lies below `ancestor`, without a leading slash; empty if they are equal. */
+  /** Returns the part below an ancestor, without a leading slash; empty if the paths are equal. */
   public String relativeTo(NamespacePath ancestor) {
     if (!ancestor.isPrefixOf(this)) {
       throw new IllegalArgumentException(ancestor + " is not above " + this);

@@ -6,26 +6,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bytes of a repository: small whole files, named by paths with slashes, relative to its root.
- * Thread-safe.
+ * The storage of a backup repository: small files that are read and written whole. Their paths use
+ * slashes, and are relative to its root. Thread-safe.
  */
 public interface RepositoryFiles extends AutoCloseable {
-  /** No file of a repository is longer. */
+  /** The maximum size of a file in a repository. */
   int MAX_BYTES = 16 << 20;
 
   /**
-   * What is in a directory.
+   * An entry of a directory.
    *
-   * @param bytes 0 for a directory
-   * @param modifiedMillis wall clock of whoever keeps the files; 0 if that does not say
+   * @param bytes the size; 0 for a directory
+   * @param modifiedMillis by the wall clock of the store that holds the files; 0 if it is unknown
    */
   record Entry(String name, boolean isDirectory, long bytes, long modifiedMillis) {}
 
-  /** Files and directories in this one, by name; none if it does not exist. */
+  /** Lists a directory's files and subdirectories in name order; empty if it does not exist. */
   List<Entry> list(String directory) throws IOException;
 
   /**
-   * All of a file.
+   * Reads a whole file.
    *
    * @throws java.nio.file.NoSuchFileException if it does not exist
    * @throws IOException also if it is longer than {@link #MAX_BYTES}
@@ -33,10 +33,10 @@ public interface RepositoryFiles extends AutoCloseable {
   byte[] read(String file) throws IOException;
 
   /**
-   * Makes a file, with the directories above it: as a whole or not at all, and durable when this
-   * returns. Never replaces one.
+   * Creates a file and its missing ancestors, and never replaces a file. The file appears
+   * atomically, and is durable when this returns.
    *
-   * @return false if there is one of this name
+   * @return false if the file already exists
    */
   boolean create(String file, byte[] content) throws IOException;
 
@@ -49,10 +49,10 @@ public interface RepositoryFiles extends AutoCloseable {
     create(file, content);
   }
 
-  /** Removes a file if it is there; an empty directory, too, where there are such. */
+  /** Deletes a file if it exists, or an empty directory in a store that has directories. */
   void delete(String file) throws IOException;
 
-  /** Where a file is, for people. */
+  /** Returns a file's location, for messages. */
   String place(String file);
 
   /** The root, if it is a directory of this machine. */

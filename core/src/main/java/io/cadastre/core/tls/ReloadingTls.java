@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Certificate, key and CAs from files that may change while the process runs. Each new connection
- * has what the files held some seconds before at most. All three are taken over together, and only
- * if they fit; else those from before stay, with a warning. Files are compared by content, since
- * some systems swap links and keep times. Thread-safe.
+ * Provides a certificate, a key and CAs from files that may change while the process runs. A new
+ * connection uses contents that are at most a few seconds old. The three files are reloaded
+ * together, and only if they are consistent; otherwise the previous contents stay in use, with a
+ * warning. Files are compared by content, because some systems swap links and keep modification
+ * times. Thread-safe.
  *
- * <p>A resumed TLS session skips every check of certificates, in both directions. So tickets are
- * off in each process that loads this class: the property counts for the JDK's TLS and for the one
- * that gRPC brings, if it is set before either is first used.
+ * <p>A resumed TLS session skips all certificate checks, in both directions. So loading this class
+ * turns session tickets off for the whole process. The property applies to the JDK's TLS and to
+ * gRPC's bundled one, if it is set before either is first used.
  */
 public final class ReloadingTls {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingTls.class);
@@ -35,7 +36,7 @@ public final class ReloadingTls {
   static {
     System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
     System.setProperty("jdk.tls.client.enableSessionTicketExtension", "false");
-    // TLS 1.2 resumes without tickets, too. gRPC and Ratis each bring a Netty under another name.
+    // TLS 1.2 also resumes without tickets. gRPC and Ratis each bundle a shaded Netty.
     for (String shaded : List.of("io.grpc.netty.shaded.", "org.apache.ratis.thirdparty.")) {
       System.setProperty(shaded + "io.netty.handler.ssl.openssl.sessionCacheServer", "false");
     }
@@ -111,7 +112,7 @@ public final class ReloadingTls {
       rejection = null;
       LOG.info("Reloaded the changed certificates, expires={}", material.expires());
     } catch (MetadataException e) {
-      // They may be seen half written: the next look tries again.
+      // The files may be half written, so the next check tries again.
       if (refused == null || now == null || !now.isSame(refused)) {
         failures++;
         LOG.warn("Cannot use the changed certificates; keeping the previous ones", e);
@@ -121,53 +122,55 @@ public final class ReloadingTls {
     }
   }
 
-  /** Why the files as they are now are not in use; empty if they are. */
+  /** Why the files' current contents are not in use; empty if they are. */
   public Optional<String> rejection() {
     material();
     return Optional.ofNullable(rejection);
   }
 
-  /** How often changed files could not be taken over. */
+  /** How often changed files could not be loaded. */
   public int failures() {
     return failures;
   }
 
-  /** When the own certificate, or one between it and the CA, expires; empty if there is none. */
+  /** When this process's certificate, or an intermediate one, expires; empty if it has none. */
   public Optional<Instant> expires() {
     return Optional.ofNullable(material().expires());
   }
 
-  /** The own certificate; empty if there is none. */
+  /** This process's certificate; empty if it has none. */
   public Optional<X509Certificate> certificate() {
     return material().chain().stream().findFirst();
   }
 
-  /** Whom the own certificate names; empty if there is none, or it names nobody. */
+  /** The user that this process's certificate names; empty without a certificate or a name. */
   public Optional<String> user() {
     return certificate().map(own -> CertificateUser.of(own).user()).filter(name -> !name.isEmpty());
   }
 
-  /** Shows the own certificate to whoever asks, whatever CAs he says to believe. */
+  /** Presents this process's certificate to every peer, whichever CAs the peer lists. */
   public X509ExtendedKeyManager keyManager() {
     return new Keys();
   }
 
-  /** Believes the CAs, and checks for which host a server's certificate is. */
+  /** Trusts the CAs, and verifies the host name of a server's certificate. */
   public X509ExtendedTrustManager trustManager() {
     return new Trust(certificate -> true, "");
   }
 
   /**
-   * As {@link #trustManager}, and of the clients takes some only.
+   * Like {@link #trustManager}, but accepts only some clients.
    *
-   * @param who in words, for the log
+   * @param who describes the accepted clients, for the log
    */
   public X509ExtendedTrustManager trustManager(Predicate<X509Certificate> clients, String who) {
     return new Trust(clients, who);
   }
 
   private final class Keys extends X509ExtendedKeyManager {
-    /** Key and chain of one handshake are asked for one after the other, by this name. */
+    /**
+     * Tags an alias with its generation, as a handshake fetches the key and the chain separately.
+     */
     private String named(Generation generation, String alias) {
       return alias == null ? null : generation.number() + "." + alias;
     }
@@ -248,7 +251,9 @@ public final class ReloadingTls {
       void run(X509ExtendedTrustManager trust) throws CertificateException;
     }
 
-    /** Whoever is refused reads only "internal error" or the like: the log has the reason. */
+    /**
+     * Logs the reason for a refusal, because the peer sees only an error such as "internal error".
+     */
     private void check(X509Certificate[] chain, boolean client, Check check)
         throws CertificateException {
       try {
@@ -302,7 +307,7 @@ public final class ReloadingTls {
       check(chain, false, trust -> trust.checkServerTrusted(chain, type));
     }
 
-    /** None: a list would keep clients whose CA is being changed from showing their certificate. */
+    /** None: during a CA rotation, a list would keep clients from presenting their certificate. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
       return new X509Certificate[0];

@@ -32,16 +32,17 @@ public final class BackupWriter {
   private static final byte[] FIRST = new byte[0];
   private static final HexFormat HEX = HexFormat.of();
 
-  /** What must not be restored: the position in a log that stays behind, and who replicated it. */
+  /** The keys that must not be restored: the old log's position and its members. */
   private static final List<byte[]> OF_THE_LOG =
       List.of(StateKeys.APPLIED, StateKeys.CONFIGURATION);
 
   /**
-   * What a backup took.
+   * The result of a backup.
    *
-   * @param newChunks that were written
-   * @param newBytes of these
-   * @param mended chunks that were damaged, and that other backups may need too
+   * @param newChunks the number of chunks that were written
+   * @param newBytes their total size
+   * @param mended the number of damaged chunks that were repaired, which other backups may also
+   *     need
    */
   public record Result(Manifest manifest, int newChunks, long newBytes, int mended) {}
 
@@ -64,8 +65,9 @@ public final class BackupWriter {
 
   /**
    * @param files the repository
-   * @param source whose state it is
-   * @param confirmation members that had the same state hash; asked before the manifest is written
+   * @param source the cluster and state that are backed up
+   * @param confirmation returns the members that had the same state hash; called before the
+   *     manifest is written
    */
   public BackupWriter(
       RepositoryFiles files,
@@ -79,21 +81,21 @@ public final class BackupWriter {
     this.folder = source.groupId() + "/";
   }
 
-  /** Writes a backup on all cores, as below. */
+  /** Writes a backup, using all cores. */
   public Result write(RowReader store, long expectedRows, long nowMillis)
       throws InterruptedException {
     return write(store, expectedRows, nowMillis, Workers.allCores());
   }
 
   /**
-   * Writes all of it, the manifest last.
+   * Writes a backup, with the manifest last.
    *
-   * @param store rows of one moment
-   * @param expectedRows about; 0 if nobody knows
-   * @param nowMillis wall clock
-   * @param threads that read and compress rows
-   * @throws MetadataException UNAVAILABLE if the repository cannot be written; nothing is listed
-   *     then
+   * @param store the rows at one state index
+   * @param expectedRows an estimate; 0 if it is unknown
+   * @param nowMillis the wall clock time
+   * @param threads the number of threads that read and compress rows
+   * @throws MetadataException UNAVAILABLE if the repository cannot be written; the backup is then
+   *     not listed
    */
   public Result write(RowReader store, long expectedRows, long nowMillis, int threads)
       throws InterruptedException {

@@ -10,16 +10,18 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
 /**
- * Whether this leader can be sure, without asking, that nobody else leads: a majority accepted
- * appends that were *sent* less than nine tenths of the minimum election timeout ago, and followers
- * neither stand for election nor vote ({@link VoteGuard}) before that timeout has passed since they
- * heard from the leader. Ratis 3.3.0 has a lease of its own, with two holes: it answers a read
- * without contacting anybody once the lease has lapsed on an idle leader, and a follower that
- * refuses an append because it is in a later term already renews it. So the log appenders tell us
- * which appends were accepted.
+ * Decides, without a request, whether this leader is certain that no other member leads. That is so
+ * if a majority has accepted appends that were <em>sent</em> less than nine tenths of the minimum
+ * election timeout ago. Followers neither stand for election nor vote ({@link VoteGuard}) within
+ * that timeout after hearing from the leader.
  *
- * <p>Idea: leader lease of the Raft dissertation (Ongaro, 2014), section 6.4.1. Thread-safe; a
- * check costs some nanoseconds.
+ * <p>Ratis 3.3.0 has its own lease, with two flaws. It serves a read without contacting any member
+ * once the lease has lapsed on an idle leader. And a follower that refuses an append, because it is
+ * already in a later term, renews the lease. So the log appenders report accepted appends to this
+ * class.
+ *
+ * <p>This is the leader lease of the Raft dissertation (Ongaro, 2014), section 6.4.1. Thread-safe;
+ * a check takes a few nanoseconds.
  */
 final class LeaseClock {
   private final long electionTimeoutMinMillis;
@@ -61,12 +63,12 @@ final class LeaseClock {
     }
   }
 
-  /** The time that {@link Acknowledged#accepted} wants. */
+  /** The clock for {@link Acknowledged#accepted}. */
   long nanoTime() {
     return nanoTime.getAsLong();
   }
 
-  /** A log appender was made: under a new leader state all earlier followers are forgotten. */
+  /** Registers a new log appender. A new leader state forgets all earlier followers. */
   Acknowledged follow(LeaderState leader, FollowerInfo follower) {
     String raftId = follower.getId().toString();
     return follow(
@@ -95,8 +97,8 @@ final class LeaseClock {
   }
 
   /**
-   * While leadership is being handed over, a target may be elected at once: for so long the lease
-   * does not count.
+   * Invalidates the lease for this long, because the target of a leadership transfer may be elected
+   * immediately.
    */
   void suspend(long millis) {
     suspendedUntilNanos = nanoTime.getAsLong() + millis * 1_000_000;
@@ -107,10 +109,9 @@ final class LeaseClock {
   }
 
   /**
-   * Whether the lease holds right now: a majority of the voters has accepted what was sent
-   * recently.
+   * Whether the lease is valid now: a majority of the voters has accepted recently sent appends.
    *
-   * @param self this leader, who counts if it has a vote
+   * @param self this leader, which counts if it is a voter
    */
   boolean isValid(Membership members, String self) {
     if (!enabled) {
@@ -142,12 +143,12 @@ final class LeaseClock {
   }
 
   /**
-   * How long a member must still keep out of elections at its start, in milliseconds; 0 or less:
-   * not at all. It has forgotten whose appends it accepted, and a leader may rely on those until
+   * Returns how many more milliseconds a starting member must stay out of elections; 0 or less if
+   * it need not. It has forgotten whose appends it accepted, and a leader may rely on those until
    * its lease lapses.
    *
-   * @param silentMillis for how long it has certainly accepted nothing: the age of this process, or
-   *     the time since a journal was closed in it
+   * @param silentMillis how long it has certainly accepted nothing: the age of this process, or the
+   *     time since this process closed a journal
    */
   long millisToOutlive(long silentMillis) {
     return electionTimeoutMinMillis - silentMillis;

@@ -34,13 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' view of us: hands committed entries to the {@link ApplyEngine} and events to the {@link
- * RoleManager}; decides nothing. Callbacks come under Ratis' locks and must not block, but for
- * {@code applyTransaction} (the log's updater thread), which may wait for room in the applier's
- * queue.
+ * The state machine that Ratis calls. It passes committed entries to the {@link ApplyEngine} and
+ * events to the {@link RoleManager}, and decides nothing. Callbacks run under Ratis' locks and must
+ * not block. Only {@code applyTransaction}, on the log's updater thread, may wait for room in the
+ * applier's queue.
  *
- * <p>The store itself is the snapshot: a snapshot is the promise that everything up to its index is
- * on disk, so it has a term-index and no files.
+ * <p>The inode store itself is the snapshot. A snapshot only guarantees that everything up to its
+ * index is on disk, so it has a term and an index, but no files.
  */
 final class MetadataStateMachine extends BaseStateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataStateMachine.class);
@@ -63,8 +63,8 @@ final class MetadataStateMachine extends BaseStateMachine {
   private volatile boolean closing;
 
   /**
-   * @param behind told, under Ratis' lock, that the leader's log does not reach back to this
-   *     member's, with the entry that a checkpoint must hold to help
+   * @param behind notified, under Ratis' lock, if the leader's log no longer reaches back to this
+   *     member's; receives the index that a useful checkpoint must include
    */
   MetadataStateMachine(
       Supplier<Membership> members,
@@ -85,7 +85,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     this.roles = roles;
     this.metrics = metrics;
     this.fatal = fatal;
-    // Opening the store has brought all of it onto the disk.
+    // Opening the store has synced all of it to disk.
     this.snapshot = snapshotAt(engine.applied());
     this.purgeLimit = engine.applied().index();
   }
@@ -147,7 +147,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return transaction;
   }
 
-  /** What of an entry of Ratis' log is ours. */
+  /** Decodes the payload of a Ratis log entry. */
   static JournalEntry decode(RaftProtos.LogEntryProto entry) throws IOException {
     return EntryCodec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
   }
@@ -186,9 +186,9 @@ final class MetadataStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Makes all that is applied durable.
+   * Makes all applied entries durable.
    *
-   * @return the index up to which the log may be purged, -1 if no further than before
+   * @return the index up to which the log may be purged, or -1 if that has not advanced
    */
   @Override
   public long takeSnapshot() throws IOException {
@@ -206,7 +206,7 @@ final class MetadataStateMachine extends BaseStateMachine {
       snapshot = snapshotAt(applied);
       metrics.snapshot(System.nanoTime() - start);
       long limit = archive.within(purgeLimit(applied.index()));
-      // Ratis wants this number never to go back.
+      // Ratis requires that this number never decreases.
       if (limit <= purgeLimit) {
         return RaftLog.INVALID_LOG_INDEX;
       }
@@ -240,7 +240,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftProtos.RaftConfigurationProto members) {
-    // Right before notifyTermIndexUpdated for the same entry.
+    // Ratis calls this just before notifyTermIndexUpdated for the same entry.
     configuration =
         RaftProtos.LogEntryProto.newBuilder()
             .setTerm(term)
@@ -252,9 +252,9 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    // Called when the configuration entry that starts our term is applied, right behind
-    // notifyConfigurationChanged for it. The node's term may have moved on meanwhile, so it is not
-    // asked.
+    // Ratis calls this when the configuration entry that starts this leader's term is applied, just
+    // after notifyConfigurationChanged. Use that entry's term, because the node's may have
+    // advanced.
     long term = configurationTerm;
     engine.afterAll(() -> roles.leaderReady(term));
   }
@@ -267,7 +267,7 @@ final class MetadataStateMachine extends BaseStateMachine {
       } catch (IOException e) {
         throw new IllegalStateException("the Raft group no longer exists", e);
       }
-      // Kept, since Ratis does not hand it out any more while it closes.
+      // Cached, because Ratis no longer returns it while it closes.
       division = known;
     }
     return known;
@@ -280,7 +280,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-    // Ratis says so of every new leader, and nothing when there is none any more.
+    // Ratis reports every new leader, but not the loss of one.
     roles.leaderChanged(
         Membership.nameOf(leader.toString()), division().getInfo().getCurrentTerm());
   }
@@ -293,9 +293,8 @@ final class MetadataStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RaftProtos.RoleInfoProto role, TermIndex firstInLog) {
-    // Never by Raft: it would close the store under its readers. Told that there is no snapshot,
-    // the
-    // leader sends heartbeats, and asks again.
+    // Raft never installs a snapshot, because that would close the store under its readers. When
+    // the leader hears that there is none, it sends heartbeats and asks again.
     RaftLog log = division().getRaftLog();
     long first = firstInLog.getIndex();
     if (first <= Math.max(RaftLog.LEAST_VALID_LOG_INDEX, engine.applied().index())
@@ -307,7 +306,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** From here on a shutdown is ours. */
+  /** Records that any later shutdown is intended. */
   void closing() {
     closing = true;
   }
@@ -315,7 +314,8 @@ final class MetadataStateMachine extends BaseStateMachine {
   @Override
   public void close() {
     getLifeCycle().checkStateAndClose(() -> LOG.debug("The state machine is closed"));
-    // The others told it when it stood for election. It may never have seen the list without it.
+    // A member learns of its removal when it stands for election, and may never have seen the new
+    // list.
     if (!closing) {
       fatal.halt(
           "Raft has shut down on this master, most likely because the master was removed from the"

@@ -19,11 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a checkpoint from whichever member can lend one, and prepares it to take the place of the
- * store. Goes on until it has one: a lender that breaks off is asked again for a while, then
- * another; one that has sent damaged or foreign files is left out for some time. What has come
- * stays, also across a restart. One thread calls {@link #fetch}, which downloads several files at a
- * time; any thread may ask how far it is.
+ * Fetches a checkpoint from any member that can serve one, and prepares it to replace the inode
+ * store. It retries until it succeeds. After an interrupted transfer, it retries the same source
+ * for a while and then tries another. A source that has sent damaged or foreign files is excluded
+ * for some time. Downloaded data is kept, even across a restart.
+ *
+ * <p>One thread calls {@link #fetch}, which downloads several files at a time. Any thread may read
+ * the progress.
  */
 public final class CheckpointFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetcher.class);
@@ -50,13 +52,13 @@ public final class CheckpointFetcher {
   }
 
   /**
-   * How far a fetch is.
+   * The progress of a fetch.
    *
-   * @param node who lends; empty before somebody does
-   * @param index which entry of the log the checkpoint holds
-   * @param come bytes that were sent
-   * @param linked bytes that were here already
-   * @param problem why it does not go on; empty if it does
+   * @param node the source; empty until there is one
+   * @param index the last log entry that the checkpoint includes
+   * @param come the bytes that were downloaded
+   * @param linked the bytes that were already present
+   * @param problem why the fetch is stalled; empty if it is not
    */
   public record Progress(
       String node, long index, long bytes, long come, long linked, String problem) {
@@ -84,10 +86,10 @@ public final class CheckpointFetcher {
   private volatile Progress progress = Progress.NONE;
 
   /**
-   * @param files puts together what comes
-   * @param lenders the others, the most suitable first
-   * @param leastIndex the first entry of the leader's log, or the last of this member's: what a
-   *     checkpoint must hold to be of use. May grow while one is fetched
+   * @param files assembles the downloaded files
+   * @param lenders the other members, the most suitable first
+   * @param leastIndex the entry that a useful checkpoint must include: the first of the leader's
+   *     log, or the last of this member's. It may grow during a fetch
    */
   public CheckpointFetcher(
       CheckpointFiles files,
@@ -105,17 +107,17 @@ public final class CheckpointFetcher {
     return progress;
   }
 
-  /** What it waits for while it downloads nothing, with a percentage; else empty. */
+  /** What the fetch is waiting for, with a percentage; empty while it downloads. */
   public String activity() {
     return activity;
   }
 
-  /** Why each member has failed to lend, by name; empty while one lends. */
+  /** Why each member has failed to serve a checkpoint, by name; empty while one is serving. */
   public Map<String, String> refusals() {
     return progress.node().isEmpty() ? new TreeMap<>(refusals) : Map.of();
   }
 
-  /** Returns when a checkpoint waits in the directory to take the place of the store. */
+  /** Returns when a complete checkpoint is in the directory, ready to replace the inode store. */
   public CheckpointManifest fetch() throws InterruptedException {
     String first = lastLender();
     while (true) {
@@ -130,7 +132,7 @@ public final class CheckpointFetcher {
     }
   }
 
-  /** Who has lent what is here in part: others' files are never the same. */
+  /** The source of a partial download. The files of other members are never the same. */
   private String lastLender() {
     try {
       return IncomingCheckpoint.read(incoming.manifest()).map(CheckpointManifest::node).orElse("");

@@ -7,13 +7,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * What makes two replicas the same: SHA-256 over (family name, key, value) of every row, each
- * prefixed by its length in 4 bytes, in the order of the families and of their keys. The family
- * `state` is left out: it holds positions, not content. The definition never changes, since hashes
- * are recorded in backups and in test data.
+ * A digest that shows whether two replicas are equal. It is the SHA-256 of the family name, key and
+ * value of every row, each prefixed by its length in 4 bytes, in the order of the families and
+ * their keys. The family {@code state} is omitted, because it holds positions and not content. The
+ * definition never changes, because hashes are recorded in backups and in test data.
  *
- * @param hash hexadecimal, lower case
- * @param rows rows that went into it
+ * @param hash in lower-case hexadecimal
+ * @param rows the number of rows that were hashed
  */
 public record StateHash(String hash, long rows) {
   /** Reads every row, on all cores. */
@@ -21,16 +21,16 @@ public record StateHash(String hash, long rows) {
     return of(reader, rows -> {});
   }
 
-  /** As above, with the progress of the method below. */
+  /** Reads every row on all cores, and reports the number of rows done. */
   public static StateHash of(RowReader reader, LongConsumer progress) {
     return of(reader, Workers.allCores(), progress);
   }
 
   /**
-   * Reads every row on so many threads. The calling thread digests them.
+   * Reads every row on the given number of threads. The calling thread digests them.
    *
-   * @param progress gets the number of rows done, every few thousand rows, on the calling thread;
-   *     may throw to end the work
+   * @param progress receives the number of rows done, every few thousand rows, on the calling
+   *     thread; may throw to end the work
    * @throws CancellationException if the calling thread is interrupted
    */
   public static StateHash of(RowReader reader, int threads, LongConsumer progress) {

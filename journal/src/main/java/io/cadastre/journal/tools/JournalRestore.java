@@ -34,22 +34,22 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Makes a master's storage from a backup, for a new cluster beside the one that was backed up, or
- * in its place. The backup is loaded, read back and compared beside what is there; only then that
- * is moved aside.
+ * Builds a master's storage from a backup, either for a clone or to recover the cluster that was
+ * backed up. The backup is first loaded, read back and verified next to the existing storage. Only
+ * then is the existing storage moved aside.
  */
 public final class JournalRestore {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
 
   /**
-   * The master that is to be.
+   * The master to create.
    *
-   * @param groupId the Raft group that the first master's restore has made; null for the first
-   * @param takeOver whether it is the cluster that was backed up, in its next life; else a copy
+   * @param groupId the Raft group that the first master's restore has created; null for the first
+   * @param takeOver true to recover the backed-up cluster in its next epoch; false for a clone
    */
   public record Target(Path storage, String node, UUID groupId, boolean takeOver) {
-    /** Of a copy, whose Raft group is its cluster id. */
+    /** Creates the target of a clone, whose Raft group is its cluster id. */
     public Target(Path storage, String node, UUID clusterId) {
       this(storage, node, clusterId, false);
     }
@@ -63,10 +63,10 @@ public final class JournalRestore {
    * What a restore will do.
    *
    * @param restorePlan what is restored
-   * @param goesOn whether it completes one that was interrupted
-   * @param replaced whose storage is moved aside; empty if there is none
-   * @param replacedMillis cluster time of the last change there; 0 if it cannot be told
-   * @param neededBytes on the disk, about
+   * @param goesOn whether it completes an interrupted restore
+   * @param replaced the identity of the storage that is moved aside; empty if there is none
+   * @param replacedMillis the cluster time of that storage's last change; 0 if it is unknown
+   * @param neededBytes the estimated disk space
    */
   public record Preview(
       RestorePlan restorePlan,
@@ -76,22 +76,23 @@ public final class JournalRestore {
       long replacedMillis,
       long neededBytes,
       long freeBytes) {
-    /** From which it begins. */
+    /** The backup that the restore starts from. */
     public Backup backup() {
       return restorePlan.backup();
     }
 
-    /** Of the cluster that it makes a member of. */
+    /** The id of the cluster that the restored master belongs to. */
     public UUID clusterId() {
       return target.takeOver() ? UUID.fromString(backup().clusterId()) : target.groupId();
     }
   }
 
   /**
-   * What was made.
+   * The result of a restore.
    *
-   * @param identity who the storage belongs to now
-   * @param hash of what was restored, before the new life began; empty if that was begun earlier
+   * @param identity the storage's new identity
+   * @param hash the hash of the restored state, before the new epoch began; empty if an interrupted
+   *     restore had already begun it
    */
   public record Restored(NodeIdentity identity, Optional<StateHash> hash) {}
 
@@ -141,10 +142,10 @@ public final class JournalRestore {
   }
 
   /**
-   * Reads all of a backup and checks it; needs no disk space.
+   * Reads and verifies a whole backup. Needs no disk space.
    *
    * @param id empty for the newest one
-   * @throws MetadataException of {@link Repository#find}; CORRUPT, naming the damaged file
+   * @throws MetadataException as {@link Repository#find}; CORRUPT, naming the damaged file
    */
   public Backup verify(String id) {
     Backup backup = repository.find(id);
@@ -153,10 +154,10 @@ public final class JournalRestore {
   }
 
   /**
-   * Reads all of a backup and the log behind it, and checks both; needs no disk space.
+   * Reads and verifies a whole backup and the archived log after it. Needs no disk space.
    *
    * @return what would be restored
-   * @throws MetadataException of {@link RestorePlan#find}; CORRUPT, naming the damaged file
+   * @throws MetadataException as {@link RestorePlan#find}; CORRUPT, naming the damaged file
    */
   public RestorePlan verify(String id, RestorePoint point) {
     RestorePlan restorePlan = RestorePlan.find(repository, id, point);
@@ -165,19 +166,19 @@ public final class JournalRestore {
     return restorePlan;
   }
 
-  /** Looks at the restore of a backup, as below. */
+  /** Previews the restore of a backup, without the archived log. */
   public Preview preview(String id, Target target) {
     return preview(id, RestorePoint.BACKUP, target);
   }
 
   /**
-   * Looks at everything that can be looked at without reading the backup, and changes nothing.
+   * Runs all checks that do not need to read the backup, and changes nothing.
    *
-   * @param id of the backup to begin with; empty for the one that is nearest
-   * @throws MetadataException of {@link RestorePlan#find}; BUSY if a master runs on the storage;
-   *     ALREADY_EXISTS if the directory holds something else; INVALID_ARGUMENT for a cluster id
-   *     that cannot be
-   * @throws UncheckedIOException if the disk has too little room
+   * @param id the backup to start from; empty for the nearest one
+   * @throws MetadataException as {@link RestorePlan#find}; BUSY if a master runs on the storage;
+   *     ALREADY_EXISTS if the directory holds other files; INVALID_ARGUMENT for an unusable cluster
+   *     id
+   * @throws UncheckedIOException if the disk has too little space
    */
   public Preview preview(String id, RestorePoint point, Target target) {
     RestorePlan restorePlan = RestorePlan.find(repository, id, point);
@@ -244,7 +245,7 @@ public final class JournalRestore {
     return new RestoredStorage(new StorageDirectory(target.storage()), step);
   }
 
-  /** The new Raft group, if this very restore was interrupted at its end. */
+  /** The new Raft group, if the same restore was interrupted in its last step. */
   private Optional<UUID> goesOn(RestorePlan restorePlan, Target target) {
     try {
       return restored(target)
@@ -267,7 +268,7 @@ public final class JournalRestore {
     try (RocksInodeStore store = stopped.openStore()) {
       return StoredState.of(store).clusterMillis();
     } catch (StoreException | MetadataException e) {
-      // A damaged store may be why there is a restore.
+      // A damaged store may be the reason for the restore.
       return 0;
     }
   }
@@ -285,8 +286,8 @@ public final class JournalRestore {
   }
 
   /**
-   * Restores as the preview says. If this process ends before it has, the master does not start,
-   * and the same command goes on or begins anew.
+   * Runs the previewed restore. If this process ends first, the master does not start, and the same
+   * command resumes or restarts the restore.
    *
    * @throws MetadataException CORRUPT, naming the file, if the backup is damaged; nothing has
    *     changed then
@@ -312,12 +313,12 @@ public final class JournalRestore {
     }
   }
 
-  /** For the name of what is moved aside. */
+  /** Formats the time for the name of the directory that is moved aside. */
   static String second(Instant now) {
     return SECOND.format(now.atOffset(ZoneOffset.UTC));
   }
 
-  /** Says which restore was interrupted. */
+  /** Identifies a restore, so that an interrupted one can be recognized. */
   private static String name(RestorePlan restorePlan) {
     String backup = restorePlan.backup().id();
     return restorePlan.entries() == 0 ? backup : backup + " to " + restorePlan.stateIndex();
@@ -353,7 +354,7 @@ public final class JournalRestore {
     }
   }
 
-  /** The same for all members that are restored to this point into this cluster. */
+  /** The entry is identical for all members that are restored to this point in this cluster. */
   private JournalEntry firstEntry(RestorePlan restorePlan, StoredState state, Target target) {
     Manifest manifest = restorePlan.backup().manifest();
     NewCluster cluster = cluster(restorePlan, target);

@@ -8,24 +8,26 @@ import io.cadastre.journal.store.KeyLayout;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Directories by parent id and name, bounded by a number of entries. Holds only what exists: that a
- * name is not there is never cached.
+ * Caches directories by parent id and name, up to a maximum number of entries. It holds only
+ * directories that exist, and never caches an absence.
  *
- * <p><b>Why a view never sees a wrong entry.</b> Let an entry have been read by a view of index R,
- * and be found by a view of index V. It is given out only if R <= V, so it could be wrong only if
- * its edge changed at some index C with R < C <= V. The applier calls {@link #invalidate} for C
- * before it publishes C, hence before any view of index V >= C exists. If the entry was inserted
- * before that call, the call removed it. If it was to be inserted after, the insertion found that
- * its key was invalidated at C > R and was refused. There is no third case, because checking and
- * inserting are one step under the mutex of the key's stripe, and so are noting C and removing; see
- * {@link InvalidationTable}. Lookups take no lock: an entry found just before its removal by C is
- * found by a view older than C, for which it is right.
+ * <p><b>Why a view never sees a wrong entry.</b> Suppose that a view at index R read an entry, and
+ * a view at index V finds it. The entry is returned only if {@code R <= V}, so it could be wrong
+ * only if its edge changed at an index C with {@code R < C <= V}. The applier calls {@link
+ * #invalidate} for C before it publishes C, and so before any view with {@code V >= C} exists. If
+ * the entry was inserted before that call, the call removed it. A later insertion finds that the
+ * key was invalidated at {@code C > R}, and is refused. There is no third case: the check and the
+ * insertion are one step under the mutex of the key's stripe, and so are recording C and the
+ * removal; see {@link InvalidationTable}. Lookups take no lock. A view that finds an entry just
+ * before C removes it is older than C, so the entry is right for that view.
  *
- * <p>Thread-safe. Register it with the applier, for which it never waits on a store or the network.
- * It lives as long as its inode store: a master that installs a snapshot starts with a new cache.
+ * <p>Thread-safe. Register it with the applier, which it never blocks on a store or the network. It
+ * lives as long as its inode store: a master that installs a snapshot starts with a new cache.
  */
 public final class DirectoryCache implements AppliedListener {
-  /** 16 bytes each; two keys in one stripe only cost each other an insertion now and then. */
+  /**
+   * Each stripe takes 16 bytes. Two keys in one stripe only cause an occasional refused insertion.
+   */
   private static final int STRIPES = 4096;
 
   private record Key(long parentId, String name) {}
@@ -39,7 +41,7 @@ public final class DirectoryCache implements AppliedListener {
   private final LongAdder refusals = new LongAdder();
 
   /**
-   * @param maxEntries most directories to hold; 0 switches the cache off
+   * @param maxEntries the maximum number of directories; 0 disables the cache
    */
   public DirectoryCache(int maxEntries) {
     this(maxEntries, new InvalidationTable(STRIPES), new DirectoryFacts(maxEntries));
@@ -54,8 +56,8 @@ public final class DirectoryCache implements AppliedListener {
   }
 
   /**
-   * The directory of this name as a view of `viewIndex` must see it; null if it has to be read from
-   * the store.
+   * Returns the directory as a view at this index must see it, or null if it has to be read from
+   * the inode store.
    */
   public DirectoryEntry get(long parentId, String name, long viewIndex) {
     DirectoryEntry entry = entries.getIfPresent(new Key(parentId, name));
@@ -68,10 +70,10 @@ public final class DirectoryCache implements AppliedListener {
   }
 
   /**
-   * Keeps what a view has read, unless the name was invalidated after the view's index.
+   * Caches an entry that a view has read, unless its name was invalidated after the view's index.
    *
-   * @param entry read from the store snapshot of the view of index {@link DirectoryEntry#readIndex}
-   * @return whether it was kept
+   * @param entry read from the view at {@link DirectoryEntry#readIndex}
+   * @return whether it was cached
    */
   public boolean put(long parentId, String name, DirectoryEntry entry) {
     Key key = new Key(parentId, name);
@@ -84,8 +86,8 @@ public final class DirectoryCache implements AppliedListener {
   }
 
   /**
-   * Forgets a directory whose edge, id, owner, group, mode or flags change at `stateIndex`. To be
-   * called before that index is published.
+   * Evicts a directory whose edge, id, owner, group, mode or flags change at this state index. Call
+   * it before that index is published.
    */
   public void invalidate(long parentId, String name, long stateIndex) {
     Key key = new Key(parentId, name);
@@ -121,12 +123,12 @@ public final class DirectoryCache implements AppliedListener {
     return hits;
   }
 
-  /** Lookups that did not, or found one that is too new for the view. */
+  /** Lookups that found no entry, or one that is too new for the view. */
   public LongAdder misses() {
     return misses;
   }
 
-  /** Insertions refused because of an invalidation meanwhile. */
+  /** Insertions that were refused because of a concurrent invalidation. */
   public LongAdder refusals() {
     return refusals;
   }

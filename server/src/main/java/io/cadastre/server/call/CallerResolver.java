@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says on whose behalf a call runs, and whether he may make it. With SIMPLE authentication whoever
- * proves nothing is believed.
+ * Determines the user that a call runs as, and whether that user is authorized. With SIMPLE
+ * authentication, a caller without credentials is trusted.
  */
 public final class CallerResolver {
   private static final int MAX_NAME = 255;
@@ -22,10 +22,10 @@ public final class CallerResolver {
   private final Set<Authentication> authentication;
 
   /**
-   * Who has more rights than others.
+   * The privileged users and groups.
    *
-   * @param operators the group that may look after the masters
-   * @param impersonators who may call in the name of others
+   * @param operators the group that may administer the masters
+   * @param impersonators the users that may call on behalf of others
    */
   public record Names(
       String superuser, String supergroup, String operators, Set<String> impersonators) {}
@@ -35,7 +35,7 @@ public final class CallerResolver {
     this.authentication = authentication;
   }
 
-  /** With the privileged names and the authentication methods of a master. */
+  /** Creates a resolver with a master's privileged names and authentication methods. */
   public static CallerResolver of(Configuration configuration) {
     return new CallerResolver(
         new Names(
@@ -47,17 +47,17 @@ public final class CallerResolver {
   }
 
   /**
-   * Who calls.
+   * Resolves the caller of a request.
    *
-   * @param requested whom the request names
-   * @throws MetadataException UNAUTHENTICATED if that is nobody, or not proven; PERMISSION_DENIED
-   *     if somebody else is proven
+   * @param requested the caller that the request names
+   * @throws MetadataException UNAUTHENTICATED if the request names no user, or lacks the required
+   *     credentials; PERMISSION_DENIED if its credentials belong to another user
    */
   public Caller resolve(io.cadastre.core.api.proto.Caller requested, Principal principal) {
     Principal.Proof proof = proof(principal);
     String user = requested.getUser();
     if (proof == null || (!user.isEmpty() && !user.equals(proof.user()))) {
-      // Masters pass on what others have asked them.
+      // Masters forward requests on behalf of their callers.
       if (proof != null
           && proof.kind() != Principal.Kind.MASTER
           && !names.impersonators().contains(proof.user())) {
@@ -77,7 +77,7 @@ public final class CallerResolver {
   }
 
   /**
-   * Whether a service may be used at all.
+   * Checks that the principal may use a service at all.
    *
    * @throws MetadataException UNAUTHENTICATED or PERMISSION_DENIED
    */
@@ -116,7 +116,7 @@ public final class CallerResolver {
     return authentication.contains(Authentication.TOKEN);
   }
 
-  /** Null if nobody has to prove anything. */
+  /** The principal's valid credentials; null if it has none and none are required. */
   private Principal.Proof proof(Principal principal) {
     if (!isAuthenticated(principal)) {
       throw new MetadataException(
@@ -131,7 +131,7 @@ public final class CallerResolver {
     return proof != null
         && (proof.token() != null
             || authentication.contains(Authentication.CERTIFICATE)
-            // By which masters know each other, whatever their users show.
+            // Masters authenticate each other by certificate, whatever method their users use.
             || (proof.kind() != Principal.Kind.USER
                 && !authentication.contains(Authentication.SIMPLE)));
   }

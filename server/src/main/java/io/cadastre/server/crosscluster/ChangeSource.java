@@ -17,10 +17,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What this cluster tells others of its changes, from any of its masters. They ask for it batch by
- * batch, so one that is slow, or gone, holds nothing up and takes no memory here. That there is
- * nothing new, or that a history is gone, is said only by a master that hears its leader.
- * Thread-safe.
+ * Serves this cluster's store changes to peer clusters, from any master. Peers poll batch by batch,
+ * so a slow or dead peer delays nothing and uses no memory here. A master reports that there is
+ * nothing new, or that a history is gone, only if it is in contact with its leader. Thread-safe.
  */
 public final class ChangeSource {
   private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -37,7 +36,7 @@ public final class ChangeSource {
 
   /**
    * @param executor reads the changes
-   * @param most questions at a time
+   * @param most the maximum number of concurrent requests
    */
   public ChangeSource(
       String clusterId, ApplyEngine engine, ReadBarriers barriers, Executor executor, int most) {
@@ -48,7 +47,7 @@ public final class ChangeSource {
     this.most = most;
   }
 
-  /** Told of each applied batch, before anybody can see it. */
+  /** Called for each applied batch, before it is published. */
   public void applied(AppliedChanges changes, long stateIndex) {
     if (!changes.isStoreChanged()) {
       return;
@@ -64,10 +63,11 @@ public final class ChangeSource {
   }
 
   /**
-   * The changes behind a position; waits for some if there are none.
+   * Returns the changes after a position, and waits for some if there are none.
    *
-   * @return fails with UNAVAILABLE if this master does not hear its leader
-   * @throws MetadataException INVALID_ARGUMENT if another cluster was meant, BUSY if too many ask
+   * @return a future that fails with UNAVAILABLE if this master cannot reach its leader
+   * @throws MetadataException INVALID_ARGUMENT if the request is for another cluster; BUSY if there
+   *     are too many requests
    */
   public CompletableFuture<ChangeBatch> next(FollowRequest request) {
     if (!request.getOfClusterId().equals(clusterId)) {
@@ -114,7 +114,7 @@ public final class ChangeSource {
             executor);
   }
 
-  /** Before the changes are read: what comes later is not missed. */
+  /** Registers a waiter. Call it before reading the changes, so that no later one is missed. */
   private synchronized CompletableFuture<Void> news() {
     CompletableFuture<Void> news = new CompletableFuture<>();
     waiting.add(news);
@@ -125,7 +125,7 @@ public final class ChangeSource {
     waiting.remove(news);
   }
 
-  /** With all that this cluster has answered until now. */
+  /** Reads from a state that includes everything that this cluster has acknowledged so far. */
   private CompletableFuture<ChangeBatch> confirmed(FollowRequest request) {
     long now = System.nanoTime();
     return barriers
@@ -134,8 +134,8 @@ public final class ChangeSource {
   }
 
   /**
-   * @param sure whether this master knows all that its cluster has answered
-   * @return null if it may just be behind, and cannot tell
+   * @param sure whether this master has applied everything that its cluster has acknowledged
+   * @return null if the position is not found, but this master may only be behind
    */
   private ChangeBatch read(FollowRequest request, boolean sure) {
     try (AppliedView view = engine.view()) {

@@ -34,9 +34,9 @@ public final class HttpEndpoint implements AutoCloseable {
   private HttpListener listener;
 
   /**
-   * What is served.
+   * What the endpoint serves.
    *
-   * @param api empty: it is not served
+   * @param api empty if the API is disabled
    */
   public record Sources(Metrics metrics, HealthSource health, Optional<ApiSources> api) {}
 
@@ -53,7 +53,7 @@ public final class HttpEndpoint implements AutoCloseable {
     workers.every(Duration.ofMillis(500), pages::dropOverdue);
   }
 
-  /** As below, with the default limit on connections. */
+  /** Opens the port with the default limit on connections. */
   public static HttpEndpoint start(
       InetSocketAddress address, Optional<ReloadingTls> tls, int threads, Sources sources) {
     return start(address, tls, threads, ConfigKeys.HTTP_CONNECTIONS_MAX.defaultValue(), sources);
@@ -101,7 +101,7 @@ public final class HttpEndpoint implements AutoCloseable {
     return listener.address();
   }
 
-  /** Closes the port; requests that are being answered are cut off. */
+  /** Closes the port, and aborts the requests that are in progress. */
   @Override
   public void close() {
     listener.close();

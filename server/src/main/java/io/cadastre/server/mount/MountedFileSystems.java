@@ -33,21 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open stores of the mount table, by mount. A store is opened when it is first asked for and
- * closed when its mount is gone or was changed. Each is wrapped: requests are counted, an exchanged
- * or vanished root is noticed before anything is believed, a hung store is cut off at the deadline
- * by threads of its own, and one that has not answered for a while is left alone. Thread-safe.
+ * The open stores of the mount table, by mount. A store is opened on first use, and closed when its
+ * mount is removed or changed. Each is wrapped in decorators. They count requests, detect a
+ * replaced or vanished root before a response is trusted, release callers from a hung store at the
+ * deadline by using separate threads, and stop sending requests to a store that has not responded
+ * for a while. Thread-safe.
  */
 public final class MountedFileSystems implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MountedFileSystems.class);
 
   /**
-   * @param threadsPerMount requests that may be under way at one store, unless the mount says
-   *     otherwise
-   * @param deadline of a request that has no earlier one
-   * @param sortMemoryBytes for listings of stores that have no order
+   * @param threadsPerMount the limit on concurrent requests to one store, unless its mount sets one
+   * @param deadline the timeout of a request that has no earlier deadline
+   * @param sortMemoryBytes the memory for sorting the listings of unordered stores
    * @param spillDirectory where longer listings are sorted
-   * @param breaker when a store that does not answer is left alone
+   * @param breaker when to stop sending requests to a store that does not respond
    * @param maxEventSources see {@link EventSourceLimit}
    */
   public record Settings(
@@ -61,8 +61,8 @@ public final class MountedFileSystems implements AutoCloseable {
   /**
    * One open store.
    *
-   * @param stuck requests that nobody waits for any more and that the store has not answered: they
-   *     may still take effect
+   * @param stuck the number of abandoned requests that the store has not answered; they may still
+   *     take effect
    */
   public record OpenStore(
       MountPoint mount,
@@ -77,7 +77,7 @@ public final class MountedFileSystems implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param observer told of mounted stores and of each request to them
+   * @param observer notified of mounted stores and of each request to them
    */
   public MountedFileSystems(UnderFileSystems registry, Settings settings, StoreObserver observer) {
     this.registry = registry;
@@ -86,10 +86,10 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * The open store of a mount.
+   * Returns the open store of a mount.
    *
-   * @throws MetadataException STORE_UNAVAILABLE or STORE_REFUSED if it cannot be opened,
-   *     MOUNT_INACTIVE if nothing may be asked of it
+   * @throws MetadataException STORE_UNAVAILABLE or STORE_REFUSED if it cannot be opened;
+   *     MOUNT_INACTIVE if the mount is inactive
    */
   public synchronized OpenStore of(MountPoint mount) {
     if (mount.inactive()) {
@@ -140,8 +140,7 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * Opens what tells of changes in the store of a mount, if its options ask for that; the caller
-   * closes it.
+   * Opens the event source of a mount, if its options configure one. The caller must close it.
    *
    * @throws MetadataException as {@link #of}
    */
@@ -162,9 +161,9 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * Asks whether events that a mount is to have can be read, if its options ask for any.
+   * Checks that a new mount's event source is readable, if its options configure one.
    *
-   * @throws io.cadastre.ufs.spi.UfsException if not
+   * @throws io.cadastre.ufs.spi.UfsException if it is not
    */
   public void checkEvents(String uri, List<MountOption> options, StoreDeadline deadline) {
     openEvents(uri, options)
@@ -183,8 +182,8 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * A store that is not mounted yet, cut off at deadlines but with no root to compare; the caller
-   * closes it.
+   * Opens a store that is not mounted yet, with deadlines but without a root guard. The caller must
+   * close it.
    */
   public UnderFileSystem openUnmounted(String uri, List<MountOption> options) {
     MountLimits.of(SecretOptions.resolve(options));
@@ -223,10 +222,10 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * Where the root of a store is, by the name that its mount gives it, or else its own.
+   * Returns the place of a store's root, under the name that its mount gives it, or else its own.
    *
    * @param store may be wrapped
-   * @throws io.cadastre.ufs.spi.UfsException if it does not say
+   * @throws io.cadastre.ufs.spi.UfsException if the store cannot determine it
    */
   public static StorePlace place(
       UnderFileSystem store, List<MountOption> options, StoreDeadline deadline) {
@@ -234,7 +233,7 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * A store URI in the one form in which it is compared with others. May ask the store's machine.
+   * Returns the canonical form of a store URI, for comparisons. May contact the store's machine.
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
@@ -242,13 +241,13 @@ public final class MountedFileSystems implements AutoCloseable {
     return registry.canonical(uri);
   }
 
-  /** When a request of a caller with this deadline has to be over. */
+  /** The deadline of a store request for a caller with the given deadline. */
   public StoreDeadline deadline(long callerDeadlineNanos) {
     return StoreDeadline.after(settings.deadline())
         .orEarlier(new StoreDeadline(callerDeadlineNanos));
   }
 
-  /** When a request without a caller has to be over. */
+  /** The deadline of a store request without a caller. */
   public StoreDeadline deadline() {
     return StoreDeadline.after(settings.deadline());
   }

@@ -24,11 +24,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Changes who belongs to the cluster while it runs, one member at a time. On the leader; blocks.
- * Each change may be asked for again: what is done already is left as it is.
+ * Changes the membership of a running cluster, one member at a time. Runs on the leader, and
+ * blocks. Each change is idempotent: a repeated request skips what is already done.
  */
 public final class MemberChanges {
-  /** Who is further behind when it gets its vote could hold up commits. */
+  /** A member that is further behind when it becomes a voter could delay commits. */
   private static final long FEW_ENTRIES = 1_000;
 
   private static final long HEARD_MILLIS = 5_000;
@@ -57,11 +57,11 @@ public final class MemberChanges {
   }
 
   /**
-   * What is to be.
+   * The intended membership.
    *
-   * @param newcomer name of a member that is not one yet; empty if there is none
+   * @param newcomer the name of the master that is joining; empty if there is none
    * @param newcomerIndex the last Raft entry that it has applied
-   * @param waitsFor why it cannot be done yet; empty if it can
+   * @param waitsFor why the change cannot be made yet; empty if it can
    */
   private record Plan(
       List<Membership.Member> after, String newcomer, long newcomerIndex, String waitsFor) {
@@ -71,7 +71,7 @@ public final class MemberChanges {
   }
 
   /**
-   * Makes the change, or only says what it would be.
+   * Makes the change, or only previews it.
    *
    * @throws MetadataException if it is not possible; nothing has changed then
    */
@@ -217,7 +217,7 @@ public final class MemberChanges {
         behind <= FEW_ENTRIES ? "" : reader.name() + " is " + behind + " entries behind");
   }
 
-  /** That somebody can lead afterwards. */
+  /** Checks that the cluster can still elect a leader after the change. */
   private void check(Plan plan) {
     List<Membership.Member> voters =
         plan.after().stream().filter(Membership.Member::voter).toList();
@@ -247,7 +247,7 @@ public final class MemberChanges {
     }
   }
 
-  /** Names of those that answer and follow, who is furthest in the log first. */
+  /** The names of the responsive, healthy voters, the most advanced in the log first. */
   private List<String> heard(List<Membership.Member> voters) {
     Set<String> ids = voters.stream().map(Membership.Member::raftId).collect(Collectors.toSet());
     return journal.members().stream()
@@ -264,11 +264,11 @@ public final class MemberChanges {
   }
 
   /**
-   * Who is to lead: of those that have caught up the one that has run the longest. The first
-   * election of one that has just started takes seconds on a busy machine.
+   * Chooses the next leader: of the members that have caught up, the one that has run the longest.
+   * The first election of a newly started member takes seconds on a busy machine.
    *
-   * @param heard who can, the furthest in the log first
-   * @param infos what they say of themselves, as far as they answer
+   * @param heard the eligible members, the most advanced in the log first
+   * @param infos the status of each member that has responded
    */
   public static String successor(List<String> heard, Map<String, NodeInfo> infos, long applied) {
     return heard.stream()
@@ -278,7 +278,7 @@ public final class MemberChanges {
         .orElseGet(() -> heard.get(0));
   }
 
-  /** A leader cannot take its own vote away: the next one does it, when it is asked again. */
+  /** A leader cannot remove its own vote. Its successor does, when the request is repeated. */
   private void handOverIfWithoutVote(List<Membership.Member> after) {
     if (after.stream().anyMatch(member -> isSelf(member) && member.voter())) {
       return;

@@ -21,17 +21,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * How new the state of a follower is. All reads that wait share one question to the leader; those
- * that come while it is under way wait for the next, since an answer holds only for what was there
- * when its question was sent. Thread-safe; waits on no thread.
+ * Tracks how current a follower's state is. All waiting reads share one ReadIndex request to the
+ * leader. Reads that arrive while it is in flight wait for the next one, because a response is
+ * valid only for reads that arrived before its request was sent. Thread-safe; a waiting read
+ * occupies no thread.
  */
 public final class ReadBarriers {
   private static final long PAUSE_MILLIS = 10;
 
-  /** Answers whose index is not shown here yet; with so many no other question is asked. */
+  /** Limit on the responses whose index is not applied yet. At the limit, no request is sent. */
   private static final int MAX_AHEAD = 4;
 
-  /** Everything answered before this moment is shown here. */
+  /** This master has applied everything that any master returned before this time. */
   private record Covered(long sentNanos, long clusterMillis) {}
 
   private record Waiter(long sinceNanos, long untilNanos, CompletableFuture<Void> done) {}
@@ -51,7 +52,7 @@ public final class ReadBarriers {
   private String trouble = "it has not heard from a leader";
 
   /**
-   * @param staleMounts told by the leader which mounts lack news
+   * @param staleMounts receives the leader's list of mounts whose events or peers are unreachable
    */
   public ReadBarriers(
       ApplyEngine engine,
@@ -69,11 +70,12 @@ public final class ReadBarriers {
   }
 
   /**
-   * Completes when all that was answered anywhere before a moment is shown here; on the thread that
-   * learns of it, so whoever goes on from here hands over at once.
+   * Completes when this master has applied everything that any master returned before the given
+   * time. It completes on the thread that learns of it, so a continuation must move to another
+   * thread immediately.
    *
-   * @param untilNanos when the caller gives up; it fails with UNAVAILABLE, and the reason, a little
-   *     later
+   * @param untilNanos when the caller stops waiting; shortly afterwards, the future fails with
+   *     UNAVAILABLE and the reason
    */
   public CompletableFuture<Void> since(long nanos, long untilNanos) {
     if (isCovered(nanos)) {
@@ -102,7 +104,7 @@ public final class ReadBarriers {
       }
       asking = true;
     }
-    // Before the question leaves: it covers whoever came until here.
+    // Taken before the request is sent, so the response covers every read that arrived earlier.
     long sent = System.nanoTime();
     leader.barrier().whenComplete((answer, failure) -> answered(sent, answer, failure));
   }
@@ -127,17 +129,17 @@ public final class ReadBarriers {
     engine
         .await(answer.getStateIndex())
         .thenRun(() -> shown(new Covered(sentNanos, answer.getClusterMillis())));
-    // Who came meanwhile need not wait until this one's index is here.
+    // Reads that arrived meanwhile need not wait until this response's index is applied.
     if (isAnybodyLater(sentNanos)) {
       ask();
     }
   }
 
   /**
-   * This master leads and has just found its lease valid: what it shows holds all that was answered
-   * before a moment.
+   * Records that this master leads and has just found its lease valid, so its state includes
+   * everything that was returned before the given time.
    *
-   * @param nanos a moment before the lease was looked at
+   * @param nanos a time before the lease was checked
    */
   public void leads(long nanos, long clusterMillis) {
     cover(new Covered(nanos, clusterMillis));
@@ -166,7 +168,7 @@ public final class ReadBarriers {
     ask();
   }
 
-  /** Completes when a state index is shown here; UNAVAILABLE if that takes longer than this. */
+  /** Completes when a state index is published here; fails with UNAVAILABLE after the timeout. */
   CompletableFuture<Void> shows(long stateIndex, long patienceNanos) {
     return engine
         .await(stateIndex)
@@ -177,7 +179,7 @@ public final class ReadBarriers {
             });
   }
 
-  /** Tells those who have waited long enough; called some ten times a second. */
+  /** Fails the waiters that have timed out. Called many times a second. */
   public void sweep() {
     long now = System.nanoTime();
     List<Waiter> late = new ArrayList<>();
@@ -195,7 +197,7 @@ public final class ReadBarriers {
         ErrorCode.UNAVAILABLE, "This master cannot serve reads now: " + trouble);
   }
 
-  /** By how much what is shown here may lag; {@link ReadPass#UNKNOWN_AGE} if nobody knows. */
+  /** How far this master's state may lag; {@link ReadPass#UNKNOWN_AGE} if that is unknown. */
   int ageMillis() {
     Covered known = covered;
     return known == null
@@ -207,8 +209,8 @@ public final class ReadBarriers {
   }
 
   /**
-   * Cluster time, UTC milliseconds: not earlier than the leader's, so that nothing is taken for
-   * compared that the leader would compare again. Unless there never was an answer.
+   * The cluster time in UTC milliseconds. Once the leader has responded, it is never earlier than
+   * the leader's, so a follower never treats a path as fresh that the leader would sync.
    */
   long clusterMillis(long atLeast) {
     Covered known = covered;

@@ -30,9 +30,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The metadata service on the wire. Its handlers run on the event loop and only hand over. */
+/** The gRPC metadata service. Its handlers run on the event loop, and only dispatch the work. */
 public final class MetadataGrpcService {
-  /** How long a comparison is held up by a reader who takes nothing of it. */
+  /** How long a dry run waits for a client that has stopped reading. */
   private static final Duration READER_PATIENCE = Duration.ofMinutes(1);
 
   private final Calls calls;
@@ -42,7 +42,7 @@ public final class MetadataGrpcService {
 
   /**
    * @param planner runs calls; bounded
-   * @param responders builds answers; bounded
+   * @param responders builds responses; bounded
    * @param scans runs listings; bounded
    * @param timer runs short tasks
    */

@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The master's client port. Handlers run on the event loop (direct executor) and hand over at once.
+ * The master's client port. Handlers run on the event loop (direct executor), and immediately
+ * dispatch their work to other threads.
  */
 public final class RpcServer implements AutoCloseable {
   private static final int MAX_MESSAGE_BYTES = 16 << 20;
@@ -36,8 +37,8 @@ public final class RpcServer implements AutoCloseable {
 
   /**
    * @param calls the limit of calls in progress; one client's stream is held back at half of it
-   * @param defaultTimeoutMillis for calls that do not say
-   * @param tls empty: in clear
+   * @param defaultTimeoutMillis for calls that set no timeout
+   * @param tls empty for plaintext
    */
   public record Settings(
       String bindAddress,
@@ -48,7 +49,7 @@ public final class RpcServer implements AutoCloseable {
       long defaultTimeoutMillis,
       Optional<ReloadingTls> tls) {}
 
-  /** What is served: the namespace and its syncs, the master itself, and the other masters. */
+  /** The services: the namespace and its syncs, administration, and requests of other masters. */
   public record Services(
       NamespaceService namespace,
       SyncCommands commands,
@@ -75,7 +76,7 @@ public final class RpcServer implements AutoCloseable {
   private final OpenStreams streams = new OpenStreams();
 
   /**
-   * @param audit closed with this, last
+   * @param audit closed last, when this server is closed
    */
   public RpcServer(
       Settings settings,
@@ -134,7 +135,7 @@ public final class RpcServer implements AutoCloseable {
     Rights.requireAll(server);
   }
 
-  /** For other wires, which share its limits. */
+  /** The entry point for other protocols, which share this server's limits. */
   public Calls calls() {
     return calls;
   }

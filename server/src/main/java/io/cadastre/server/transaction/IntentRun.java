@@ -19,18 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One change of a store from its intent to its end:
+ * Runs one change of a store, from its intent to its end:
  *
  * <pre>
- * intent journaled -> lease valid? -> store asked -> done:          effect + answer + end of intent
- *                                                 -> certainly not: end of intent, then the error
- *                                                 -> unknown:       the locks stay, the settler asks
+ * journal the intent -&gt; check the lease -&gt; send the request, which ends as:
+ *   done      journal the effect, the response and the end of the intent
+ *   not done  journal the end of the intent, then return the error
+ *   unknown   keep the locks; the settler inspects the store
  * </pre>
  *
- * <p>A change that has {@link Steps} passes to a {@link StepRunner} instead of asking the store.
+ * <p>A change that has {@link Steps} passes to a {@link StepRunner} instead of sending a request.
  *
- * <p>The locks are freed only when the end of the intent is applied. If the term is over before
- * that, they go with the term's lock table, and the next leader takes them for the open intent.
+ * <p>The locks are freed only when the end of the intent is applied. If the term ends first, they
+ * are dropped with its lock table, and the next leader takes them for the open intent.
  */
 final class IntentRun {
   private static final Logger LOG = LoggerFactory.getLogger(IntentRun.class);
@@ -65,15 +66,15 @@ final class IntentRun {
   }
 
   /**
-   * Journals the intent and lets the rest follow.
+   * Journals the intent. The remaining steps follow asynchronously.
    *
-   * @throws MetadataException if it was not journaled; the locks are still the caller's
+   * @throws MetadataException if it was not journaled; the caller then still owns the locks
    */
   void open(OpenIntent.Builder builder) {
     long client = call.operationId().getClient();
     long sequence = call.operationId().getSequence();
     try (AppliedView view = leadership.view()) {
-      // Its locks are held, and these are among them; so this cannot be, and must not be journaled.
+      // An open intent would hold these locks, so this cannot happen, and must not be journaled.
       OpenIntents.checkNotOpen(view, call.operationId());
       changedPlaces = ChangedPlaces.of(view, builder);
     }
@@ -91,7 +92,7 @@ final class IntentRun {
     PlannedOperation.Builder opening = PlannedOperation.newBuilder();
     long reserved = highestNewId(planned.records());
     if (reserved > 0) {
-      // If a later leader journals the effect, nobody else may have got these ids.
+      // Reserve the ids, so that they are still free if a later leader journals the effect.
       opening.addRecords(
           JournalRecord.newBuilder()
               .setReserveInodeIds(ReserveInodeIds.newBuilder().setNext(reserved + 1)));

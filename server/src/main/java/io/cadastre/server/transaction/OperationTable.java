@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which calls were answered before. Answers are rows of the store; this class looks them up and
- * keeps, per client, how far it says it has got its answers (RIFL's "first incomplete", Lee et al.,
- * SOSP 2015), so that answers nobody will ask for again can be expired early. Thread-safe.
+ * Detects retries of calls that were already answered. The responses are rows of the inode store,
+ * which this class looks up. It also tracks how far each client has acknowledged its responses
+ * (RIFL's "first incomplete", Lee et al., SOSP 2015), so that those can expire early. Thread-safe.
  */
 public final class OperationTable {
   private final long lifeMillis;
@@ -24,7 +24,7 @@ public final class OperationTable {
   private final Map<Long, Long> acknowledged = new ConcurrentHashMap<>();
 
   /**
-   * @param lifeMillis how long an answer is kept; an id older than half of it is refused
+   * @param lifeMillis the TTL of a response; an id older than half of it is refused
    * @param admission throws a {@link MetadataException} while all new mutations are to be refused
    */
   public OperationTable(long lifeMillis, Runnable admission) {
@@ -33,7 +33,7 @@ public final class OperationTable {
   }
 
   /**
-   * Refuses ids of which nobody could tell any more whether they took effect.
+   * Refuses an id for which it could no longer be determined whether it took effect.
    *
    * @param clusterMillis cluster time
    */
@@ -53,8 +53,8 @@ public final class OperationTable {
   }
 
   /**
-   * Refuses a new mutation while this master takes none. One that was answered before gets its
-   * answer all the same.
+   * Refuses a new mutation while this master accepts none. A retry of an answered one still gets
+   * its response.
    *
    * @throws MetadataException BUSY
    */
@@ -63,10 +63,10 @@ public final class OperationTable {
   }
 
   /**
-   * The answer that this id got before, if it did.
+   * Returns the stored response for this id, if there is one.
    *
-   * @throws MetadataException OPERATION_ID_REUSED if it was another request or another user's;
-   *     OPERATION_ID_EXPIRED if the client's answers up to this id have been removed
+   * @throws MetadataException OPERATION_ID_REUSED if it belongs to another request or user;
+   *     OPERATION_ID_EXPIRED if the client's responses up to this id have been removed
    */
   public Optional<Applied> find(OperationId id, String user, byte[] digest, AppliedView view) {
     if (!view.answers().mayHave(id.getClient(), id.getSequence())) {
@@ -91,7 +91,7 @@ public final class OperationTable {
   }
 
   /**
-   * Refuses an id that stands for something else.
+   * Refuses an id that was used for another request, or by another user.
    *
    * @throws MetadataException OPERATION_ID_REUSED
    */
@@ -103,14 +103,14 @@ public final class OperationTable {
     }
   }
 
-  /** The client says that it has the answers of all sequences below this one. */
+  /** Records that the client has received the responses for all sequences below this one. */
   public void acknowledge(long client, long below) {
     if (below > 1) {
       acknowledged.merge(client, below, Math::max);
     }
   }
 
-  /** What clients have said since the last call. */
+  /** Removes and returns the acknowledgments since the last call. */
   public Map<Long, Long> takeAcknowledged() {
     Map<Long, Long> taken = new java.util.HashMap<>();
     for (Long client : acknowledged.keySet()) {

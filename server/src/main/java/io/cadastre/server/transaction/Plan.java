@@ -6,7 +6,7 @@ import java.util.List;
 
 /** What an operation decided to do, under its locks. */
 public sealed interface Plan {
-  /** Everything is as the caller wants it already: there are no records to journal. */
+  /** The namespace is already in the requested state, so there are no records to journal. */
   record Nothing(Done done) implements Plan {}
 
   /** Journal these records together, then answer. */
@@ -20,8 +20,8 @@ public sealed interface Plan {
   record ThroughStore(StoreChange change) implements Plan {}
 
   /**
-   * The locks taken do not cover what has to be changed (the namespace moved meanwhile): take these
-   * and plan again.
+   * The locks do not cover the change, because the namespace has changed meanwhile. Lock and plan
+   * again.
    */
   record LockAgain() implements Plan {}
 }

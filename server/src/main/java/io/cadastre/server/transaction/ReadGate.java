@@ -7,10 +7,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets an observation of the namespace out only while nobody else can lead. Everything that was
- * ever acknowledged is published here before it is acknowledged, so a view taken after the lease
- * was found valid is linearizable; and one taken before is too, if the same term still holds the
- * lease later. Thread-safe.
+ * Lets a read of the namespace be returned only while no other master can lead. Every change is
+ * published on the leader before it is acknowledged, so a view that is taken after a successful
+ * lease check is linearizable. So is a view that was taken earlier, if the same term still holds
+ * the lease afterwards. Thread-safe.
  */
 public final class ReadGate {
   private static final long POLL_MILLIS = 5;
@@ -23,10 +23,10 @@ public final class ReadGate {
   }
 
   /**
-   * Completes when the lease of this leadership is valid; at once if it is now.
+   * Completes when this leadership's lease is valid, immediately if it is now.
    *
-   * @return fails with NOT_LEADER once the term is over, with UNAVAILABLE if the lease does not
-   *     come back
+   * @return a future that fails with NOT_LEADER once the term has ended, or with UNAVAILABLE if the
+   *     lease is not renewed in time
    */
   public CompletableFuture<Void> pass(Leadership leadership, long deadlineNanos) {
     if (leadership.mayServe()) {

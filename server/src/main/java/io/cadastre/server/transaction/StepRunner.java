@@ -51,7 +51,7 @@ public final class StepRunner {
     unsettled.runBy(this);
   }
 
-  /** Runs the next step. On a store thread, by whoever has taken the intent for an attempt. */
+  /** Runs the next step. Called on a store thread that has taken the intent for an attempt. */
   public void step() {
     try {
       runStep();
@@ -103,7 +103,7 @@ public final class StepRunner {
         .whenComplete(
             (index, failure) -> {
               if (failure != null) {
-                // The term is over: its locks and callers went with it.
+                // The term has ended, and has released its locks and callers.
                 steps.release();
                 return;
               }
@@ -150,7 +150,7 @@ public final class StepRunner {
         .whenComplete(
             (index, failure) -> {
               if (failure != null) {
-                // The term is over: its locks and callers went with it.
+                // The term has ended, and has released its locks and callers.
                 return;
               }
               if (journal.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {

@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one road of a write: join an attempt in flight, lock, look whether it was answered before,
- * plan, journal, answer. Never blocks the calling thread on a lock, a store or the journal.
- * Thread-safe.
+ * The write path: join an attempt in flight, lock, check for a stored response, plan, journal,
+ * respond. It never blocks the calling thread on a lock, a store or the journal. Thread-safe.
  *
- * <p>Locks belong to the entry once it was submitted: they are freed when it is applied or known
- * not to be in the log, or with the lock table of the term; never because a caller stopped waiting.
+ * <p>Once an entry is submitted, it owns the locks. They are freed when it is applied or known not
+ * to be in the log, or when the term's lock table is closed. They are never freed because a caller
+ * stopped waiting.
  */
 public final class Transactions {
   private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
@@ -37,16 +37,16 @@ public final class Transactions {
   private final boolean storesAnswers;
 
   /**
-   * Operations that waited for a lock go on on the executor of the lock table.
+   * An operation that waited for a lock resumes on the lock table's executor.
    *
-   * @param lockTimeoutNanos longest wait for locks
+   * @param lockTimeoutNanos the longest wait for locks
    */
   public Transactions(
       PathResolver resolver, ReadGate gate, StoreChanges storeChanges, long lockTimeoutNanos) {
     this(resolver, gate, storeChanges, lockTimeoutNanos, Failpoints.NONE);
   }
 
-  /** As above, with failpoints. */
+  /** Creates the write path with failpoints. */
   public Transactions(
       PathResolver resolver,
       ReadGate gate,
@@ -141,10 +141,10 @@ public final class Transactions {
   }
 
   /**
-   * Whether an earlier attempt of this call has been answered, is in flight, or has asked a store
-   * and is not settled. Then {@link #run} gives that attempt's answer, waits for it or refuses the
-   * id, whatever the stores say by now; the paths were compared with them for that attempt. A hint:
-   * costs next to nothing if the id is new, and the decision is made by {@link #run}.
+   * Whether an earlier attempt of this call has been answered, is in flight, or has an open intent.
+   * {@link #run} then returns that attempt's answer, waits for it or refuses the id, whatever the
+   * stores hold now; that attempt has already synced the paths. This is only a hint, which costs
+   * almost nothing for a new id, and {@link #run} makes the decision.
    */
   public boolean isRepeat(Leadership leadership, CallContext call, AppliedView view) {
     if (leadership.inFlight().isRunning(call)) {
@@ -156,13 +156,13 @@ public final class Transactions {
         return true;
       }
     } catch (MetadataException e) {
-      // The id stands for something else, or is used up. It is refused under the locks.
+      // The id was reused or has expired. It is refused under the locks.
       return true;
     }
     return leadership.intents().open() > 0 && OpenIntents.isOpen(view, id);
   }
 
-  /** One operation from its first lock to its fate. */
+  /** One operation, from its first lock to its outcome. */
   private final class Run {
     private final Leadership leadership;
     private final CallContext call;
@@ -199,8 +199,8 @@ public final class Transactions {
       if (locked.isDone()) {
         planWhenLocked(locked, tries);
       } else {
-        // Granted locks come on a thread of the lock table's executor. A second hop could be
-        // refused, and nobody would free them. A failure may come on any thread; it costs little.
+        // Granted locks arrive on the lock table's executor. Another dispatch could be rejected,
+        // and would leak them. A failure may arrive on any thread, and is cheap to handle.
         locked.whenComplete((held, failure) -> planWhenLocked(locked, tries));
       }
     }
@@ -271,7 +271,7 @@ public final class Transactions {
           lock(tries + 1);
         }
       } else if (!attempt.submit()) {
-        // Too late: the callers are told that nothing was done.
+        // Too late: the callers get an error that says that nothing was done.
         held.close();
       } else if (plan instanceof Plan.Commit commit) {
         new LockedOutcome(held, attempt.outcome)
@@ -308,7 +308,7 @@ public final class Transactions {
     }
 
     /**
-     * Lets an answer that was only read out, once it is certain that it was read from the leader.
+     * Returns an answer that was not journaled now, once the lease proves that this master leads.
      */
     private void answer(Applied applied) {
       gate.pass(leadership, call.deadlineNanos())
@@ -322,9 +322,7 @@ public final class Transactions {
               });
     }
 
-    /**
-     * A refusal is an observation of the namespace too: a leader that was deposed must not make it.
-     */
+    /** A refusal also reveals the namespace's state, so a deposed leader must not return it. */
     private void observed(MetadataException refusal) {
       if (refusal.code().fault() == ErrorCode.Fault.CLUSTER) {
         failed(refusal);
@@ -346,7 +344,7 @@ public final class Transactions {
     }
   }
 
-  /** Leaves the search for locks: the call was answered before. */
+  /** Aborts the computation of the locks, because the call was already answered. */
   private static final class AnsweredBefore extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -358,7 +356,7 @@ public final class Transactions {
     }
   }
 
-  /** The records of an operation with the answer that is stored beside them. */
+  /** Combines an operation's records with the answer that is stored with them. */
   static PlannedOperation planned(CallContext call, List<JournalRecord> records, Done done) {
     PlannedOperation.Builder planned = PlannedOperation.newBuilder().addAllRecords(records);
     if (call.operationId() != null) {

@@ -13,10 +13,10 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Whether a store and a log fit together, looked at before Raft starts. Ratis would drop a log that
- * ends before the store's applied index, never get on with one that starts behind it, go on with
- * one that holds another entry there, and take what a power cut leaves at the end of the log for
- * corruption ({@link TornTail}).
+ * Checks that the inode store and the Raft log match, before Raft starts. Ratis would drop a log
+ * that ends before the store's applied index, and never make progress with one that starts after
+ * it. It would accept a log that has a different entry at that index, and would treat the torn
+ * write of a power cut as corruption ({@link TornTail}).
  */
 public final class LogCheck {
   static final String REBUILD =
@@ -26,12 +26,11 @@ public final class LogCheck {
   private LogCheck() {}
 
   /**
-   * Forces the end of the log to the disk, and mends it ({@link LogEnd#mend}); changes nothing
-   * else.
+   * Syncs the end of the log to disk, and repairs it ({@link LogEnd#mend}). Changes nothing else.
    *
-   * @param lastApplied up to which the store has applied the log
-   * @throws MetadataException CORRUPT if entries are missing or damaged, or others than the store
-   *     has applied
+   * @param lastApplied the last entry that the store has applied
+   * @throws MetadataException CORRUPT if entries are missing or damaged, or differ from those that
+   *     the store has applied
    */
   public static void check(Path raftDirectory, UUID group, ApplyEngine.Applied lastApplied) {
     long applied = lastApplied.index();
@@ -72,7 +71,7 @@ public final class LogCheck {
     }
   }
 
-  /** What goes wrong here is no damage of the log, which is as it was: a full disk, mostly. */
+  /** A failure here is not corruption, and leaves the log unchanged. Usually the disk is full. */
   private static void mend(LogEnd end, Path raftDirectory) {
     try {
       end.mend();
@@ -87,8 +86,8 @@ public final class LogCheck {
   }
 
   /**
-   * Ratis takes what it reads back for forced. A member that was killed between a write and its
-   * force would acknowledge entries that a power cut can still take away.
+   * Ratis assumes that what it reads is on disk. A member that was killed between a write and its
+   * fsync would acknowledge entries that a power cut can still lose.
    */
   private static void force(LogSegments log) throws IOException {
     int count = log.segments().size();
@@ -98,7 +97,7 @@ public final class LogCheck {
     DirectoryTree.sync(log.current());
   }
 
-  /** Two entries of one index have the same term only if they are the same. */
+  /** Two entries at one index have the same term only if they are identical. */
   private static void requireSameEntry(LogEnd end, ApplyEngine.Applied applied) throws IOException {
     OptionalLong term = end.termAt(applied.index());
     if (term.isPresent() && term.getAsLong() != applied.term()) {

@@ -22,17 +22,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Who this storage belongs to: written by `journal format`, checked at each start. A master never
- * makes one by itself: an empty disk under a known name has lost its votes and its log, and must
- * not vote as if it had not.
+ * Identifies the member that a storage directory belongs to. {@code journal format} writes it, and
+ * each start checks it. A master never creates one itself: an empty disk under a known name has
+ * lost its votes and its log, and must not vote as if it still had them.
  *
- * @param clusterId names the namespace
- * @param nodeName this member
- * @param incarnation tells apart two lives of one name
- * @param joined whether the node has started before, so that its log must be there
- * @param raftId what it is called in Raft: its name if the cluster began with it; with a part of
- *     the incarnation if it is to join a running one, so that nobody takes it for an earlier member
- *     of its name
+ * @param clusterId identifies the namespace
+ * @param nodeName this member's name
+ * @param incarnation distinguishes two storages that had the same name
+ * @param joined whether the node has started before, so that its log must exist
+ * @param raftId its id in Raft. A founding member uses its name. A member that joins a running
+ *     cluster adds a part of the incarnation, so that it is not mistaken for an earlier member with
+ *     its name
  * @param groupId the Raft group: the cluster id, unless the cluster was recovered
  */
 public record NodeIdentity(
@@ -47,15 +47,15 @@ public record NodeIdentity(
 
   private static final String VERSION = "1";
 
-  /** With a line `raft-id`. Releases that cannot join a running cluster refuse it. */
+  /** Adds the line {@code raft-id}. Releases that cannot join a running cluster refuse it. */
   private static final String VERSION_WITH_RAFT_ID = "2";
 
-  /** With a line `group-id` too. Releases that know no recovery refuse it. */
+  /** Also adds the line {@code group-id}. Releases without recovery refuse it. */
   private static final String VERSION_WITH_GROUP_ID = "3";
 
   private static final int RAFT_ID_DIGITS = 8;
 
-  // What a master keeps in its storage; its directories are named by StorageDirectory.
+  // The entries of a master's storage. StorageDirectory defines the directory names.
   private static final Set<String> PARTS =
       Set.of(
           FILE,
@@ -75,7 +75,7 @@ public record NodeIdentity(
 
   private static final Set<String> KEPT = Set.of(StorageLock.FILE, "lost+found");
 
-  /** How the names of directories begin that hold what a restored backup took the place of. */
+  /** The name prefix of the directories that hold the data that a restore has replaced. */
   static final String REPLACED = "replaced-";
 
   // As in the configuration; such a name needs no escaping in the file.
@@ -91,16 +91,16 @@ public record NodeIdentity(
   }
 
   /**
-   * As above.
+   * Prepares an empty storage directory for a founding or a joining member.
    *
-   * @param joins whether the cluster runs already, so that this member has to be added to it
+   * @param joins whether the cluster is already running, so that this member has to be added to it
    */
   public static NodeIdentity format(
       Path named, String nodeName, UUID clusterId, boolean joins, boolean wipe) {
     return format(named, nodeName, clusterId, clusterId, joins, wipe);
   }
 
-  /** As above, for any life of the cluster. */
+  /** Prepares an empty storage directory for the given Raft group, which a recovery changes. */
   public static NodeIdentity format(
       Path named, String nodeName, UUID clusterId, UUID groupId, boolean joins, boolean wipe) {
     if (!NAME.matcher(nodeName).matches()) {
@@ -111,7 +111,7 @@ public record NodeIdentity(
     Path storage = named;
     try {
       if (Files.exists(named)) {
-        // What is named may be a link, behind which a walk would not go.
+        // The path may be a link, which a directory walk would not follow.
         storage = named.toRealPath();
         if (!wipe && !contents(storage).isEmpty()) {
           throw new MetadataException(
@@ -120,7 +120,7 @@ public record NodeIdentity(
                       + " Pass --yes to format it anyway")
               .with("directory", storage);
         }
-        // First what says that the rest is whole: a half-deleted storage must not start.
+        // Delete the identity first, so that a half-deleted storage cannot start.
         if (Files.deleteIfExists(storage.resolve(FILE))) {
           DirectoryTree.sync(storage);
         }
@@ -142,9 +142,9 @@ public record NodeIdentity(
   }
 
   /**
-   * Refuses a directory that somebody else uses, before what is in it goes.
+   * Refuses a directory that has unrelated files, before its contents are deleted.
    *
-   * @throws MetadataException ALREADY_EXISTS if anything in it is no part of a storage,
+   * @throws MetadataException ALREADY_EXISTS if any entry is not part of a master's storage;
    *     NOT_A_DIRECTORY
    */
   public static void requireStorageOrNothing(Path storage) {
@@ -180,9 +180,9 @@ public record NodeIdentity(
   }
 
   /**
-   * What a storage holds that formatting deletes, or restoring moves away: not the file of the
-   * lock, which whoever does it holds, not what every file system has at its root, and only root
-   * may open, and not what was moved away before.
+   * The entries that formatting deletes, or a restore moves aside. It omits the lock file, which
+   * the caller holds; {@code lost+found}, which only root may open; and data that was moved aside
+   * earlier.
    */
   static List<Path> contents(Path storage) throws IOException {
     try (Stream<Path> files = Files.list(storage)) {
@@ -212,7 +212,7 @@ public record NodeIdentity(
   }
 
   /**
-   * Reads the identity of a storage directory, whoever it belongs to.
+   * Reads the identity of a storage directory, without checking the name.
    *
    * @throws MetadataException if there is none or it is damaged
    */
@@ -301,12 +301,12 @@ public record NodeIdentity(
     return value;
   }
 
-  /** Whether it was made for a cluster that ran already. */
+  /** Whether this storage was formatted to join a running cluster. */
   public boolean joins() {
     return !raftId.equals(nodeName);
   }
 
-  /** Notes on disk that the node has joined: from now on its log must be there at each start. */
+  /** Records on disk that the node has joined, so its log must exist at every later start. */
   public NodeIdentity markJoined(Path storage) {
     NodeIdentity joinedIdentity =
         new NodeIdentity(clusterId, nodeName, incarnation, true, raftId, groupId);
@@ -318,7 +318,7 @@ public record NodeIdentity(
     return joinedIdentity;
   }
 
-  /** The oldest that can say it all. */
+  /** The oldest file version that can hold all fields. */
   private String version() {
     if (!groupId.equals(clusterId)) {
       return VERSION_WITH_GROUP_ID;

@@ -56,7 +56,7 @@ public final class ListViews implements AutoCloseable {
     this.nextId = 1 + time.wallMillis() * IDS_PER_MILLISECOND;
   }
 
-  /** A view on loan. Used by one listing at a time. */
+  /** A view that a listing holds. Used by one listing at a time. */
   public static final class Lease {
     private final long id;
     private final AppliedView view;

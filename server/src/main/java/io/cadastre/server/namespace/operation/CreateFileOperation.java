@@ -22,9 +22,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a file, incomplete unless asked otherwise. Its bytes go to the store directly; {@link
- * CompleteFileOperation} takes its size from there. With `overwrite` in an object store it only
- * checks the write and makes the parents; {@link CommitObjectOperation} makes the entry.
+ * Creates a file, which is incomplete unless the request says otherwise. The client writes its
+ * contents directly to the store, and {@link CompleteFileOperation} then reads its size from there.
+ * With {@code overwrite} in an object store, it only checks the write and creates the parents;
+ * {@link CommitObjectOperation} creates the entry.
  */
 public final class CreateFileOperation implements Operation {
   private final NamespacePath path;

@@ -26,9 +26,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out what a store has made of an open intent, from nothing but the intent and the store's
- * present state; so it does not matter which master opened it. Only looks; what is half done is
- * completed by the finding itself, if the caller wants it. Thread-safe; blocks on the store.
+ * Determines the outcome of an open intent from only the intent and the store's current state, so
+ * it does not matter which master opened it. It only reads the store. A half-done change is
+ * completed through its {@link Finding}, if the caller chooses to. Thread-safe; blocks on the
+ * store.
  */
 public final class IntentResolver {
   private static final Set<UfsException.Kind> FOR_GOOD =
@@ -38,7 +39,7 @@ public final class IntentResolver {
           UfsException.Kind.UNSUPPORTED,
           UfsException.Kind.NOT_A_DIRECTORY);
 
-  /** How long a store may refuse to complete a change, in deadlines of a request. */
+  /** How long a store may refuse to complete a change, as a multiple of the request timeout. */
   static final int PATIENCE_REQUESTS = 10;
 
   private final MountedFileSystems mounted;
@@ -47,7 +48,7 @@ public final class IntentResolver {
     this.mounted = mounted;
   }
 
-  /** Asks the store; the intent's locks are held. */
+  /** Inspects the store. The caller holds the intent's locks. */
   public Finding look(MountPoint mount, OpenIntent intent, StoreCall call) {
     return guarded(
         () -> {
@@ -83,9 +84,7 @@ public final class IntentResolver {
     };
   }
 
-  /**
-   * Whether the store would say the same the next time: asking on would lock the paths for ever.
-   */
+  /** Whether the failure is permanent, so that retrying would lock the paths forever. */
   private static boolean isForGood(RuntimeException failure) {
     Throwable cause = failure instanceof MetadataException ? failure.getCause() : failure;
     return (failure instanceof MetadataException known
@@ -96,21 +95,21 @@ public final class IntentResolver {
   }
 
   /**
-   * Whether requests that nobody waits for any more are still in this mount's store: any of them
-   * may yet do what it was asked.
+   * Whether this mount's store still has abandoned requests in flight, any of which may yet take
+   * effect.
    */
   public boolean hasStuckRequests(MountPoint mount) {
     return mounted.of(mount).stuck().getAsInt() > 0;
   }
 
-  /** Completes what is half done. */
+  /** Completes a half-done change. */
   public Finding forward(Finding.Half half) {
     return guarded(() -> half.forward().get());
   }
 
   /**
-   * A store that has refused a part for long goes on refusing it, and asking on would lock the
-   * paths for ever. One that did not answer at all may still carry the request out.
+   * Gives up if a store has refused the rest for long, because retrying would lock the paths
+   * forever. A store that did not respond at all may still execute the request.
    */
   private Finding complete(MountPoint mount, Look look, Finding.Half half) {
     try {
@@ -155,29 +154,29 @@ public final class IntentResolver {
       return store.raw().supportsOwnership();
     }
 
-    /** The planned records as they are. */
+    /** The change is done, with the planned records unchanged. */
     Finding done() {
       return done(Map.of());
     }
 
-    /** The planned records with what the store says. */
+    /** The change is done, with the planned records updated from the store's statuses. */
     Finding done(Map<Long, UfsStatus> statuses) {
       return new Finding.Done(StoreRows.refreshed(effect(), statuses, owners()));
     }
 
     /**
-     * The store looks as the change leaves it. If it may have looked like that before, this does
-     * not prove that the requests have arrived. The change then counts as done only once none can
-     * arrive any more, because a late one could undo the next change of the path.
+     * The store is in the state that the change produces. If it may have been in that state before,
+     * this does not prove that the requests have arrived. The change then counts as done only once
+     * no request can arrive any more, because a late one could undo the next change of the path.
      */
     Finding done(Map<Long, UfsStatus> statuses, boolean proven) {
       return proven ? done(statuses) : new Finding.Half(() -> done(statuses));
     }
 
     /**
-     * What a refused request to complete the change comes to.
+     * The finding after the store has refused a request to complete the change.
      *
-     * @throws UfsException the same, if the store may take it the next time
+     * @throws UfsException the refusal itself, if it is retryable
      */
     Finding refused(UfsException refusal) {
       if (refusal.retryable()) {
@@ -186,7 +185,7 @@ public final class IntentResolver {
       return givenUp(refusal.getMessage());
     }
 
-    /** Leaves the entries concerned to the next comparison. */
+    /** Abandons the change, and invalidates its entries for the next sync. */
     Finding givenUp(String reason) {
       try (AppliedView view = store.call().view()) {
         List<JournalRecord> records = new ArrayList<>(Invalidations.ofGivenUp(view, effect()));
@@ -195,7 +194,7 @@ public final class IntentResolver {
       }
     }
 
-    /** Bodies of the inodes that the effect makes, in order. */
+    /** The bodies of the inodes that the effect creates, in order. */
     List<InodeBody> created() {
       return effect().stream()
           .filter(JournalRecord::hasCreateInode)

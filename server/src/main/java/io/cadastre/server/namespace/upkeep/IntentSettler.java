@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what stores have made of changes of unknown outcome, those of earlier leaders and those
- * of this one, and journals it; until then their paths stay locked. "Done" is believed at once.
- * Everything else only when no request can be on its way to the store any more: its time is over,
- * and none of this process is stuck in the store.
+ * Determines and journals the outcome of store changes whose outcome is unknown, from this leader
+ * or an earlier one. Their paths stay locked until then. The finding "done" is trusted immediately.
+ * Any other is trusted only when no request can still reach the store: its timeout has passed, and
+ * no request of this process is stuck in the store.
  *
  * <p>It also resumes the changes that run in steps, after a failover or a pause.
  */
@@ -40,7 +40,7 @@ public final class IntentSettler implements LeaderTask {
   private final long storeDeadlineNanos;
 
   /**
-   * @param storeDeadlineNanos longest time that one request to a store takes
+   * @param storeDeadlineNanos the timeout of one request to a store
    */
   public IntentSettler(
       StoreExecutor stores,
@@ -101,7 +101,7 @@ public final class IntentSettler implements LeaderTask {
       giveUp(leadership, unsettled, new Finding.GivenUp(List.of(), "its mount no longer exists"));
       return;
     }
-    // Asked before the store is: what is stuck now may have been done by the time of the answer.
+    // Check this before the store: a request that is stuck now may finish before its response.
     boolean mayStillArrive =
         resolver.hasStuckRequests(mount.get()) || unsettled.mayStillArrive(System.nanoTime());
     StoreCall call = new StoreCall(leadership, System.nanoTime() + storeDeadlineNanos);

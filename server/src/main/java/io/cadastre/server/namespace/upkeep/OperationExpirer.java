@@ -24,7 +24,9 @@ public final class OperationExpirer implements LeaderTask {
   private static final long PERIOD_MILLIS = 500;
   private static final long SCAN_PERIOD_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
-  /** Also in a full table: long enough for a client to time out at three masters in turn. */
+  /**
+   * Applies even to a full table: long enough for a client to time out at three masters in turn.
+   */
   private static final long MIN_RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
   private final long lifeMillis;
@@ -49,8 +51,8 @@ public final class OperationExpirer implements LeaderTask {
   @Override
   public long runOnce(Leadership leadership) throws InterruptedException {
     removeAcknowledged(leadership);
-    // In records of their own, made from what those above have left: a client that was in both
-    // would be counted twice, and its watermark might sink again.
+    // Use separate records, planned after those above. A client that was in both would be counted
+    // twice, and its watermark might decrease again.
     long now = leadership.clock().millis();
     if (scans.isEmpty() || now - scans.lastKey() >= SCAN_PERIOD_MILLIS) {
       removeOld(leadership, now);
@@ -62,10 +64,10 @@ public final class OperationExpirer implements LeaderTask {
     ExpireOperations.Builder expire = ExpireOperations.newBuilder();
     for (Map.Entry<Long, Long> client : leadership.operations().takeAcknowledged().entrySet()) {
       try (AppliedView view = leadership.view()) {
-        // What lies below the watermark is gone already, and looking for it again would mean to
-        // step over all that the store has not compacted away. A row that got there behind it is
-        // left to the scan by age. The watermark is raised even without rows: an id whose last
-        // answer was a refusal must not be used again either.
+        // The rows below the watermark are already gone, and scanning for them would step over all
+        // tombstones that are not compacted yet. A row that arrived there later is left to the scan
+        // by age. The watermark is raised even without rows, because an id whose last answer was a
+        // refusal must not be reused either.
         long from = OldAnswers.watermark(view, client.getKey());
         if (from < client.getValue()) {
           expire

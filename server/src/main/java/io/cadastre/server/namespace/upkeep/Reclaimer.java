@@ -9,9 +9,9 @@ import io.cadastre.server.transaction.Leadership;
 import java.util.function.BooleanSupplier;
 
 /**
- * Removes the rows below recursively deleted directories, one {@link ReclaimStep} per commit.
- * Nobody waits for this, so the rate is bounded, and drops to a tenth while callers need the
- * processors. The `detached` family says what is left, so the next leader resumes the work.
+ * Removes the rows below recursively deleted directories, one {@link ReclaimStep} per commit. No
+ * caller waits for this, so the rate is bounded, and drops to a tenth while callers need the CPUs.
+ * The {@code detached} family records what is left, so the next leader resumes the work.
  *
  * <p>Removed rows stay as tombstones until a compaction, and a scan must step over them. Each step
  * therefore starts where the last one ended, and an idle reclaimer does not scan at all.
@@ -35,8 +35,8 @@ public final class Reclaimer implements LeaderTask {
   private record Position(Leadership leadership, byte[] key, long emptyAtIndex) {}
 
   /**
-   * @param entriesPerSecond at most
-   * @param givesWay whether calls come in that find the processors busy
+   * @param entriesPerSecond the maximum rate
+   * @param givesWay whether calls are arriving while the CPUs are busy
    */
   public Reclaimer(long entriesPerSecond, BooleanSupplier givesWay, Metrics metrics) {
     this.entriesPerSecond = entriesPerSecond;
@@ -73,7 +73,7 @@ public final class Reclaimer implements LeaderTask {
     return pauseMillis(step.entries());
   }
 
-  /** How long nothing more is reclaimed after so many entries. */
+  /** The pause after this many entries were reclaimed. */
   long pauseMillis(long entries) {
     long pause = Math.max(1, entries * 1_000 / entriesPerSecond);
     return givesWay.getAsBoolean() ? pause * TIMES_SLOWER : pause;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Works off recursive changes of owner, group and mode, some at a time, in the order in which they
- * were asked for. A new leader finds them in the store and goes on.
+ * Runs recursive changes of owner, group and mode, a few at a time, in the order of their requests.
+ * A new leader finds them in the inode store and resumes them.
  */
 public final class TreeChanger implements LeaderTask {
   private static final int MAX_RUNNING = 4;
@@ -30,19 +30,19 @@ public final class TreeChanger implements LeaderTask {
   private long lookedIndex;
   private Leadership current;
 
-  /** What a run needs of the master. */
+  /** The components that a run needs. */
   public record Parts(
       Transactions transactions, PathResolver resolver, StoreAccess stores, SyncService sync) {}
 
   /**
-   * @param givesWay whether calls come in that find the processors busy
+   * @param givesWay whether calls are arriving while the CPUs are busy
    */
   public TreeChanger(Parts parts, BooleanSupplier givesWay) {
     this.parts = parts;
     this.givesWay = givesWay;
   }
 
-  /** Told that rows of tasks were changed at this state index; not visible yet in a view. */
+  /** Records that task rows have changed at this state index, which is not published yet. */
   public void changed(long stateIndex) {
     changedIndex = stateIndex;
   }

@@ -18,9 +18,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The directories that a run has found and not taken up yet, first found first out. So many are
- * kept in memory; what comes beyond goes to a file without a name, in turns: one file is written
- * while the one before is read, so that each is gone when it has been read through. Thread-safe.
+ * A FIFO queue of the directories that a run has found and not compared yet. A limited number are
+ * kept in memory, and the rest are spilled to unlinked files. One file is written while the
+ * previous one is read, so each is freed once it has been read. Thread-safe.
  */
 public final class DirectoryQueue implements AutoCloseable {
   private final Path directory;
@@ -69,8 +69,8 @@ public final class DirectoryQueue implements AutoCloseable {
   }
 
   /**
-   * @param directory where files are made
-   * @param inMemory paths kept in memory
+   * @param directory where the spill files are created
+   * @param inMemory the number of paths that are kept in memory
    */
   public DirectoryQueue(Path directory, int inMemory) {
     this.directory = directory;

@@ -9,12 +9,13 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 
 /**
- * Joins one page of a store's listing with the stretch of the namespace that it covers. Both sides
- * ascend strictly in unsigned UTF-8 bytes of names; a listing that does not is refused, because
- * entries would seem to be missing. Pure but for reading the cursor. Used by one thread.
+ * Joins one page of a store's listing with the rows of the namespace in the same range. On both
+ * sides, names strictly ascend in unsigned UTF-8 bytes. A listing that is out of order is refused,
+ * because entries would seem to be missing. Its only side effect is advancing the cursor. Used by
+ * one thread.
  */
 public final class MergeJoin {
-  /** Told of each name, in order. */
+  /** Receives each name, in order. */
   public interface Pairs {
     void onlyInStore(UfsStatus status);
 
@@ -28,11 +29,11 @@ public final class MergeJoin {
   /**
    * Joins one page.
    *
-   * @param entries of the page
-   * @param namespace stands behind the last name of the page before
-   * @param lastPage whether the rest of the namespace is to be joined with nothing
-   * @param upTo names up to this one are covered by the page, even if there is no entry for them;
-   *     null for the last entry
+   * @param entries the page's entries
+   * @param namespace positioned after the last name of the previous page
+   * @param lastPage whether all remaining rows are missing in the store
+   * @param upTo the page covers the names up to this one, even if it has no entry for them; null
+   *     for its last entry
    * @throws MetadataException STORE_UNAVAILABLE if the names of the listing do not ascend
    */
   public void join(
@@ -67,7 +68,7 @@ public final class MergeJoin {
     }
   }
 
-  /** A listing whose names or keys do not ascend. */
+  /** The error for a listing whose names or keys do not ascend. */
   public static MetadataException outOfOrder(String name, String after) {
     return new MetadataException(
             ErrorCode.STORE_UNAVAILABLE,

@@ -32,14 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has each source of events that a mount names read by one reader, however many mounts name it. On
- * the leader only: its thread stays here for the whole term, and ends the readers with it.
+ * Runs one reader for each event source, however many mounts use that source. Runs only on the
+ * leader. Its thread stays in this task for the whole term, and then stops the readers.
  */
 public final class EventSources implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(EventSources.class);
   private static final long PERIOD_MILLIS = 500;
 
-  /** What keeps a source from being opened may be mended: a file with a secret, or a plug-in. */
+  /** Opening a source is retried, because a secret's file or a plug-in may have been fixed. */
   private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final MountedFileSystems stores;
@@ -49,8 +49,8 @@ public final class EventSources implements LeaderTask {
   private final Metrics metrics;
 
   /**
-   * @param gapPause after a gap the next one waits so long until all is held for changed again
-   * @param auditInterval how often it is looked for what no event has told of; 0: never
+   * @param gapPause the minimum time between two invalidations of everything, after gaps
+   * @param auditInterval how often to search for changes that no event has reported; 0 disables it
    */
   public EventSources(
       MountedFileSystems stores,
@@ -65,7 +65,7 @@ public final class EventSources implements LeaderTask {
     this.metrics = metrics;
   }
 
-  /** A source that is read. */
+  /** An event source that is being read. */
   private record Reading(EventReader reader, LeaderTasks thread) {
     void end() {
       thread.close();
@@ -100,7 +100,7 @@ public final class EventSources implements LeaderTask {
     return PERIOD_MILLIS;
   }
 
-  /** Those of a cluster in which events cannot be kept yet are none. */
+  /** The mounts; empty if the cluster's format level does not support events yet. */
   private static MountTable mounts(Leadership leadership) {
     try (AppliedView view = leadership.view()) {
       return view.formatLevel() < FormatVersion.STORE_EVENTS ? MountTable.empty() : view.mounts();
@@ -133,7 +133,7 @@ public final class EventSources implements LeaderTask {
         LOG.warn("Cannot read the events of {}: {}", mount.path(), e.getMessage());
       }
     }
-    // Who is read already goes on, unless he is to be read in another way.
+    // An existing reader continues, unless its mounts have changed.
     readings
         .entrySet()
         .removeIf(
@@ -184,7 +184,7 @@ public final class EventSources implements LeaderTask {
     return new Reading(reader, new LeaderTasks(leadership, List.of(reader)));
   }
 
-  /** Whoever reads one of them again later does not know what he has missed. */
+  /** Removes the positions of unused sources, so that a later reader starts with a gap. */
   private static void forget(Leadership leadership, Predicate<String> wanted)
       throws InterruptedException {
     List<JournalRecord> gone = new ArrayList<>();

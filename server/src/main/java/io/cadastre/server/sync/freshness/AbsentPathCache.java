@@ -11,17 +11,17 @@ import io.cadastre.server.transaction.Resolution;
 import java.util.Optional;
 
 /**
- * Paths that a store has said it does not have, so that asking for them again costs no request. An
- * entry is the first missing name in the last directory that is there: it covers whatever is asked
- * for below that name too.
+ * Caches the paths that a store has reported absent, so that repeated lookups need no request. An
+ * entry's key is the deepest existing directory and the first missing name, so it also covers every
+ * path below that name.
  *
- * <p><b>Why an entry never hides what the cluster knows.</b> An entry carries the state index read
- * before the store was asked. Whoever makes the path through the cluster makes an inode, and the
- * entry is not looked at while there is one. Once that is gone again, its directory has lost an
- * entry after the index, and the entry does not stand. So nothing has to be told of changes, also
- * not while the store is still being asked.
+ * <p><b>Why an entry never hides a change made through the cluster.</b> An entry carries the state
+ * index from before the request to the store. Creating the path through the cluster creates an
+ * inode, and the cache is not consulted while that inode exists. Once it is deleted, its directory
+ * has lost an entry after the index, so the cached entry is invalid. Writers therefore never notify
+ * the cache, even while the request to the store is in flight.
  *
- * <p>Thread-safe; belongs to one leadership. Losing an entry costs a request to a store.
+ * <p>Thread-safe; belongs to one leadership. An evicted entry costs one request to a store.
  */
 public final class AbsentPathCache {
   private record Key(long directoryId, String name) {
@@ -32,14 +32,14 @@ public final class AbsentPathCache {
   }
 
   /**
-   * One answer of a store.
+   * One response of a store.
    *
-   * @param millis cluster time before the store was asked
-   * @param index state index before the store was asked
-   * @param mount the mount as it was
+   * @param millis the cluster time before the request
+   * @param index the state index before the request
+   * @param mount the mount at that time
    */
   public record Check(long millis, long index, MountPoint mount) {
-    /** While nothing is journaled the index stands still, and time does not. */
+    /** Compares times too, because the index does not advance while nothing is journaled. */
     private static Check newer(Check one, Check other) {
       boolean later =
           other.index > one.index || (other.index == one.index && other.millis > one.millis);
@@ -56,7 +56,7 @@ public final class AbsentPathCache {
   public record Counters(Counter hits, Counter misses, Counter evictions) {}
 
   /**
-   * @param maxEntries most entries to hold; 0 switches the cache off
+   * @param maxEntries the maximum number of entries; 0 disables the cache
    */
   public AbsentPathCache(int maxEntries, DirectoryFacts facts, Counters counters) {
     // A Caffeine cache of size 0 returns an entry until some thread has evicted it.
@@ -72,14 +72,14 @@ public final class AbsentPathCache {
             .build();
   }
 
-  /** Notes that the store does not have what the namespace does not have either. */
+  /** Records that the store also lacks a path that is missing in the namespace. */
   public void put(Resolution missing, Check check) {
     if (enabled) {
       checks.asMap().merge(Key.of(missing), check, Check::newer);
     }
   }
 
-  /** Whether asking the store for this path is spared; counted as a hit or a miss. */
+  /** Whether the cache makes a lookup of this path unnecessary. Counts a hit or a miss. */
   boolean covers(
       AppliedView view,
       Resolution missing,
@@ -93,10 +93,10 @@ public final class AbsentPathCache {
   }
 
   /**
-   * The check that says that this path is absent, if there is one that still stands.
+   * Returns the response that reported this path absent, if it is still valid.
    *
-   * @param since state index since which the store may differ there
-   * @param intervalMillis how old it may be: 0 is never, -1 as old as it likes
+   * @param since the state index of the path's newest invalidation
+   * @param intervalMillis the maximum age: 0 accepts none, and -1 any age
    */
   public Optional<Check> find(
       AppliedView view,

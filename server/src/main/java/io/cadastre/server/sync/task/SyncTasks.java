@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works off the background loads that are journaled as RUNNING, so many at a time, in the order in
- * which they were asked for. A new leader finds them in the store and resumes them. A load that its
- * caller waits for becomes such a task once it has run for some seconds. {@link #runOnce} belongs
- * to the leader's thread; the rest may be called by any.
+ * Runs the background loads that are journaled as RUNNING, a limited number at a time, in the order
+ * of their requests. A new leader finds them in the inode store and resumes them. A load that its
+ * caller waits for becomes such a task after a few seconds. Only the leader's thread calls {@link
+ * #runOnce}; the other methods are thread-safe.
  */
 public final class SyncTasks implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(SyncTasks.class);
@@ -60,8 +60,8 @@ public final class SyncTasks implements LeaderTask {
   private record Call(Leadership leadership, Loads.Load load, PutTask task) {}
 
   /**
-   * @param mostRunning loads at a time
-   * @param kept loads that are remembered after their end
+   * @param mostRunning the maximum number of concurrent loads
+   * @param kept the number of finished loads that are remembered
    */
   public SyncTasks(SyncService sync, int mostRunning, int kept, Metrics metrics) {
     this.sync = sync;
@@ -80,12 +80,12 @@ public final class SyncTasks implements LeaderTask {
     return leadership != null && !leadership.isClosed();
   }
 
-  /** Told that rows of tasks were changed at this state index; not visible yet in a view. */
+  /** Records that task rows have changed at this state index, which is not published yet. */
   public void changed(long stateIndex) {
     changedIndex = stateIndex;
   }
 
-  /** The run of a task, if it is at work here. */
+  /** The run of a task, if it is running on this master. */
   Optional<TaskRun> run(long taskId) {
     return Optional.ofNullable(runs.get(taskId));
   }
@@ -96,9 +96,9 @@ public final class SyncTasks implements LeaderTask {
   }
 
   /**
-   * Ends what has ended, begins what may begin.
+   * Journals the end of finished loads, and starts those that may start.
    *
-   * @return milliseconds until the next look
+   * @return the milliseconds until the next call
    */
   @Override
   public synchronized long runOnce(Leadership leadership) throws InterruptedException {
@@ -125,7 +125,7 @@ public final class SyncTasks implements LeaderTask {
     return PERIOD_MILLIS;
   }
 
-  /** Journals how far a load is, for the next leader. */
+  /** Journals a load's progress, for the next leader. */
   private void note(Leadership leadership, long taskId, TaskRun run) throws InterruptedException {
     List<FlatPosition> positions = Loads.hasPositions(leadership) ? run.positions() : List.of();
     if (!positions.isEmpty()) {
@@ -136,7 +136,7 @@ public final class SyncTasks implements LeaderTask {
   }
 
   /**
-   * Has a running load journaled as a task, unless it ends soon.
+   * Journals a running load as a task, unless it ends soon.
    *
    * @param task without an id
    */
@@ -202,7 +202,7 @@ public final class SyncTasks implements LeaderTask {
     }
   }
 
-  /** Removes the rows of loads that ended longest ago; never the newest id, which goes on. */
+  /** Removes the oldest finished loads, but never the highest id, from which new ids continue. */
   private void forget(Leadership leadership, List<PutTask> all) throws InterruptedException {
     List<JournalRecord> removals = new ArrayList<>();
     all.stream()
@@ -227,12 +227,12 @@ public final class SyncTasks implements LeaderTask {
         continue;
       }
       if (leadership.isClosed()) {
-        // Whatever it says, it may have been cut off: the next leader goes on with it.
+        // The run may have been cut short whatever its result, so the next leader resumes it.
         throw new InterruptedException("the leader's term has ended");
       }
       MetadataException failure = run.failure();
       if (failure != null && failure.code() == ErrorCode.NOT_LEADER) {
-        // A hand-over was tried and failed: it goes on from here, as under the next leader.
+        // A leadership transfer has failed, so this leader resumes the load as a new one would.
         note(leadership, entry.getKey(), run);
       } else if (failure == null || failure.code() != ErrorCode.BUSY) {
         Optional<PutTask> row = row(leadership, entry.getKey());
@@ -263,7 +263,7 @@ public final class SyncTasks implements LeaderTask {
   }
 
   private void begin(Leadership leadership, PutTask open) throws InterruptedException {
-    // The list may be older than the end of this very task.
+    // The task may have ended since the list was read.
     Optional<PutTask> found = row(leadership, open.getTaskId()).filter(TaskRows::isOpen);
     if (found.isEmpty() || !found.get().getCancelledBy().isEmpty()) {
       return;

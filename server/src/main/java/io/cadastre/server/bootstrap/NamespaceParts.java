@@ -56,7 +56,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             replica,
             reads,
             changes.transactions(),
-            new OperationFactory(changes.resolver(), ufs.access(), ufs.mounted()),
+            new OperationFactory.Parts(changes.resolver(), ufs.access(), ufs.mounted()),
             syncs.sync(),
             overview),
         new SyncCommands(role, changes.resolver(), syncs.sync(), overview),

@@ -10,6 +10,8 @@ import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.namespace.CallSpec;
+import io.cadastre.server.namespace.CallSpecs;
 import io.cadastre.server.transaction.Caller;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,13 +61,7 @@ public final class CallAdmission {
   }
 
   private static boolean isAdministrative(CallRequest call) {
-    return switch (call.getOpCase()) {
-      case MOUNT, UPDATE_MOUNT, UNMOUNT, LIST_MOUNTS, SET_POLICY, UNSET_POLICY, LIST_POLICIES ->
-          true;
-      case CANCEL_TASK, LIST_TASKS, CREATE_TOKEN, REVOKE_TOKEN, LIST_TOKENS -> true;
-      case SET_READ_ONLY, GET_READ_ONLY -> true;
-      default -> false;
-    };
+    return CallSpecs.of(call).has(CallSpec.Trait.ADMINISTRATIVE);
   }
 
   /** Groups the calls of a frame by user. Each user's calls stay in their order. */
@@ -147,11 +143,12 @@ public final class CallAdmission {
       Principal principal,
       MetadataException reason) {
     for (CallRequest call : calls) {
+      CallSpec spec = CallSpecs.of(call);
       countRefusal(
           call.hasCaller() ? call.getCaller() : frameCaller,
           principal,
-          CallNames.operation(call.getOpCase()),
-          CallNames.path(call),
+          spec.name(),
+          spec.subject(call),
           reason.code());
     }
     ErrorInfo error = ErrorInfos.toProto(reason);

@@ -9,6 +9,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.server.namespace.CallSpec;
+import io.cadastre.server.namespace.CallSpecs;
 import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -54,7 +56,7 @@ public final class CallHandler {
     this.metrics = metrics;
     this.audit = audit;
     for (CallRequest.OpCase op : CallRequest.OpCase.values()) {
-      timers.put(op, metrics.timer(MetricNames.CALL_MICROS, CallNames.operation(op)));
+      timers.put(op, metrics.timer(MetricNames.CALL_MICROS, CallSpecs.of(op).name()));
     }
     metrics.gauge(MetricNames.CALLS_IN_PROGRESS, inProgress::sum);
     repeated = metrics.counter(MetricNames.CALLS_REPEATED);
@@ -126,6 +128,7 @@ public final class CallHandler {
       CallResponse.Builder response,
       Throwable failure,
       Consumer<CallResponse> answer) {
+    CallSpec spec = CallSpecs.of(request);
     CallResponse.Builder built = response;
     String result = "OK";
     if (failure != null) {
@@ -137,9 +140,7 @@ public final class CallHandler {
         result = "RUNNING";
       } else {
         result = error.code().name();
-        metrics
-            .counter(MetricNames.CALL_ERRORS, CallNames.operation(request.getOpCase()), result)
-            .inc();
+        metrics.counter(MetricNames.CALL_ERRORS, spec.name(), result).inc();
       }
       built = CallResponse.newBuilder().setError(ErrorInfos.toProto(error));
     }
@@ -151,9 +152,9 @@ public final class CallHandler {
     timers.get(request.getOpCase()).update(nanos, TimeUnit.NANOSECONDS);
     audit.write(
         caller,
-        CallNames.operation(request.getOpCase()),
-        CallNames.path(request),
-        CallNames.destination(request),
+        spec.name(),
+        spec.subject(request),
+        spec.destination(request),
         result,
         nanos,
         // Any other response has the index of the state that it read, which is another call's.

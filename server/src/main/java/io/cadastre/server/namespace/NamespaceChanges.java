@@ -31,17 +31,17 @@ import java.util.function.Supplier;
 final class NamespaceChanges {
   private final LeadershipSource leaderships;
   private final Transactions transactions;
-  private final OperationFactory operations;
+  private final OperationFactory.Parts parts;
   private final SyncService sync;
 
   NamespaceChanges(
       LeadershipSource leaderships,
       Transactions transactions,
-      OperationFactory operations,
+      OperationFactory.Parts parts,
       SyncService sync) {
     this.leaderships = leaderships;
     this.transactions = transactions;
-    this.operations = operations;
+    this.parts = parts;
     this.sync = sync;
   }
 
@@ -51,9 +51,12 @@ final class NamespaceChanges {
    * @throws MetadataException if the request is wrong, or this master does not lead
    */
   CompletableFuture<CallResponse.Builder> run(
-      CallRequest request, Caller caller, long deadlineNanos) {
+      NamespaceReads.Call received, OperationFactory factory) {
+    CallRequest request = received.request();
+    Caller caller = received.caller();
+    long deadlineNanos = received.deadlineNanos();
     Leadership leadership = leaderships.require();
-    Operation requested = operations.of(request);
+    Operation requested = factory.create(request, parts);
     if (!request.hasOperationId()) {
       throw MetadataException.invalid("operation_id", "is required for every mutation");
     }
@@ -95,7 +98,7 @@ final class NamespaceChanges {
       leadership.operations().admit(call.operationId(), leadership.clock().millis());
     } catch (MetadataException e) {
       if (e.code() != ErrorCode.OPERATION_ID_EXPIRED
-          || !(request.hasRename() || request.hasDelete())
+          || !CallSpecs.of(request).has(CallSpec.Trait.STEPPED)
           || !isRepeat(leadership, call, paths)) {
         throw e;
       }

@@ -140,25 +140,12 @@ public final class NamespaceReads {
     return CompletableFuture.supplyAsync(() -> readNow(need, pass, walk), caller.share().on(scans));
   }
 
-  CompletableFuture<CallResponse.Builder> mounts(Call call) {
-    return read(
-        ofState(call),
-        (view, pass) -> CallResponse.newBuilder().setMounts(MountReader.table(view)));
-  }
-
   CompletableFuture<CallResponse.Builder> policies(Call call) {
     String path = call.request().getListPolicies().getPath();
     NamespacePath top = path.isEmpty() ? NamespacePath.ROOT : NamespacePath.of(path);
     return read(
         ofState(call),
         (view, pass) -> CallResponse.newBuilder().setPolicies(policies.list(view.policies(), top)));
-  }
-
-  CompletableFuture<CallResponse.Builder> tokens(Call call) {
-    return read(
-        ofState(call),
-        (view, pass) ->
-            CallResponse.newBuilder().setTokens(TokenReader.list(view.tokens(), call.caller())));
   }
 
   CompletableFuture<CallResponse.Builder> effectivePolicy(Call call) {

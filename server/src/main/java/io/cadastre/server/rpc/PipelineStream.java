@@ -13,6 +13,8 @@ import io.cadastre.server.admission.User;
 import io.cadastre.server.call.CallAdmission;
 import io.cadastre.server.call.CallHandler;
 import io.cadastre.server.call.Principal;
+import io.cadastre.server.namespace.CallSpec;
+import io.cadastre.server.namespace.CallSpecs;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -199,7 +201,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   }
 
   private static boolean isLookup(CallRequest call) {
-    return call.hasGetStatus() || call.hasExists();
+    return CallSpecs.of(call).has(CallSpec.Trait.LOOKUP);
   }
 
   private void reject(List<CallRequest> calls, Frame frame, RejectedExecutionException cause) {

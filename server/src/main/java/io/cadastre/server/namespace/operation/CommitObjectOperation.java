@@ -33,7 +33,7 @@ import java.util.List;
  * <p>Unless the request names a mode, the entry keeps the owner, group and mode of the file that it
  * replaces, as it does when another program overwrites the object.
  */
-final class CommitObjectOperation implements Operation {
+public final class CommitObjectOperation implements Operation {
   private final NamespacePath path;
   private final int mode;
   private final boolean hasMode;
@@ -41,7 +41,7 @@ final class CommitObjectOperation implements Operation {
   private final StoreAccess stores;
   private NamespacePath locked;
 
-  CommitObjectOperation(CompleteFile request, PathResolver resolver, StoreAccess stores) {
+  public CommitObjectOperation(CompleteFile request, PathResolver resolver, StoreAccess stores) {
     this.path = NamespacePath.of(request.getPath());
     this.mode = request.hasMode() ? NewInode.checkMode(request.getMode()) : NewInode.FILE_MODE;
     this.hasMode = request.hasMode();

@@ -20,14 +20,14 @@ import java.util.List;
  * Turns the cluster's read-only switch on or off. If it is in that position already, it keeps its
  * user, time and reason.
  */
-final class SetReadOnlyOperation implements Operation {
+public final class SetReadOnlyOperation implements Operation {
   /** The reason is part of every refusal. */
   private static final int MAX_REASON_CHARACTERS = 200;
 
   private final boolean on;
   private final String reason;
 
-  SetReadOnlyOperation(SetReadOnly request) {
+  public SetReadOnlyOperation(SetReadOnly request) {
     on = request.getOn();
     reason = request.getReason().strip();
     int characters = reason.codePointCount(0, reason.length());

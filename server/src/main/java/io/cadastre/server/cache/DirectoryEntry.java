@@ -1,5 +1,6 @@
 package io.cadastre.server.cache;
 
+import io.cadastre.core.inode.InodeAccess;
 import java.util.Objects;
 
 /**
@@ -8,16 +9,11 @@ import java.util.Objects;
  * not invalidate its parent.
  *
  * @param id inode id of the directory
- * @param mode permission bits
- * @param owner user name; should be a shared string, since few users own many directories
- * @param group group name; likewise
- * @param flags as in the stored inode record
+ * @param access should be {@link InodeAccess#interned}
  * @param readIndex state index of the view at which this was read from the store
  */
-public record DirectoryEntry(
-    long id, int mode, String owner, String group, byte flags, long readIndex) {
+public record DirectoryEntry(long id, InodeAccess access, long readIndex) {
   public DirectoryEntry {
-    Objects.requireNonNull(owner, "owner");
-    Objects.requireNonNull(group, "group");
+    Objects.requireNonNull(access, "access");
   }
 }

@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.ByteSums;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -125,12 +126,7 @@ final class SubtreeCounter {
   private void checkListable(InodeBody directory) {
     if (!totals.mayList(directory)) {
       Permissions.check(
-          caller,
-          path(directory.getId()),
-          directory.getOwner(),
-          directory.getGroup(),
-          directory.getMode(),
-          ReadableTotals.LIST);
+          caller, path(directory.getId()), InodeAccess.of(directory), ReadableTotals.LIST);
     }
   }
 

@@ -3,6 +3,7 @@ package io.cadastre.server.namespace;
 import io.cadastre.core.api.proto.DiffRequest;
 import io.cadastre.core.api.proto.LoadMetadataRequest;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -105,12 +106,7 @@ public final class SyncCommands {
     } else if (top.isDirectory()) {
       InodeBody body = top.body();
       Permissions.check(
-          caller,
-          top.path(),
-          body.getOwner(),
-          body.getGroup(),
-          body.getMode(),
-          Permissions.READ | Permissions.EXECUTE);
+          caller, top.path(), InodeAccess.of(body), Permissions.READ | Permissions.EXECUTE);
     }
   }
 }

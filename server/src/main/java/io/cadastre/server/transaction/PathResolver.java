@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -114,12 +115,9 @@ public final class PathResolver {
 
   private static void checkPassage(
       Caller caller, NamespacePath path, int depth, DirectoryEntry directory) {
-    String owner = directory.owner();
-    String group = directory.group();
     // Only the error needs the ancestor's path, which is a copy.
-    if (!Permissions.allows(caller, owner, group, directory.mode(), Permissions.EXECUTE)) {
-      Permissions.check(
-          caller, path.ancestor(depth), owner, group, directory.mode(), Permissions.EXECUTE);
+    if (!Permissions.allows(caller, directory.access(), Permissions.EXECUTE)) {
+      Permissions.check(caller, path.ancestor(depth), directory.access(), Permissions.EXECUTE);
     }
   }
 
@@ -139,13 +137,7 @@ public final class PathResolver {
           ErrorCode.NOT_A_DIRECTORY, "Not a directory: " + path.ancestor(depth));
     }
     DirectoryEntry read =
-        new DirectoryEntry(
-            body.getId(),
-            body.getMode(),
-            body.getOwner().intern(),
-            body.getGroup().intern(),
-            (byte) 0,
-            view.stateIndex());
+        new DirectoryEntry(body.getId(), InodeAccess.of(body).interned(), view.stateIndex());
     cache.put(parentId, name, read);
     return read;
   }

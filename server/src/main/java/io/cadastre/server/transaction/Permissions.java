@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
 
 /** POSIX owner/group/mode checks. Stateless. */
@@ -15,17 +16,17 @@ public final class Permissions {
   private Permissions() {}
 
   /** Whether the caller has all the wanted bits. */
-  public static boolean allows(Caller caller, String owner, String group, int mode, int wanted) {
+  public static boolean allows(Caller caller, InodeAccess inode, int wanted) {
     if (caller.superuser()) {
       return true;
     }
     int bits;
-    if (caller.user().equals(owner)) {
-      bits = mode >> 6;
-    } else if (caller.groups().contains(group)) {
-      bits = mode >> 3;
+    if (caller.user().equals(inode.owner())) {
+      bits = inode.mode() >> 6;
+    } else if (caller.groups().contains(inode.group())) {
+      bits = inode.mode() >> 3;
     } else {
-      bits = mode;
+      bits = inode.mode();
     }
     return (bits & wanted) == wanted;
   }
@@ -36,15 +37,14 @@ public final class Permissions {
    * @throws MetadataException PERMISSION_DENIED, naming the inode, its owner and mode, and what was
    *     wanted
    */
-  public static void check(
-      Caller caller, NamespacePath path, String owner, String group, int mode, int wanted) {
-    if (!allows(caller, owner, group, mode, wanted)) {
+  public static void check(Caller caller, NamespacePath path, InodeAccess inode, int wanted) {
+    if (!allows(caller, inode, wanted)) {
       throw new MetadataException(ErrorCode.PERMISSION_DENIED, "Permission denied: " + path)
           .with("user", caller.user())
           .with("wanted", text(wanted))
-          .with("owner", owner)
-          .with("group", group)
-          .with("mode", Integer.toOctalString(mode));
+          .with("owner", inode.owner())
+          .with("group", inode.group())
+          .with("mode", Integer.toOctalString(inode.mode()));
     }
   }
 
@@ -53,13 +53,13 @@ public final class Permissions {
    *
    * @throws MetadataException PERMISSION_DENIED
    */
-  public static void checkOwner(Caller caller, NamespacePath path, String owner) {
-    if (!caller.superuser() && !caller.user().equals(owner)) {
+  public static void checkOwner(Caller caller, NamespacePath path, InodeAccess inode) {
+    if (!caller.superuser() && !caller.user().equals(inode.owner())) {
       throw new MetadataException(
               ErrorCode.PERMISSION_DENIED,
               "Permission denied: only the owner may do this to " + path)
           .with("user", caller.user())
-          .with("owner", owner);
+          .with("owner", inode.owner());
     }
   }
 
@@ -78,20 +78,16 @@ public final class Permissions {
 
   /** In a sticky directory only the owner of the entry or of the directory may remove it. */
   public static void checkSticky(
-      Caller caller,
-      NamespacePath path,
-      int directoryMode,
-      String directoryOwner,
-      String entryOwner) {
-    if ((directoryMode & STICKY) != 0
+      Caller caller, NamespacePath path, InodeAccess directory, InodeAccess entry) {
+    if ((directory.mode() & STICKY) != 0
         && !caller.superuser()
-        && !caller.user().equals(directoryOwner)
-        && !caller.user().equals(entryOwner)) {
+        && !caller.user().equals(directory.owner())
+        && !caller.user().equals(entry.owner())) {
       throw new MetadataException(
               ErrorCode.PERMISSION_DENIED,
               "Permission denied: the directory is sticky and another user owns " + path)
           .with("user", caller.user())
-          .with("owner", entryOwner);
+          .with("owner", entry.owner());
     }
   }
 

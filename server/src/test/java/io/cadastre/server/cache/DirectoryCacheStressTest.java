@@ -2,6 +2,7 @@ package io.cadastre.server.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.inode.InodeAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -101,7 +102,8 @@ class DirectoryCacheStressTest {
       long expected = valueAt(name, view);
       DirectoryEntry cached = cache.get(1, "d" + name, view);
       if (cached == null) {
-        cache.put(1, "d" + name, new DirectoryEntry(expected, 0755, "u", "g", (byte) 0, view));
+        cache.put(
+            1, "d" + name, new DirectoryEntry(expected, new InodeAccess("u", "g", 0755), view));
       } else {
         checked.increment();
         if (cached.id() != expected) {

@@ -2,13 +2,14 @@ package io.cadastre.server.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.inode.InodeAccess;
 import org.junit.jupiter.api.Test;
 
 class DirectoryCacheTest {
   private final DirectoryCache cache = new DirectoryCache(100);
 
   private static DirectoryEntry entry(long id, long readIndex) {
-    return new DirectoryEntry(id, 0755, "alice", "staff", (byte) 0, readIndex);
+    return new DirectoryEntry(id, new InodeAccess("alice", "staff", 0755), readIndex);
   }
 
   @Test

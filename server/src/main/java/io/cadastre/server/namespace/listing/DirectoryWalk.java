@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.listing;
 
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -175,9 +176,7 @@ public final class DirectoryWalk implements AutoCloseable {
       Permissions.check(
           caller,
           NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative),
-          body.getOwner(),
-          body.getGroup(),
-          body.getMode(),
+          InodeAccess.of(body),
           Permissions.READ | Permissions.EXECUTE);
     }
   }

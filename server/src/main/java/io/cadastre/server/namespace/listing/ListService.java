@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -130,8 +131,7 @@ public final class ListService {
     InodeBody body = resolution.body();
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     if (directory) {
-      Permissions.check(
-          caller, path, body.getOwner(), body.getGroup(), body.getMode(), Permissions.READ);
+      Permissions.check(caller, path, InodeAccess.of(body), Permissions.READ);
     }
     // Totals are as fresh as a count only after the sync of a listing that began with them.
     boolean totals =

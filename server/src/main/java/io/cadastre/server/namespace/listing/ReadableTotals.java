@@ -2,6 +2,7 @@ package io.cadastre.server.namespace.listing;
 
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.inode.ByteSums;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.journal.apply.AppliedView;
@@ -48,7 +49,6 @@ public record ReadableTotals(AppliedView view, Caller caller) {
   }
 
   public boolean mayList(InodeBody directory) {
-    return Permissions.allows(
-        caller, directory.getOwner(), directory.getGroup(), directory.getMode(), LIST);
+    return Permissions.allows(caller, InodeAccess.of(directory), LIST);
   }
 }

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -94,13 +95,7 @@ public final class CompleteFileOperation implements Operation {
       throw new MetadataException(ErrorCode.NOT_A_FILE, "Not a file: " + path);
     }
     InodeConditions.checkId(request.getInodeId(), body.getId(), path);
-    Permissions.check(
-        context.caller(),
-        path,
-        body.getOwner(),
-        body.getGroup(),
-        body.getMode(),
-        Permissions.WRITE);
+    Permissions.check(context.caller(), path, InodeAccess.of(body), Permissions.WRITE);
     if (!body.getIncomplete()) {
       throw new MetadataException(ErrorCode.FILE_STATE, "The file is already complete: " + path);
     }

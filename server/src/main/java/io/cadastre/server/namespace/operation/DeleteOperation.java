@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
@@ -107,13 +108,8 @@ public final class DeleteOperation implements Operation {
   static void checkMayRemove(
       PlanContext context, NamespacePath path, DirectoryEntry parent, InodeBody body) {
     Permissions.check(
-        context.caller(),
-        path.parent(),
-        parent.owner(),
-        parent.group(),
-        parent.mode(),
-        Permissions.WRITE | Permissions.EXECUTE);
-    Permissions.checkSticky(context.caller(), path, parent.mode(), parent.owner(), body.getOwner());
+        context.caller(), path.parent(), parent.access(), Permissions.WRITE | Permissions.EXECUTE);
+    Permissions.checkSticky(context.caller(), path, parent.access(), InodeAccess.of(body));
   }
 
   /** Records that remove the policies of a path and of what is below it. */

@@ -26,7 +26,7 @@ final class MountPointInode {
       body = target.body().toBuilder().setId(body.getId());
       mtime = InodeRow.mtimeMillis(target.row());
     } else {
-      body.setGroup(target.parent().group());
+      body.setGroup(target.parent().access().group());
     }
     if (ownership) {
       body.setMode(root.mode());

@@ -66,20 +66,22 @@ final class ParentDirectories {
     Permissions.check(
         context.caller(),
         path.ancestor(there.size() - 1),
-        deepest.owner(),
-        deepest.group(),
-        deepest.mode(),
+        deepest.access(),
         Permissions.WRITE | Permissions.EXECUTE);
     List<JournalRecord> records = new ArrayList<>();
     long parentId = deepest.id();
     for (int depth = there.size(); depth < path.depth(); depth++) {
       InodeBody directory =
           NewInode.body(
-                  context, InodeKind.DIRECTORY, NewInode.DIRECTORY_MODE, deepest.group(), List.of())
+                  context,
+                  InodeKind.DIRECTORY,
+                  NewInode.DIRECTORY_MODE,
+                  deepest.access().group(),
+                  List.of())
               .build();
       records.add(NewInode.create(context, parentId, path.component(depth - 1), directory));
       parentId = directory.getId();
     }
-    return new Made(records, parentId, deepest.group());
+    return new Made(records, parentId, deepest.access().group());
   }
 }

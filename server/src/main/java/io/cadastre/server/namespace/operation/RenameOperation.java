@@ -76,9 +76,7 @@ public final class RenameOperation implements Operation {
     Permissions.check(
         context.caller(),
         destination.parent(),
-        to.parent().owner(),
-        to.parent().group(),
-        to.parent().mode(),
+        to.parent().access(),
         Permissions.WRITE | Permissions.EXECUTE);
     Optional<MountResolution> fromMount = MountRules.writable(mounts, source);
     Optional<MountResolution> toMount = MountRules.writable(mounts, destination);

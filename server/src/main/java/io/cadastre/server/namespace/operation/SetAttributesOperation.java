@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.SetAttributes;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -174,15 +175,16 @@ public final class SetAttributesOperation implements Operation {
    * the same, here and in the store. As on POSIX an owner may "change" both to what they are.
    */
   private void checkAllowed(Caller caller, InodeBody body) {
+    InodeAccess access = InodeAccess.of(body);
     if (request.hasOwner()) {
       if (request.getOwner().equals(body.getOwner())) {
-        Permissions.checkOwner(caller, path, body.getOwner());
+        Permissions.checkOwner(caller, path, access);
       } else {
         Permissions.checkSuperuser(caller, "change the owner of " + path);
       }
     }
     if (request.hasGroup()) {
-      Permissions.checkOwner(caller, path, body.getOwner());
+      Permissions.checkOwner(caller, path, access);
       if (!caller.superuser()
           && !request.getGroup().equals(body.getGroup())
           && !caller.groups().contains(request.getGroup())) {
@@ -194,7 +196,7 @@ public final class SetAttributesOperation implements Operation {
       }
     }
     if (request.hasMode()) {
-      Permissions.checkOwner(caller, path, body.getOwner());
+      Permissions.checkOwner(caller, path, access);
     }
     boolean contents =
         request.hasMtimeMillis()
@@ -202,8 +204,7 @@ public final class SetAttributesOperation implements Operation {
             || request.getSetXattrsCount() > 0
             || request.getRemoveXattrsCount() > 0;
     if (contents && !caller.user().equals(body.getOwner())) {
-      Permissions.check(
-          caller, path, body.getOwner(), body.getGroup(), body.getMode(), Permissions.WRITE);
+      Permissions.check(caller, path, access, Permissions.WRITE);
     }
   }
 }

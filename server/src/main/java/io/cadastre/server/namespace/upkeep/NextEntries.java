@@ -2,6 +2,7 @@ package io.cadastre.server.namespace.upkeep;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
@@ -118,12 +119,7 @@ final class NextEntries {
       if (resolved.isDirectory()) {
         InodeBody body = resolved.body();
         Permissions.check(
-            caller,
-            last,
-            body.getOwner(),
-            body.getGroup(),
-            body.getMode(),
-            Permissions.READ | Permissions.EXECUTE);
+            caller, last, InodeAccess.of(body), Permissions.READ | Permissions.EXECUTE);
       }
       return true;
     } catch (MetadataException e) {

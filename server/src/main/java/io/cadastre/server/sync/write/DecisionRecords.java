@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.write;
 
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
@@ -8,7 +9,6 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -235,7 +235,7 @@ final class DecisionRecords {
 
   /** For a mount point without an owner, as data of version 0.1.0 may have. */
   private InodeBody ownedAsAbove(Resolution found) {
-    DirectoryEntry above = found.parent();
+    InodeAccess above = found.parent().access();
     return found.body().toBuilder()
         .setOwner(above.owner().isEmpty() ? context.caller().user() : above.owner())
         .setGroup(above.group())

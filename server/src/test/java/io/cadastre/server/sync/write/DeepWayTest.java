@@ -2,6 +2,7 @@ package io.cadastre.server.sync.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -44,7 +45,7 @@ class DeepWayTest {
   }
 
   private static DirectoryEntry directory(long id, long readIndex) {
-    return new DirectoryEntry(id, 0755, "o", "g", (byte) 0, readIndex);
+    return new DirectoryEntry(id, new InodeAccess("o", "g", 0755), readIndex);
   }
 
   private static List<DirectoryEntry> way(int depth) {

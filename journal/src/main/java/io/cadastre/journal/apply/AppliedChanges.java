@@ -19,7 +19,6 @@ public final class AppliedChanges {
   private boolean mountsChanged;
   private boolean policiesChanged;
   private boolean tasksChanged;
-  private boolean tokensChanged;
   private boolean storeChanged;
   private long checkStateIndex = -1;
   private StateVerdict verdict;
@@ -42,10 +41,6 @@ public final class AppliedChanges {
 
   void tasksChanged() {
     tasksChanged = true;
-  }
-
-  void tokensChanged() {
-    tokensChanged = true;
   }
 
   void storeChanged() {
@@ -84,10 +79,6 @@ public final class AppliedChanges {
 
   public boolean areTasksChanged() {
     return tasksChanged;
-  }
-
-  public boolean areTokensChanged() {
-    return tokensChanged;
   }
 
   /** Whether a change of a store is kept that was not before. */

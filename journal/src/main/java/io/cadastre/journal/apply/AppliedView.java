@@ -2,10 +2,8 @@ package io.cadastre.journal.apply;
 
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
-import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutMount;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -26,7 +24,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long clusterMillis;
   private final MountTable mounts;
   private final PolicyTable policies;
-  private final TokenTable tokens;
+  private final ReplicatedTables.Images images;
   private final String clusterId;
   private final String groupId;
   private final long recoveryEpoch;
@@ -40,7 +38,6 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long formatLevel;
   private final UncountedRows uncounted;
   private final long detachIndex;
-  private final ReadOnlySwitch readOnly;
   private final AnswerWindows answers;
 
   AppliedView(
@@ -48,7 +45,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
       ClusterState state,
       MountTable mounts,
       PolicyTable policies,
-      TokenTable tokens,
+      ReplicatedTables.Images images,
       AnswerWindows answers) {
     this.rows = rows;
     this.stateIndex = state.stateIndex();
@@ -57,7 +54,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.clusterMillis = state.clusterMillis;
     this.mounts = mounts;
     this.policies = policies;
-    this.tokens = tokens;
+    this.images = images;
     this.clusterId = state.clusterId;
     this.groupId = state.groupId;
     this.recoveryEpoch = state.recoveryEpoch;
@@ -71,7 +68,6 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.formatLevel = state.formatLevel;
     this.uncounted = state.uncounted;
     this.detachIndex = state.detachIndex;
-    this.readOnly = state.readOnly;
     this.answers = answers;
   }
 
@@ -132,14 +128,9 @@ public final class AppliedView implements RowReader, AutoCloseable {
     return policies;
   }
 
-  /** By which callers prove who they are. */
-  public TokenTable tokens() {
-    return tokens;
-  }
-
-  /** The last change of the read-only switch; off, with no user, if there was none. */
-  public ReadOnlySwitch readOnly() {
-    return readOnly;
+  /** The in-memory image of a table, such as {@link TokenRows#TABLE}. */
+  public <T> T image(ReplicatedTable<T> table) {
+    return images.of(table);
   }
 
   /** Empty before the cluster's first record. */

@@ -3,11 +3,9 @@ package io.cadastre.journal.apply;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.PolicyTable;
-import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.PlannedOperation;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StateKeys;
@@ -48,6 +46,7 @@ public final class ApplyEngine implements AutoCloseable {
   private final StoreBatch batch;
   private final RecordApplier applier;
   private final AnswerWindows answers;
+  private final ReplicatedTables tables;
   private final BlockingQueue<Item> queue = new ArrayBlockingQueue<>(QUEUE_ENTRIES);
   private final Semaphore room = new Semaphore(QUEUE_BYTES);
   private final IndexWaiters waiters = new IndexWaiters();
@@ -57,7 +56,7 @@ public final class ApplyEngine implements AutoCloseable {
   private final TermFence fence;
   private final Thread thread;
   private PolicyTable policies;
-  private TokenTable tokens;
+  private ReplicatedTables.Images images;
   private volatile AppliedView current;
   private volatile Consumer<AppliedView> stateCheck = AppliedView::close;
   private volatile Applied applied;
@@ -109,9 +108,10 @@ public final class ApplyEngine implements AutoCloseable {
     store.provide(state.formatLevel);
     this.batch = new StoreBatch(store);
     this.answers = new AnswerWindows(store);
-    this.applier = new RecordApplier(batch, state, answers, Tables.mounts(store));
+    this.tables = new ReplicatedTables(batch, state);
+    this.applier = new RecordApplier(batch, state, answers, tables, Tables.mounts(store));
     this.policies = Tables.policies(store);
-    this.tokens = Tables.tokens(store);
+    this.images = tables.images(store);
     publish();
     this.thread = new Thread(this::run, name + "-apply");
     this.thread.setDaemon(true);
@@ -240,14 +240,9 @@ public final class ApplyEngine implements AutoCloseable {
     return current.formatLevel();
   }
 
-  /** The newest ones that are published. */
-  public TokenTable tokens() {
-    return current.tokens();
-  }
-
-  /** The read-only switch in the newest published view. */
-  public ReadOnlySwitch readOnly() {
-    return current.readOnly();
+  /** The image of a table in the newest published view. */
+  public <T> T image(ReplicatedTable<T> table) {
+    return current.image(table);
   }
 
   public Applied applied() {
@@ -356,9 +351,7 @@ public final class ApplyEngine implements AutoCloseable {
     if (changes.arePoliciesChanged()) {
       policies = Tables.policies(store);
     }
-    if (changes.areTokensChanged()) {
-      tokens = Tables.tokens(store);
-    }
+    images = tables.images(store);
     for (AppliedListener listener : listeners) {
       listener.applied(changes, state.stateIndex());
     }
@@ -416,7 +409,7 @@ public final class ApplyEngine implements AutoCloseable {
   private void publish() {
     AppliedView previous = current;
     current =
-        new AppliedView(new StoreView(store), state, applier.mounts(), policies, tokens, answers);
+        new AppliedView(new StoreView(store), state, applier.mounts(), policies, images, answers);
     applied = new Applied(state.appliedTerm, state.appliedIndex);
     waiters.published(state.stateIndex());
     if (previous != null) {

@@ -1,7 +1,6 @@
 package io.cadastre.journal.apply;
 
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
@@ -38,9 +37,6 @@ final class ClusterState {
   /** Stored by {@link RowCount} when it changes. */
   UncountedRows uncounted;
 
-  /** Stored by {@link #setReadOnly}. */
-  ReadOnlySwitch readOnly;
-
   /** State index of the last DetachSubtree that this process has applied. Not stored. */
   long detachIndex;
 
@@ -73,7 +69,6 @@ final class ClusterState {
     state.leaseCount = number(store, StateKeys.LEASE_COUNT);
     state.evidenceFrom = number(store, StateKeys.EVIDENCE_FROM);
     state.uncounted = UncountedRows.of(store);
-    state.readOnly = Tables.readOnly(store);
     return state;
   }
 
@@ -113,15 +108,6 @@ final class ClusterState {
   private void put(StoreBatch batch, byte[] key, byte[] value) {
     if (!Arrays.equals(saved.put(key, value), value)) {
       batch.put(Family.STATE, key, value);
-    }
-  }
-
-  void setReadOnly(StoreBatch batch, ReadOnlySwitch position) {
-    readOnly = position;
-    if (position.equals(ReadOnlySwitch.getDefaultInstance())) {
-      batch.delete(Family.STATE, StateKeys.READ_ONLY);
-    } else {
-      batch.put(Family.STATE, StateKeys.READ_ONLY, position.toByteArray());
     }
   }
 

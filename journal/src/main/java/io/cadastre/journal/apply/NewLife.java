@@ -7,7 +7,6 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -39,11 +38,13 @@ final class NewLife {
   private final StoreBatch batch;
   private final ClusterState state;
   private final PlaceMarks marks;
+  private final ReplicatedTables tables;
 
-  NewLife(StoreBatch batch, ClusterState state, PlaceMarks marks) {
+  NewLife(StoreBatch batch, ClusterState state, PlaceMarks marks, ReplicatedTables tables) {
     this.marks = marks;
     this.batch = batch;
     this.state = state;
+    this.tables = tables;
   }
 
   /** Changes the rows, and returns the mounts as they are then. */
@@ -73,8 +74,7 @@ final class NewLife {
     batch.delete(Family.STATE, StateKeys.GROUP_ID);
     // To the others this is another cluster: it joins them anew.
     batch.deleteRange(Family.PEERS, FIRST, KeyLayout.peer("\uffff"));
-    // The original was frozen, not this copy, whose mounts must be activated.
-    state.setReadOnly(batch, ReadOnlySwitch.getDefaultInstance());
+    tables.resetInCopy();
     return deactivated(before);
   }
 

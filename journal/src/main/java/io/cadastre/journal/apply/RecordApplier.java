@@ -16,8 +16,6 @@ import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.journal.record.proto.PutToken;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
@@ -31,7 +29,8 @@ import java.nio.ByteBuffer;
  * no clock, no randomness, no business rule, no I/O but the store. What a record presupposes is
  * asserted, and a record that does not fit stops the replica ({@link ApplyException}).
  *
- * <p>{@link TreeRows} applies the records that change inodes. Used by the apply thread.
+ * <p>{@link TreeRows} applies the records that change inodes, and each {@link ReplicatedTable}
+ * applies its own. Used by the apply thread.
  */
 final class RecordApplier {
   private static final int MAX_SINGLE_DELETES = 16;
@@ -39,6 +38,7 @@ final class RecordApplier {
   private final StoreBatch batch;
   private final ClusterState state;
   private final AnswerWindows answers;
+  private final ReplicatedTables tables;
   private final SyncMarks marks;
   private final ChangeLog storeChanges;
   private final PeerRows peers;
@@ -53,10 +53,16 @@ final class RecordApplier {
   /**
    * @param mounts the table as stored
    */
-  RecordApplier(StoreBatch batch, ClusterState state, AnswerWindows answers, MountTable mounts) {
+  RecordApplier(
+      StoreBatch batch,
+      ClusterState state,
+      AnswerWindows answers,
+      ReplicatedTables tables,
+      MountTable mounts) {
     this.batch = batch;
     this.state = state;
     this.answers = answers;
+    this.tables = tables;
     this.mounts = mounts;
     this.marks = new SyncMarks(batch, state, id -> changes.directory(id));
     this.storeChanges = new ChangeLog(batch, state);
@@ -160,18 +166,13 @@ final class RecordApplier {
       case REMOVE_EVENT_SOURCE ->
           batch.delete(
               Family.EVENTS, KeyLayout.eventSource(record.getRemoveEventSource().getName()));
-      case PUT_TOKEN -> putToken(record.getPutToken());
-      case REMOVE_TOKEN -> {
-        batch.delete(Family.TOKENS, KeyLayout.token(record.getRemoveToken().getId()));
-        changes.tokensChanged();
-      }
       case COUNT_ROWS -> countRows(record.getCountRows());
-      case READ_ONLY_SWITCH -> setReadOnly(record.getReadOnlySwitch());
       case WRITE_LEASE -> LeaseRows.apply(batch, state, record.getWriteLease());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
                   + " master with the release that the leader runs");
+      default -> tables.apply(record);
     }
   }
 
@@ -198,13 +199,6 @@ final class RecordApplier {
     }
   }
 
-  private void putToken(PutToken token) {
-    require(!token.getId().isEmpty(), "PutToken without an id");
-    require(state.formatLevel >= FormatVersion.TOKENS, "PutToken is too new");
-    batch.put(Family.TOKENS, KeyLayout.token(token.getId()), token.toByteArray());
-    changes.tokensChanged();
-  }
-
   private void putEventSource(PutEventSource source) {
     require(!source.getName().isEmpty(), "PutEventSource without a name");
     require(state.formatLevel >= FormatVersion.STORE_EVENTS, "PutEventSource is too new");
@@ -212,11 +206,6 @@ final class RecordApplier {
         Family.EVENTS,
         KeyLayout.eventSource(source.getName()),
         source.toBuilder().setClusterMillis(state.clusterMillis).build().toByteArray());
-  }
-
-  private void setReadOnly(ReadOnlySwitch position) {
-    require(state.formatLevel >= FormatVersion.READ_ONLY_SWITCH, "ReadOnlySwitch is too new");
-    state.setReadOnly(batch, position);
   }
 
   private void countRows(CountRows limits) {
@@ -274,7 +263,7 @@ final class RecordApplier {
             + " docs/operating/backup.md");
     state.indexBase = life.getIndexBase();
     stateIndex = state.stateIndex();
-    mounts = new NewLife(batch, state, placeMarks).begin(life, mounts);
+    mounts = new NewLife(batch, state, placeMarks, tables).begin(life, mounts);
     changes.mountsChanged();
     changes.tasksChanged();
   }

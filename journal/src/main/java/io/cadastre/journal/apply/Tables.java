@@ -8,17 +8,12 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.token.KnownToken;
-import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
-import io.cadastre.journal.record.proto.PutToken;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.record.proto.StoreOption;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.RowReader;
-import io.cadastre.journal.store.StateKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -82,36 +77,5 @@ public final class Tables {
       throw new MetadataException(ErrorCode.CORRUPT, "A stored policy cannot be parsed", e);
     }
     return PolicyTable.of(policies);
-  }
-
-  static ReadOnlySwitch readOnly(RowReader store) {
-    byte[] row = store.get(Family.STATE, StateKeys.READ_ONLY);
-    try {
-      return row == null ? ReadOnlySwitch.getDefaultInstance() : ReadOnlySwitch.parseFrom(row);
-    } catch (InvalidProtocolBufferException e) {
-      throw new MetadataException(
-          ErrorCode.CORRUPT, "The stored read-only switch cannot be parsed", e);
-    }
-  }
-
-  static TokenTable tokens(RowReader store) {
-    List<KnownToken> tokens = new ArrayList<>();
-    try (RowCursor rows = store.scan(Family.TOKENS, FIRST, null)) {
-      for (; rows.valid(); rows.next()) {
-        PutToken row = PutToken.parseFrom(rows.value());
-        tokens.add(
-            new KnownToken(
-                row.getId(),
-                row.getDigest(),
-                row.getUser(),
-                row.getGroupsList(),
-                row.getCreatedBy(),
-                row.getCreatedMillis(),
-                row.getExpiresMillis()));
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw new MetadataException(ErrorCode.CORRUPT, "A stored token cannot be parsed", e);
-    }
-    return TokenTable.of(tokens);
   }
 }

@@ -19,13 +19,10 @@ import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.journal.record.proto.PutToken;
-import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.record.proto.RemoveEventSource;
 import io.cadastre.journal.record.proto.RemoveMount;
 import io.cadastre.journal.record.proto.RemovePolicy;
 import io.cadastre.journal.record.proto.RemoveTask;
-import io.cadastre.journal.record.proto.RemoveToken;
 import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
@@ -149,10 +146,6 @@ public final class Records {
         .build();
   }
 
-  public static JournalRecord of(ReadOnlySwitch position) {
-    return JournalRecord.newBuilder().setReadOnlySwitch(position).build();
-  }
-
   public static JournalRecord of(UpdateIntent update) {
     return JournalRecord.newBuilder().setUpdateIntent(update).build();
   }
@@ -183,14 +176,6 @@ public final class Records {
     return JournalRecord.newBuilder()
         .setRemoveEventSource(RemoveEventSource.newBuilder().setName(name))
         .build();
-  }
-
-  public static JournalRecord of(PutToken token) {
-    return JournalRecord.newBuilder().setPutToken(token).build();
-  }
-
-  public static JournalRecord removeToken(String id) {
-    return JournalRecord.newBuilder().setRemoveToken(RemoveToken.newBuilder().setId(id)).build();
   }
 
   /** Forgets changes of stores before this state index, which are so many. */

@@ -126,10 +126,6 @@ public final class KeyLayout {
     return name.getBytes(StandardCharsets.UTF_8);
   }
 
-  public static byte[] token(String id) {
-    return id.getBytes(StandardCharsets.UTF_8);
-  }
-
   public static long changeIndexOf(byte[] changeKey) {
     return (long) LONG.get(changeKey, 0);
   }

@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.journal.apply.ReplicatedTable;
+import io.cadastre.journal.apply.ReplicatedTables;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OperationAnswer;
@@ -12,7 +14,6 @@ import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.journal.record.proto.PutToken;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.DirectoryRow;
@@ -101,7 +102,12 @@ final class StoreVerify {
     verifyAll(Family.CHANGES, StoreChanged.parser());
     verifyAll(Family.PEERS, Peer.parser());
     verifyAll(Family.EVENTS, PutEventSource.parser());
-    verifyAll(Family.TOKENS, PutToken.parser());
+    for (ReplicatedTable<?> table : ReplicatedTables.ALL) {
+      // The family `state` has rows of many types.
+      if (table.family() != Family.STATE) {
+        verifyAll(table.family(), table.rowParser());
+      }
+    }
     verifyMarks();
     totals.finish();
     if (largestId >= state.nextInodeId()) {

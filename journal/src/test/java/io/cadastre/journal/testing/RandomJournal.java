@@ -6,6 +6,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.CheckState;
@@ -715,8 +716,8 @@ public final class RandomJournal {
   private JournalRecord token() {
     String id = "token-" + random.nextInt(3);
     return random.nextInt(4) == 0
-        ? Records.removeToken(id)
-        : Records.of(
+        ? TokenRows.remove(id)
+        : TokenRows.put(
             PutToken.newBuilder()
                 .setId(id)
                 .setDigest("d" + index)

@@ -8,6 +8,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyMetrics;
+import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
@@ -85,7 +86,11 @@ final class MasterMetrics {
     leading(metrics, MetricNames.INTENTS_UNSETTLED, role, l -> l.intents().unsettled().size());
     leading(metrics, MetricNames.INTENTS_ADVANCING, role, l -> l.intents().advancing());
     viewed(metrics, MetricNames.OPERATIONS_STORED, journal, AppliedView::operationCount);
-    viewed(metrics, MetricNames.READ_ONLY, journal, view -> view.readOnly().getOn() ? 1 : 0);
+    viewed(
+        metrics,
+        MetricNames.READ_ONLY,
+        journal,
+        view -> view.image(ReadOnlyRow.TABLE).getOn() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);

@@ -12,6 +12,7 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.activity.CallActivity;
@@ -374,7 +375,7 @@ public final class MasterServer implements AutoCloseable {
             configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
             issued,
             hosts::all,
-            journal.engine()::tokens),
+            () -> journal.engine().image(TokenRows.TABLE)),
         callers,
         new MetadataGrpcService.Executors(
             executors.planner, executors.responders, executors.scans, executors.timer),

@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;
@@ -112,12 +113,12 @@ final class MasterStatus implements NodeStatus, HealthSource {
     all.addAll(credentials.warnings());
     all.addAll(backups.warnings());
     try (AppliedView view = journal.view()) {
-      if (view.readOnly().getOn()) {
+      if (view.image(ReadOnlyRow.TABLE).getOn()) {
         // Without the user and the reason: /health needs no authentication.
         all.add(
             WarningCode.READ_ONLY.warning(
                 "The cluster has been read-only since "
-                    + ReadOnlyGate.since(view.readOnly())
+                    + ReadOnlyGate.since(view.image(ReadOnlyRow.TABLE))
                     + " and refuses changes. `cadastre read-only status` shows who set that and why"));
       }
       EventStanding.all(view).stream()
@@ -256,7 +257,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       add(report, "cluster", "format level", view.formatLevel());
       add(report, "cluster", "format level that this master reads", formatLevel);
       add(report, "cluster", "directory totals", TotalsCounter.state(view, entries()));
-      add(report, "cluster", "read-only", readOnly(view.readOnly()));
+      add(report, "cluster", "read-only", readOnly(view.image(ReadOnlyRow.TABLE)));
       add(report, "cluster", "mounts", view.mounts().all().size());
       add(report, "cluster", "policies", view.policies().all().size());
       add(report, "cluster", "next inode id", view.nextInodeId());

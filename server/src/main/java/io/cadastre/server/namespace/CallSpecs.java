@@ -12,6 +12,7 @@ import io.cadastre.core.api.proto.CallRequest.OpCase;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.server.namespace.operation.CancelChangeOperation;
 import io.cadastre.server.namespace.operation.CancelTaskOperation;
 import io.cadastre.server.namespace.operation.ChangeTreeOperation;
@@ -227,7 +228,7 @@ public final class CallSpecs {
                 NO_SUBJECT,
                 (view, call) ->
                     CallResponse.newBuilder()
-                        .setTokens(TokenReader.list(view.tokens(), call.caller())))
+                        .setTokens(TokenReader.list(view.image(TokenRows.TABLE), call.caller())))
             .with(ADMINISTRATIVE));
   }
 

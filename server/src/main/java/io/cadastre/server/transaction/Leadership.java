@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.raft.ClusterClock;
 import io.cadastre.journal.raft.Journal;
 import io.cadastre.journal.raft.JournalWriter;
@@ -50,7 +51,7 @@ public final class Leadership implements AutoCloseable {
     this.clock = clock;
     this.ids = ids;
     this.operations = operations;
-    this.readOnly = new ReadOnlyGate(() -> journal.engine().readOnly(), intents);
+    this.readOnly = new ReadOnlyGate(() -> journal.engine().image(ReadOnlyRow.TABLE), intents);
   }
 
   public long term() {

@@ -7,9 +7,10 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.core.token.KnownToken;
+import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutToken;
 import io.cadastre.server.lock.LockRequest;
@@ -85,23 +86,24 @@ public final class CreateTokenOperation implements Operation {
       throw new MetadataException(
           ErrorCode.UNSUPPORTED, "Some masters run a release without tokens; upgrade them first");
     }
-    if (view.tokens().byId(request.getId()).isPresent()) {
+    TokenTable tokens = view.image(TokenRows.TABLE);
+    if (tokens.byId(request.getId()).isPresent()) {
       throw new MetadataException(
           ErrorCode.ALREADY_EXISTS, "Token " + request.getId() + " already exists");
     }
     long now = context.nowMillis();
     List<JournalRecord> records = new ArrayList<>();
-    for (KnownToken token : view.tokens().all()) {
+    for (KnownToken token : tokens.all()) {
       if (token.expiresMillis() < now - KEPT_EXPIRED.toMillis()) {
-        records.add(Records.removeToken(token.id()));
+        records.add(TokenRows.remove(token.id()));
       }
     }
-    if (view.tokens().all().size() - records.size() >= MAX_TOKENS) {
+    if (tokens.all().size() - records.size() >= MAX_TOKENS) {
       throw new MetadataException(
           ErrorCode.TOO_LARGE,
           "The limit of " + MAX_TOKENS + " tokens has been reached; revoke some first");
     }
-    records.add(Records.of(row(context.caller().user(), now)));
+    records.add(TokenRows.put(row(context.caller().user(), now)));
     return new Plan.Commit(records, Done.newBuilder().setChanged(true).build());
   }
 

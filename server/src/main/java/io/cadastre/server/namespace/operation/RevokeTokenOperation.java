@@ -6,8 +6,9 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.token.KnownToken;
+import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.Records;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
@@ -36,14 +37,15 @@ public final class RevokeTokenOperation implements Operation {
   @Override
   public Plan plan(PlanContext context) {
     Caller caller = context.caller();
-    if (context.view().tokens().byId(id).filter(token -> isVisible(token, caller)).isEmpty()) {
+    TokenTable tokens = context.view().image(TokenRows.TABLE);
+    if (tokens.byId(id).filter(token -> isVisible(token, caller)).isEmpty()) {
       throw new MetadataException(
               ErrorCode.NOT_FOUND,
               "There is no such token; `cadastre security token list` shows the ids")
           .with("user", caller.user());
     }
     return new Plan.Commit(
-        List.of(Records.removeToken(id)), Done.newBuilder().setChanged(true).build());
+        List.of(TokenRows.remove(id)), Done.newBuilder().setChanged(true).build());
   }
 
   /** Others do not learn of it. */

@@ -6,8 +6,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Operation;
@@ -54,7 +54,7 @@ public final class SetReadOnlyOperation implements Operation {
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "change the read-only switch");
     AppliedView view = context.view();
-    if (view.readOnly().getOn() == on) {
+    if (view.image(ReadOnlyRow.TABLE).getOn() == on) {
       return new Plan.Nothing(Done.getDefaultInstance());
     }
     if (view.formatLevel() < FormatVersion.READ_ONLY_SWITCH) {
@@ -74,7 +74,7 @@ public final class SetReadOnlyOperation implements Operation {
             .setReason(reason)
             .build();
     return new Plan.Commit(
-        List.of(Records.of(position)), Done.newBuilder().setChanged(true).build());
+        List.of(ReadOnlyRow.set(position)), Done.newBuilder().setChanged(true).build());
   }
 
   @Override

@@ -12,20 +12,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Maintains the families `totals` and `incomplete` from format level 5 on. {@link TreeRows} reports
- * every change of a `children` row. Used by the apply thread.
+ * Maintains the families `totals` and `incomplete` from format level 5 on. Used by the apply
+ * thread.
  *
- * <p>Invariant, after each {@link #fold}, for every directory that has a row in `directories`: its
- * sums are those of its counted entries plus the sums of all its subdirectories, and `incomplete`
- * lists exactly its counted incomplete files. An entry is counted unless its key is in {@link
- * ClusterState#uncounted}. Other directories have no rows in either family.
+ * <p>Invariant, after each fold ({@link #flush}), for every directory that has a row in
+ * `directories`: its sums are those of its counted entries plus the sums of all its subdirectories,
+ * and `incomplete` lists exactly its counted incomplete files. An entry is counted unless its key
+ * is in {@link ClusterState#uncounted}. Other directories have no rows in either family.
  *
  * <p>Differences are collected by directory, and a fold writes each affected ancestor once. Sums
  * and maxima commute, and everything pending is folded before a directory moves or is removed, so
  * the result does not depend on where batches end. No cache holds totals, so nothing here is
  * reported to {@link AppliedChanges}.
  */
-final class DirectoryTotals {
+final class DirectoryTotals implements TreeObserver {
   private final StoreBatch batch;
   private final ClusterState state;
   private Map<Long, Pending> pending = new HashMap<>();
@@ -51,28 +51,28 @@ final class DirectoryTotals {
     this.state = state;
   }
 
-  /** A row was put where there was none. */
-  void added(byte[] key, byte[] row) {
+  @Override
+  public void added(byte[] key, byte[] row) {
     if (isIncluded(key)) {
       include(key, row, state.clusterMillis);
     }
   }
 
-  /** The row of an inode was replaced in place. */
-  void updated(byte[] key, byte[] old, byte[] row) {
+  @Override
+  public void updated(byte[] key, byte[] oldRow, byte[] row) {
     if (isIncluded(key)) {
-      exclude(key, old);
+      exclude(key, oldRow);
       include(key, row, state.clusterMillis);
     }
   }
 
-  /** An inode left its directory, with everything below it. Call before its parent row changes. */
-  void unlinked(byte[] key, byte[] row) {
+  @Override
+  public void removed(byte[] key, byte[] row) {
     if (!isActive()) {
       return;
     }
     if (InodeRow.isDirectory(row)) {
-      fold();
+      flush();
       add(KeyLayout.parentOf(key), stored(InodeRow.id(row)).negated());
     }
     if (isIncluded(key)) {
@@ -80,27 +80,25 @@ final class DirectoryTotals {
     }
   }
 
-  /** The inode that was just {@link #unlinked} arrived here, with everything below it. */
-  void linked(byte[] key, byte[] row) {
+  @Override
+  public void moved(byte[] oldKey, byte[] oldRow, byte[] key, byte[] row) {
+    removed(oldKey, oldRow);
     if (isActive() && InodeRow.isDirectory(row)) {
       add(KeyLayout.parentOf(key), stored(InodeRow.id(row)));
     }
     added(key, row);
   }
 
-  /**
-   * A directory gained or lost entries.
-   *
-   * @param mtimeMillis the lower bound that this sets for the directory's own mtime
-   */
-  void entriesChanged(long directoryId, long mtimeMillis) {
+  @Override
+  public void entriesChanged(long directoryId, long mtimeMillis) {
     if (isActive()) {
       add(directoryId, TotalsRow.ofChange(state.stateIndex(), state.clusterMillis, mtimeMillis));
     }
   }
 
-  /** A directory loses its row in `directories`. Nothing may be pending at or below it. */
-  void forget(long directoryId) {
+  /** Nothing is pending at or below the directory, because a fold has preceded this call. */
+  @Override
+  public void forgotten(long directoryId) {
     byte[] key = KeyLayout.id(directoryId);
     byte[] row = isActive() ? batch.get(Family.TOTALS, key) : null;
     if (row == null) {
@@ -147,7 +145,8 @@ final class DirectoryTotals {
   }
 
   /** Writes all pending differences into the batch, each directory after its subdirectories. */
-  void fold() {
+  @Override
+  public void flush() {
     if (pending.isEmpty()) {
       return;
     }

@@ -23,6 +23,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.StateKeys;
 import io.cadastre.journal.store.StoreBatch;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Turns records into rows; the only writer of the store, the same on every replica. Deterministic:
@@ -69,7 +70,8 @@ final class RecordApplier {
     this.peers = new PeerRows(batch, state);
     this.placeMarks = new PlaceMarks(batch, state, marks);
     this.totals = new DirectoryTotals(batch, state);
-    this.tree = new TreeRows(batch, state, marks, totals, () -> changes);
+    List<TreeObserver> observers = List.of(totals);
+    this.tree = new TreeRows(batch, state, marks, observers, () -> changes);
   }
 
   /**
@@ -96,7 +98,7 @@ final class RecordApplier {
   /** Writes pending sums into the batch and hands out what has changed since the last call. */
   AppliedChanges finish() {
     tree.settleAll();
-    totals.fold();
+    tree.flushObservers();
     AppliedChanges done = changes;
     changes = new AppliedChanges();
     return done;

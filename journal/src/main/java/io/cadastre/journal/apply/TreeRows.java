@@ -20,11 +20,13 @@ import io.cadastre.journal.store.StoreBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The part of {@link RecordApplier} that creates, changes, moves and removes inodes.
+ * The part of {@link RecordApplier} that creates, changes, moves and removes inodes. It reports
+ * these changes to each {@link TreeObserver}.
  *
  * <p>What entries do to the directory above them (child count, times) is summed up per directory
  * and written once a batch, or before a record that moves or replaces that directory's own row.
@@ -34,7 +36,7 @@ final class TreeRows {
   private final StoreBatch batch;
   private final ClusterState state;
   private final SyncMarks marks;
-  private final DirectoryTotals totals;
+  private final TreeObserver[] observers;
   private final Supplier<AppliedChanges> changes;
   private final Map<Long, DirectoryDelta> deltas = new HashMap<>();
 
@@ -45,12 +47,12 @@ final class TreeRows {
       StoreBatch batch,
       ClusterState state,
       SyncMarks marks,
-      DirectoryTotals totals,
+      List<TreeObserver> observers,
       Supplier<AppliedChanges> changes) {
     this.batch = batch;
     this.state = state;
     this.marks = marks;
-    this.totals = totals;
+    this.observers = observers.toArray(TreeObserver[]::new);
     this.changes = changes;
   }
 
@@ -91,7 +93,9 @@ final class TreeRows {
     InodeRow.check(row);
     InodeRow.setChangeIndex(row, state.stateIndex());
     batch.put(Family.CHILDREN, key, row);
-    totals.added(key, row);
+    for (TreeObserver observer : observers) {
+      observer.added(key, row);
+    }
     long id = InodeRow.id(row);
     state.nextInodeId = Math.max(state.nextInodeId, id + 1);
     if (InodeRow.isDirectory(row)) {
@@ -116,7 +120,9 @@ final class TreeRows {
     InodeRow.carryOver(row, old);
     InodeRow.setChangeIndex(row, state.stateIndex());
     batch.put(Family.CHILDREN, key, row);
-    totals.updated(key, old, row);
+    for (TreeObserver observer : observers) {
+      observer.updated(key, old, row);
+    }
     if (InodeRow.isDirectory(row)) {
       changes.get().directoryEdge(update.getParentId(), name);
     } else {
@@ -129,8 +135,7 @@ final class TreeRows {
     byte[] key = KeyLayout.child(delete.getParentId(), name);
     settle(delete.getId());
     byte[] row = existing(key, delete.getId(), "DeleteInode");
-    totals.unlinked(key, row);
-    batch.delete(Family.CHILDREN, key);
+    unlink(key, row);
     if (InodeRow.isDirectory(row)) {
       require(InodeRow.childCount(row) == 0, "DeleteInode of a directory with entries");
       forgetDirectory(delete.getId());
@@ -157,8 +162,9 @@ final class TreeRows {
     InodeRow.setChangeIndex(row, state.stateIndex());
     batch.delete(Family.CHILDREN, from);
     batch.put(Family.CHILDREN, to, row);
-    totals.unlinked(from, moved);
-    totals.linked(to, row);
+    for (TreeObserver observer : observers) {
+      observer.moved(from, moved, to, row);
+    }
     removeFromDirectory(rename.getFromParentId(), rename.getParentMillis());
     addToDirectory(rename.getToParentId(), 1, rename.getParentMillis());
     if (InodeRow.isDirectory(row)) {
@@ -207,8 +213,7 @@ final class TreeRows {
     settle(detach.getId());
     byte[] row = existing(key, detach.getId(), "DetachSubtree");
     require(InodeRow.isDirectory(row), "DetachSubtree of a file");
-    batch.delete(Family.CHILDREN, key);
-    totals.unlinked(key, row);
+    unlink(key, row);
     markDetached(detach.getId());
     state.detachIndex = state.stateIndex();
     removeFromDirectory(detach.getParentId(), detach.getParentMillis());
@@ -226,7 +231,7 @@ final class TreeRows {
         toName.isEmpty()
             ? KeyLayout.afterChildren(reclaim.getId())
             : KeyLayout.child(reclaim.getId(), toName.toByteArray());
-    totals.fold();
+    flushObservers();
     for (long id : reclaim.getDetachedIdsList()) {
       DirectoryRow directory = directory(id);
       require(
@@ -247,6 +252,13 @@ final class TreeRows {
     }
   }
 
+  private void unlink(byte[] key, byte[] row) {
+    batch.delete(Family.CHILDREN, key);
+    for (TreeObserver observer : observers) {
+      observer.removed(key, row);
+    }
+  }
+
   private void markDetached(long id) {
     forgetDirectory(id);
     batch.put(Family.DETACHED, KeyLayout.id(id), KeyLayout.id(state.stateIndex()));
@@ -257,7 +269,9 @@ final class TreeRows {
     require(batch.get(Family.DIRECTORIES, key) != null, "a directory has no parent row");
     batch.delete(Family.DIRECTORIES, key);
     marks.forget(id);
-    totals.forget(id);
+    for (TreeObserver observer : observers) {
+      observer.forgotten(id);
+    }
     changes.get().directory(id);
   }
 
@@ -266,7 +280,9 @@ final class TreeRows {
     delta.childCount += children;
     delta.millis = Math.max(delta.millis, millis);
     delta.stateIndex = state.stateIndex();
-    totals.entriesChanged(id, millis);
+    for (TreeObserver observer : observers) {
+      observer.entriesChanged(id, millis);
+    }
   }
 
   private void removeFromDirectory(long id, long millis) {
@@ -285,6 +301,12 @@ final class TreeRows {
   void settleAll() {
     deltas.forEach(this::writeDelta);
     deltas.clear();
+  }
+
+  void flushObservers() {
+    for (TreeObserver observer : observers) {
+      observer.flush();
+    }
   }
 
   private void writeDelta(long id, DirectoryDelta delta) {

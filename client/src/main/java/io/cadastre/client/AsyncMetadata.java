@@ -40,6 +40,11 @@ public final class AsyncMetadata {
     return client.submit(Operation.count(path, options));
   }
 
+  /** See {@link MetadataClient#count(String, CountOptions)}. */
+  public CompletableFuture<Answer<CountResult>> count(String path, CountOptions options) {
+    return client.submit(Operation.count(path, options));
+  }
+
   public CompletableFuture<Answer<Done>> createDirectory(String path, DirectoryOptions options) {
     return client.submit(Operation.createDirectory(path, options));
   }

@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -7,15 +8,36 @@ import java.util.OptionalLong;
  *
  * @param size the size in bytes, outside mounts; on a mount the store is asked
  * @param inodeId the inode that must be at the path; 0: whichever is
+ * @param overwrite create or replace the entry, and missing parents, from the object that is in the
+ *     store now. Only in an object store. Cannot be combined with {@code size} or {@code inodeId}.
+ *     A master of a release without this option ignores it
+ * @param mode with {@code overwrite}: the POSIX permission bits of the new entry. If empty, a
+ *     replaced file keeps its owner, group and mode
  */
-public record CompleteOptions(OptionalLong size, long inodeId) {
+public record CompleteOptions(
+    OptionalLong size, long inodeId, boolean overwrite, OptionalInt mode) {
   public static final CompleteOptions DEFAULT = new CompleteOptions(OptionalLong.empty(), 0);
 
+  /** Options without {@code overwrite}. */
+  public CompleteOptions(OptionalLong size, long inodeId) {
+    this(size, inodeId, false, OptionalInt.empty());
+  }
+
   public CompleteOptions withSize(long newSize) {
-    return new CompleteOptions(OptionalLong.of(newSize), inodeId);
+    return new CompleteOptions(OptionalLong.of(newSize), inodeId, overwrite, mode);
   }
 
   public CompleteOptions withInodeId(long newInodeId) {
-    return new CompleteOptions(size, newInodeId);
+    return new CompleteOptions(size, newInodeId, overwrite, mode);
+  }
+
+  /** Returns options that finish an upload which began with {@link FileOptions#overwrite}. */
+  public CompleteOptions withOverwrite(boolean newOverwrite) {
+    return new CompleteOptions(size, inodeId, newOverwrite, mode);
+  }
+
+  /** Returns options that set the mode of an overwritten file. */
+  public CompleteOptions withMode(int newMode) {
+    return new CompleteOptions(size, inodeId, overwrite, OptionalInt.of(newMode));
   }
 }

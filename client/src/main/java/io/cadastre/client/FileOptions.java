@@ -11,9 +11,18 @@ import java.util.OptionalInt;
  * @param mode POSIX permission bits, 0 to 07777; empty: the master's default
  * @param xattrs extended attributes, value by name
  * @param complete complete it at once, with size 0; outside mounts only
+ * @param overwrite in an object store: check that the caller may write the file, create its
+ *     parents, and return its store URI with inode id 0. No entry is created, and an existing file
+ *     stays until it is completed with {@link CompleteOptions#overwrite}. Has no effect elsewhere.
+ *     Cannot be combined with {@code complete} or {@code xattrs}. A master of a release without
+ *     this option ignores it
  */
 public record FileOptions(
-    boolean parents, OptionalInt mode, Map<String, ByteString> xattrs, boolean complete) {
+    boolean parents,
+    OptionalInt mode,
+    Map<String, ByteString> xattrs,
+    boolean complete,
+    boolean overwrite) {
   public static final FileOptions DEFAULT =
       new FileOptions(false, OptionalInt.empty(), Map.of(), false);
 
@@ -21,19 +30,30 @@ public record FileOptions(
     xattrs = Map.copyOf(xattrs);
   }
 
+  /** Options without {@code overwrite}. */
+  public FileOptions(
+      boolean parents, OptionalInt mode, Map<String, ByteString> xattrs, boolean complete) {
+    this(parents, mode, xattrs, complete, false);
+  }
+
   public FileOptions withParents(boolean newParents) {
-    return new FileOptions(newParents, mode, xattrs, complete);
+    return new FileOptions(newParents, mode, xattrs, complete, overwrite);
   }
 
   public FileOptions withMode(int newMode) {
-    return new FileOptions(parents, OptionalInt.of(newMode), xattrs, complete);
+    return new FileOptions(parents, OptionalInt.of(newMode), xattrs, complete, overwrite);
   }
 
   public FileOptions withXattrs(Map<String, ByteString> newXattrs) {
-    return new FileOptions(parents, mode, newXattrs, complete);
+    return new FileOptions(parents, mode, newXattrs, complete, overwrite);
   }
 
   public FileOptions withComplete(boolean newComplete) {
-    return new FileOptions(parents, mode, xattrs, newComplete);
+    return new FileOptions(parents, mode, xattrs, newComplete, overwrite);
+  }
+
+  /** Returns options that prepare the replacement of an object, and keep the old file meanwhile. */
+  public FileOptions withOverwrite(boolean newOverwrite) {
+    return new FileOptions(parents, mode, xattrs, complete, newOverwrite);
   }
 }

@@ -177,6 +177,11 @@ public final class MetadataClient implements AutoCloseable {
     return call(Operation.count(path, options));
   }
 
+  /** Counts a subtree, and can also return its largest entries or skip unreadable directories. */
+  public Answer<CountResult> count(String path, CountOptions options) {
+    return call(Operation.count(path, options));
+  }
+
   public Answer<Done> createDirectory(String path) {
     return createDirectory(path, DirectoryOptions.DEFAULT);
   }

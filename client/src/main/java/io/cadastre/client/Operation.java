@@ -105,10 +105,22 @@ public final class Operation<T> {
   }
 
   public static Operation<CountResult> count(String path, ReadOptions options) {
-    Count count = Count.newBuilder().setPath(path).setSync(options.toProto()).build();
+    return count(path, CountOptions.DEFAULT.withRead(options));
+  }
+
+  /** See {@link MetadataClient#count(String, CountOptions)}. */
+  public static Operation<CountResult> count(String path, CountOptions options) {
+    Count count =
+        Count.newBuilder()
+            .setPath(path)
+            .setSync(options.read().toProto())
+            .setLargest(options.largest())
+            .setSkipUnreadable(options.skipUnreadable())
+            .setSkipSync(options.skipSync())
+            .build();
     return read(
         Answerer.ANY,
-        reading(options).setCount(count),
+        reading(options.read()).setCount(count),
         CallResponse.ResultCase.COUNT,
         CallResponse::getCount);
   }
@@ -129,6 +141,7 @@ public final class Operation<T> {
             .setPath(path)
             .setParents(options.parents())
             .setComplete(options.complete())
+            .setOverwrite(options.overwrite())
             .addAllXattrs(toProto(options.xattrs()));
     options.mode().ifPresent(create::setMode);
     return mutation(CallRequest.newBuilder().setCreateFile(create));
@@ -136,7 +149,11 @@ public final class Operation<T> {
 
   public static Operation<Done> completeFile(String path, CompleteOptions options) {
     CompleteFile.Builder complete =
-        CompleteFile.newBuilder().setPath(path).setInodeId(options.inodeId());
+        CompleteFile.newBuilder()
+            .setPath(path)
+            .setInodeId(options.inodeId())
+            .setOverwrite(options.overwrite());
+    options.mode().ifPresent(complete::setMode);
     options.size().ifPresent(complete::setSize);
     return mutation(CallRequest.newBuilder().setCompleteFile(complete));
   }

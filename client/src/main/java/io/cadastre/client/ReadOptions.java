@@ -19,6 +19,10 @@ import java.util.OptionalLong;
  * @param allowStale whether an answer from what is known is wanted, with {@link
  *     Served#staleReason}, when the store cannot be asked within half of the call's time; else such
  *     a read fails
+ * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi and Spark's
+ *     file sink with the store on every access, and likewise everything else inside such a table
+ *     except for the status of a known data file. A master of a release without this option ignores
+ *     it
  */
 public record ReadOptions(
     LoadType loadType,
@@ -27,7 +31,8 @@ public record ReadOptions(
     int boundMillis,
     LoadType defaultLoadType,
     OptionalLong defaultSyncIntervalMillis,
-    boolean allowStale) {
+    boolean allowStale,
+    boolean freshTables) {
   public static final ReadOptions DEFAULT =
       new ReadOptions(
           LoadType.LOAD_TYPE_DEFAULT,
@@ -42,6 +47,26 @@ public record ReadOptions(
     check(syncIntervalMillis, "syncIntervalMillis");
     check(defaultSyncIntervalMillis, "defaultSyncIntervalMillis");
     Checks.require(boundMillis >= 0, "boundMillis", "0 or more milliseconds expected");
+  }
+
+  /** Options without {@code freshTables}. */
+  public ReadOptions(
+      LoadType loadType,
+      OptionalLong syncIntervalMillis,
+      ReadLevel readLevel,
+      int boundMillis,
+      LoadType defaultLoadType,
+      OptionalLong defaultSyncIntervalMillis,
+      boolean allowStale) {
+    this(
+        loadType,
+        syncIntervalMillis,
+        readLevel,
+        boundMillis,
+        defaultLoadType,
+        defaultSyncIntervalMillis,
+        allowStale,
+        false);
   }
 
   private static void check(OptionalLong interval, String field) {
@@ -59,7 +84,8 @@ public record ReadOptions(
         boundMillis,
         defaultLoadType,
         defaultSyncIntervalMillis,
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   public ReadOptions withSyncIntervalMillis(long newMillis) {
@@ -70,7 +96,8 @@ public record ReadOptions(
         boundMillis,
         defaultLoadType,
         defaultSyncIntervalMillis,
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   public ReadOptions withReadLevel(ReadLevel newLevel) {
@@ -81,7 +108,8 @@ public record ReadOptions(
         boundMillis,
         defaultLoadType,
         defaultSyncIntervalMillis,
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   /** Any answer that is no older than this. */
@@ -93,7 +121,8 @@ public record ReadOptions(
         newBoundMillis,
         defaultLoadType,
         defaultSyncIntervalMillis,
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   public ReadOptions withDefaultLoadType(LoadType newLoadType) {
@@ -104,7 +133,8 @@ public record ReadOptions(
         boundMillis,
         newLoadType,
         defaultSyncIntervalMillis,
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   public ReadOptions withDefaultSyncIntervalMillis(long newMillis) {
@@ -115,7 +145,8 @@ public record ReadOptions(
         boundMillis,
         defaultLoadType,
         OptionalLong.of(newMillis),
-        allowStale);
+        allowStale,
+        freshTables);
   }
 
   public ReadOptions withAllowStale(boolean newAllowStale) {
@@ -126,7 +157,21 @@ public record ReadOptions(
         boundMillis,
         defaultLoadType,
         defaultSyncIntervalMillis,
-        newAllowStale);
+        newAllowStale,
+        freshTables);
+  }
+
+  /** Returns options that keep the logs of tables fresh, whatever the sync interval. */
+  public ReadOptions withFreshTables(boolean newFreshTables) {
+    return new ReadOptions(
+        loadType,
+        syncIntervalMillis,
+        readLevel,
+        boundMillis,
+        defaultLoadType,
+        defaultSyncIntervalMillis,
+        allowStale,
+        newFreshTables);
   }
 
   SyncOptions toProto() {
@@ -134,7 +179,8 @@ public record ReadOptions(
         SyncOptions.newBuilder()
             .setLoadType(loadType)
             .setDefaultLoadType(defaultLoadType)
-            .setAllowStale(allowStale);
+            .setAllowStale(allowStale)
+            .setFreshTables(freshTables);
     syncIntervalMillis.ifPresent(sync::setIntervalMillis);
     defaultSyncIntervalMillis.ifPresent(sync::setDefaultIntervalMillis);
     return sync.build();

@@ -3,6 +3,7 @@ package io.cadastre.journal.apply;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.PolicyTable;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.PlannedOperation;
@@ -113,8 +114,7 @@ public final class ApplyEngine implements AutoCloseable {
     this.policies = Tables.policies(store);
     this.images = tables.images(store);
     publish();
-    this.thread = new Thread(this::run, name + "-apply");
-    this.thread.setDaemon(true);
+    this.thread = Threads.daemon(name + "-apply", this::run);
     this.thread.start();
   }
 

@@ -1,12 +1,13 @@
 package io.cadastre.client;
 
 /**
- * How a path is deleted.
+ * The options for deleting a path.
  *
- * @param recursive a directory with all below it
- * @param cadastreOnly forget it here and leave the store alone
- * @param unchecked do not compare a subtree with its store first
- * @param inodeId the inode that must be at the path, else INODE_CHANGED; 0: whichever is
+ * @param recursive whether to delete a directory with its subtree
+ * @param cadastreOnly whether to remove the path only from the namespace, and not from its store
+ * @param unchecked whether to skip the comparison of a subtree with its store
+ * @param inodeId the id that the inode at the path must have, or the call fails with INODE_CHANGED;
+ *     0 accepts any
  */
 public record DeleteOptions(
     boolean recursive, boolean cadastreOnly, boolean unchecked, long inodeId) {

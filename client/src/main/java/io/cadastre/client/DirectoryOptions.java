@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * How a directory is made.
+ * The options for creating a directory.
  *
- * @param parents make missing ancestors; an existing directory is fine
- * @param mode POSIX permission bits, 0 to 07777; empty: the master's default
- * @param xattrs extended attributes, value by name
+ * @param parents whether to create missing ancestors, and to accept an existing directory
+ * @param mode the POSIX permission bits, 0 to 07777; empty for the master's default
+ * @param xattrs the extended attributes, by name
  */
 public record DirectoryOptions(boolean parents, OptionalInt mode, Map<String, ByteString> xattrs) {
   public static final DirectoryOptions DEFAULT =

@@ -4,25 +4,26 @@ import com.google.protobuf.ByteString;
 import java.util.OptionalLong;
 
 /**
- * How a directory is listed.
+ * The options of a listing. Start from {@link #DEFAULT}.
  *
- * @param read sync and read level
- * @param recursive everything below, not only the children
- * @param pageEntries entries a page; 0: the master's choice
- * @param limit at most this many entries in all; 0: no limit
- * @param resumeToken go on after the page that carried this token; empty: from the start
- * @param allowNewerView if the listing's view expires or its master is lost: resume after the last
- *     entry on a newer view, instead of failing with VIEW_EXPIRED. No entry is repeated, and none
- *     that exists throughout is lost, but the pages no longer show one state: see {@link
+ * @param read the sync settings and the read level
+ * @param recursive whether to list the whole subtree, and not only the children
+ * @param pageEntries the number of entries in a page; 0 lets the master choose
+ * @param limit the maximum number of entries in the whole listing; 0 means no limit
+ * @param resumeToken resumes after the page that carried this token; empty to begin a new listing
+ * @param allowNewerView whether to resume after the last entry on a newer view, instead of failing
+ *     with VIEW_EXPIRED, if the listing's view expires or its master is lost. No entry is repeated,
+ *     and none that exists throughout is lost, but the pages no longer show one state: see {@link
  *     Page#newerView}
- * @param totals sync the whole subtree if it is due, and return what {@link MetadataClient#count}
- *     would in {@code FileStatus.getTotals()} of directories. Call {@code count} for a directory
- *     without {@code hasTotals()}: the master leaves out totals that would need a walk
- * @param skipOlderThanMillis the master may leave out entries that were modified before this time.
- *     It skips the directories that hold nothing newer, so the caller must still filter
- * @param startAfter begin after this entry, which need not exist: a path below the directory,
- *     absolute or relative; empty: from the start. The listing syncs like any other. It fails with
- *     UNSUPPORTED if a master of an earlier release sends the entries before it
+ * @param totals whether to sync the whole subtree if it is due, and to return what {@link
+ *     MetadataClient#count} would in {@code FileStatus.getTotals()} of directories. Call {@code
+ *     count} for a directory without {@code hasTotals()}: the master omits totals that would need a
+ *     walk
+ * @param skipOlderThanMillis the master may omit entries that were modified before this time. It
+ *     skips only the directories that hold nothing newer, so the caller must still filter
+ * @param startAfter begins after this entry, which need not exist: a path below the directory,
+ *     absolute or relative; empty to begin at the first entry. The listing syncs like any other. It
+ *     fails with UNSUPPORTED if a master of an earlier release sends the entries before it
  */
 public record ListOptions(
     ReadOptions read,

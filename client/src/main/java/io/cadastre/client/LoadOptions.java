@@ -1,12 +1,12 @@
 package io.cadastre.client;
 
 /**
- * How `loadMetadata` works.
+ * The options of {@link MetadataClient#loadMetadata}.
  *
- * @param recursive the whole subtree, not only the path and its children
- * @param force refresh what is known too, and take deletions over
- * @param overrideGuard write deletes that the mass-delete guard holds back
- * @param dryRun report the differences, change nothing
+ * @param recursive whether to load the whole subtree, and not only the path and its children
+ * @param force whether to also compare the known entries, and apply the store's deletions
+ * @param overrideGuard whether to apply deletes that the mass-delete guard would hold back
+ * @param dryRun whether to only report the differences
  */
 public record LoadOptions(boolean recursive, boolean force, boolean overrideGuard, boolean dryRun) {
   public static final LoadOptions DEFAULT = new LoadOptions(false, false, false, false);

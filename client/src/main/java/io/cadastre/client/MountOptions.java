@@ -3,11 +3,12 @@ package io.cadastre.client;
 import java.util.Map;
 
 /**
- * How a store is mounted.
+ * The options for mounting a store.
  *
  * @param writable whether operations may change the store
- * @param properties the store's options, value by name; a secret only as `env:NAME` or `file:PATH`
- * @param shared allow a store path that intersects with another mount's
+ * @param properties the store's options, by name; a secret must be given as {@code env:NAME} or
+ *     {@code file:PATH}
+ * @param shared whether the store path may overlap with that of another mount
  */
 public record MountOptions(boolean writable, Map<String, String> properties, boolean shared) {
   public static final MountOptions DEFAULT = new MountOptions(false, Map.of(), false);

@@ -1,13 +1,13 @@
 package io.cadastre.client;
 
 /**
- * How often and how fast failed attempts are repeated within a call's time.
+ * Controls how failed attempts are retried within a call's timeout.
  *
- * @param enabled false: one attempt is one call (for test harnesses)
- * @param initialBackoffMillis the pause after the first BUSY and the like; doubles each time
+ * @param enabled false makes one attempt for each call, as test harnesses need
+ * @param initialBackoffMillis the pause after the first BUSY or similar error; it doubles each time
  * @param maxBackoffMillis the longest pause
  * @param storeAttempts a call fails once this many of its attempts have ended with a store error
- * @param waiting what happens while no master leads
+ * @param waiting what the client does while there is no leader
  */
 public record RetrySettings(
     boolean enabled,
@@ -26,7 +26,7 @@ public record RetrySettings(
     Checks.require(storeAttempts > 0, "storeAttempts", "1 or more expected");
   }
 
-  /** With calls that wait for a leader until their time is over. */
+  /** Creates settings with which calls wait for a leader until their timeout. */
   public RetrySettings(
       boolean enabled, int initialBackoffMillis, int maxBackoffMillis, int storeAttempts) {
     this(enabled, initialBackoffMillis, maxBackoffMillis, storeAttempts, Waiting.SILENTLY);

@@ -22,8 +22,8 @@ import java.util.function.UnaryOperator;
  */
 final class SyncMarks {
   /**
-   * More single entries of a directory become "all its entries". Part of the format: all replicas
-   * must do the same.
+   * More invalid entries in one directory are merged into an invalidation of all its entries. This
+   * limit is part of the format, because all replicas must use the same one.
    */
   static final int MAX_NAMES = 1_000;
 
@@ -194,8 +194,7 @@ final class SyncMarks {
     if (known == null && row.names() == MAX_NAMES) {
       put(parent, withoutNames(parent, row.withAllNames(index)));
     } else {
-      // One that may differ already does so from now on: a comparison under way has seen one change
-      // only.
+      // An already invalid entry gets the newer index: a running sync may miss the second change.
       long since = known == null ? index : Math.max(index, KeyLayout.idOf(known));
       batch.put(Family.STALE, key, KeyLayout.id(since));
       put(
@@ -216,7 +215,7 @@ final class SyncMarks {
     }
   }
 
-  /** Notes an invalidation in this directory and in all above it. */
+  /** Records an invalidation in this directory and in all its ancestors. */
   private void noteAbove(long directoryId, long index) {
     updateUpwards(directoryId, row -> row.withBelow(index));
   }
@@ -247,7 +246,7 @@ final class SyncMarks {
     }
   }
 
-  /** A directory goes. */
+  /** Removes the marks and invalidations of a deleted directory. */
   void forget(long id) {
     byte[] key = KeyLayout.id(id);
     byte[] row = batch.get(Family.SYNC, key);

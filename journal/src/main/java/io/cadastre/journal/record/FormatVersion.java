@@ -1,12 +1,14 @@
 package io.cadastre.journal.record;
 
 /**
- * Versions of the journal format. An entry carries the version of its layout; a cluster has a
- * level, the newest kinds of record that its leader may write, raised by a journaled record once
- * every member has announced that it can read them.
+ * Versions of the journal format. Each entry carries the version of its layout. A cluster also has
+ * a format level, which determines the kinds of record that its leader may write. A journaled
+ * record raises the level once every member has announced that it supports the new one.
  */
 public final class FormatVersion {
-  /** Layout of {@code JournalEntry} built by this version, and the newest one it applies. */
+  /**
+   * The layout of {@code JournalEntry} that this release writes, and the newest that it applies.
+   */
   public static final int ENTRY = 1;
 
   /** Layout of a {@code JournalEntry} that holds another one, packed; see {@link EntryCodec}. */
@@ -15,34 +17,34 @@ public final class FormatVersion {
   /** The newest format level that this version supports. */
   public static final int LEVEL = 7;
 
-  /** The level from which on many inodes of a directory are created by one record. */
+  /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
 
-  /** The level from which on entries of the log may be packed. */
+  /** From this level on, journal entries may be packed. */
   public static final int PACKED_ENTRIES = 3;
 
   /**
-   * The level from which on every member can fetch a checkpoint, so that the log need not wait for
-   * one without end.
+   * From this level on, every member can fetch a checkpoint, so the log need not be kept
+   * indefinitely for a member that is behind.
    */
   public static final int CHECKPOINTS = 4;
 
-  /** The level from which on an invalidation may be as fine as an entry. */
+  /** From this level on, a single entry can be invalidated. */
   public static final int ENTRY_INVALIDATIONS = 4;
 
-  /** The level from which on a mount may be inactive, as all are in a restored cluster. */
+  /** From this level on, a mount may be inactive, as all mounts of a restored cluster are. */
   public static final int INACTIVE_MOUNTS = 4;
 
-  /** The level from which on changes of stores are kept. */
+  /** From this level on, the cluster keeps a log of its changes to stores. */
   public static final int STORE_CHANGES = 4;
 
-  /** The level from which on clusters tell each other what they change in stores. */
+  /** From this level on, peer clusters exchange their changes to stores. */
   public static final int PEERS = 4;
 
-  /** The level from which on it is kept how far events of stores were read. */
+  /** From this level on, the read positions of store events are journaled. */
   public static final int STORE_EVENTS = 4;
 
-  /** The level from which on there may be tokens for callers. */
+  /** From this level on, the cluster can have access tokens. */
   public static final int TOKENS = 4;
 
   /** The level from which every directory has totals, and incomplete files are indexed. */
@@ -51,10 +53,10 @@ public final class FormatVersion {
   /** The level from which the task of a load has the positions of its flat listings. */
   public static final int LOAD_POSITIONS = 5;
 
-  /** The level from which on backups have format 2, which older releases cannot read. */
+  /** From this level on, backups have format 2, which older releases cannot read. */
   public static final int BACKUP_FORMAT_2 = 5;
 
-  /** The level from which on every leader fills a hole that concurrent archive writes have left. */
+  /** From this level on, every leader fills a hole that concurrent archive writes have left. */
   public static final int PARALLEL_ARCHIVE = 5;
 
   /** From this level on, recursive deletes and renames that copy run in journaled steps. */

@@ -1,6 +1,6 @@
 package io.cadastre.journal.store;
 
-/** The column families of the inode store; what each holds is said in {@link KeyLayout}. */
+/** The column families of the inode store. {@link KeyLayout} describes their contents. */
 public enum Family {
   CHILDREN("children"),
   DIRECTORIES("directories"),
@@ -35,8 +35,8 @@ public enum Family {
   }
 
   /**
-   * The cluster's format level from which on a store has this family. Until then it is not on the
-   * disk, where an earlier release could not open it.
+   * The format level that adds this family. Below that level, it is not created on disk, because an
+   * earlier release could not open the store.
    */
   int formatLevel() {
     return formatLevel;

@@ -38,29 +38,30 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The inode store in RocksDB. One writer (the applier); any number of readers, each on a {@link
- * StoreView}.
+ * The inode store in RocksDB. It has one writer, the applier, and any number of readers, each with
+ * a {@link StoreView}.
  *
- * <p>The Raft log is what makes a write durable. RocksDB's own log is on, so that the families of
- * one batch stay together after a crash, but not synced with each write; {@link #sync()} does that
- * before an applied index is relied on.
+ * <p>The Raft log makes a write durable. RocksDB's write-ahead log is on, so that a batch stays
+ * atomic across families after a crash, but it is not synced with each write. {@link #sync()} does
+ * that before an applied index is relied on.
  */
 public final class RocksInodeStore implements RowReader, AutoCloseable {
   static {
     RocksDB.loadLibrary();
   }
 
-  /** How the names of files with rows end; such a file never changes. */
+  /** The suffix of data files, which never change once they are written. */
   public static final String ROWS = ".sst";
 
-  /** The file that names what belongs to the store. */
+  /** The file that identifies the store's other files. */
   private static final String CURRENT = "CURRENT";
 
-  /** Longer than any reader should hold a view behind the end of its service. */
+  /** Longer than any reader should hold a view after its service has stopped. */
   private static final long VIEW_WAIT_NANOS = 5_000_000_000L;
 
   /**
-   * Removed rows that a look for the next key passes over: each costs about a tenth of a lookup.
+   * Limit on the deleted rows that a search for the next key skips. Each costs about a tenth of a
+   * lookup.
    */
   private static final int MAX_SKIPPED = 100;
 
@@ -123,15 +124,15 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * Opens the store, creating it if it is not there. What is in it then is on the disk.
+   * Opens the store, and creates it if necessary. Its contents are on disk when this returns.
    *
-   * @throws StoreException if it cannot be opened, or has lost the file that says what belongs to
-   *     it
+   * @throws StoreException if it cannot be opened, or has lost the file that identifies its other
+   *     files
    * @throws UncheckedIOException if its files cannot be synced
    */
   public static RocksInodeStore open(Path directory, StoreSettings settings) {
     if (holdsRows(directory) && !Files.exists(directory.resolve(CURRENT))) {
-      // RocksDB would make an empty store, and delete what is no part of that.
+      // RocksDB would create an empty store, and delete all the other files.
       throw new StoreException(
           "The inode store in "
               + directory
@@ -144,7 +145,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return new RocksInodeStore(directory, settings, false);
   }
 
-  /** Whether a directory is a store, whole or not: what was never written to counts for none. */
+  /** Whether a directory holds a store, even a damaged one. One that was never written does not. */
   public static boolean isStore(Path directory) {
     return Files.exists(directory.resolve(CURRENT)) || holdsRows(directory);
   }
@@ -161,8 +162,8 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * RocksDB recovers from its logs into memory and keeps them, but takes them for synced, whatever
-   * the process that wrote them was killed before.
+   * RocksDB replays its logs into memory and keeps them. It assumes that they are synced, even if
+   * the process that wrote them was killed first.
    */
   private static void syncLogs(Path directory) {
     if (!Files.isDirectory(directory)) {
@@ -180,7 +181,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * Opens a store that is there for reading only, as offline tools do: nothing on disk changes.
+   * Opens an existing store read-only, as offline tools do. Nothing on disk changes.
    *
    * @throws StoreException if it cannot be opened
    */
@@ -188,7 +189,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return new RocksInodeStore(directory, settings, true);
   }
 
-  /** Those that every store has, and what else this one has. */
+  /** The families that every store has, and any others that exist in this one. */
   private static List<Family> families(Path directory) throws RocksDBException {
     Set<String> there = new HashSet<>();
     if (Files.exists(directory.resolve(CURRENT))) {
@@ -203,7 +204,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
         .toList();
   }
 
-  /** Makes the families of this format level that are missing; called by the applier. */
+  /** Creates the missing families of this format level. Called by the applier. */
   public void provide(long formatLevel) {
     List<Family> missing = new ArrayList<>();
     for (Family family : Family.values()) {
@@ -215,7 +216,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
       return;
     }
     try {
-      // In one call: RocksDB writes and parses the options of all families after each.
+      // Use one call, because RocksDB rewrites and parses the options of all families after each.
       List<ColumnFamilyHandle> created =
           db.createColumnFamilies(missing.stream().map(rocksOptions::family).toList());
       for (int i = 0; i < missing.size(); i++) {
@@ -232,8 +233,8 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * Who is told of the first read or write that fails, on the thread that saw it. A replica whose
-   * store fails must stop, whoever noticed.
+   * Sets the handler for a failed read or write, which runs on the thread that saw the failure. A
+   * replica whose store fails must halt, whichever thread noticed.
    */
   public void onFailure(Consumer<StoreException> handler) {
     failureHandler = handler;
@@ -341,13 +342,13 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return handle == null ? new NoRows() : new RocksCursor(this, db, handle, snapshot, from, to);
   }
 
-  /** A snapshot for a view; {@link #release} gives it back. */
+  /** Takes a snapshot for a view. Pass it to {@link #release} afterwards. */
   Snapshot snapshot() {
     hold();
     return db.getSnapshot();
   }
 
-  /** Keeps the store open; {@link #released} lets it go. */
+  /** Keeps the store open until {@link #released} is called. */
   private void hold() {
     synchronized (views) {
       if (closing) {
@@ -373,7 +374,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return handles.get(family);
   }
 
-  /** Takes over files of rows that are not in the store; they are moved. */
+  /** Moves external data files into the store. */
   void ingest(Family family, List<String> files) {
     try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
       db.ingestExternalFile(handles.get(family), files, options);
@@ -382,7 +383,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
-  /** Writes the batch, all of it or nothing. */
+  /** Writes the batch atomically. */
   void write(WriteBatch batch) {
     turnOffCounters();
     try {
@@ -392,7 +393,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
-  /** Brings everything written so far onto the disk. */
+  /** Syncs all earlier writes to disk. */
   public void sync() {
     try {
       db.flushWal(true);
@@ -402,8 +403,8 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * Makes a copy by hard links in a directory that must not exist yet. Flushes first, and waits
-   * while a flush would hold writes up: minutes on a busy store.
+   * Copies the store by hard links into a directory that must not exist yet. It flushes first, and
+   * waits while a flush would stall writes, which can take minutes on a busy store.
    *
    * @throws MetadataException UNAVAILABLE if the store is being closed
    */
@@ -427,7 +428,7 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     }
   }
 
-  /** As {@link #verifyChecksums}, for one file of rows; several threads can check a file each. */
+  /** Like {@link #verifyChecksums}, for one data file. Threads can check files concurrently. */
   public static void verifyFile(Path file) {
     try (Options options = new Options();
         SstFileReader reader = new SstFileReader(options)) {
@@ -439,8 +440,8 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * A number that RocksDB keeps about one family, for example `rocksdb.estimate-num-keys`; 0 if it
-   * does not know, or the store is being closed.
+   * Returns a numeric RocksDB property of one family, such as {@code rocksdb.estimate-num-keys}; 0
+   * if it is unknown, or the store is being closed.
    */
   public long property(Family family, String name) {
     synchronized (views) {
@@ -470,12 +471,12 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
     return CompactionBacklog.of(this);
   }
 
-  /** The size of its current files of rows. */
+  /** The size of the current data files. */
   public long bytes() {
     return sum("rocksdb.live-sst-files-size");
   }
 
-  /** How many rows there are, about. */
+  /** The estimated number of rows. */
   public long rows() {
     return sum("rocksdb.estimate-num-keys");
   }
@@ -494,10 +495,10 @@ public final class RocksInodeStore implements RowReader, AutoCloseable {
   }
 
   /**
-   * Closes the store. Readers that still hold a view are waited for: closing RocksDB under a reader
-   * would crash the process.
+   * Closes the store. It first waits for open views, because closing RocksDB under a reader would
+   * crash the process.
    *
-   * @throws IllegalStateException if views are held for longer than that; the store stays open
+   * @throws IllegalStateException if views are still held after the timeout; the store stays open
    */
   @Override
   public void close() {

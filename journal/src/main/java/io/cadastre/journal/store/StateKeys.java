@@ -13,7 +13,7 @@ public final class StateKeys {
   /** UTF-8. */
   public static final byte[] CLUSTER_ID = key("cluster-id");
 
-  /** UTF-8: the Raft group of a cluster that was recovered; that of any other is its cluster id. */
+  /** UTF-8: the Raft group of a recovered cluster. Other clusters use their cluster id. */
   public static final byte[] GROUP_ID = key("group-id");
 
   /** 8 bytes: the newest kinds of record that may be written. */
@@ -28,7 +28,7 @@ public final class StateKeys {
   /** 8 bytes, UTC ms: cluster time of the last entry. */
   public static final byte[] CLUSTER_MILLIS = key("cluster-millis");
 
-  /** 8 bytes: stored answers in `operations`. */
+  /** 8 bytes: the number of stored responses in {@code operations}. */
   public static final byte[] OPERATION_COUNT = key("operation-count");
 
   /** 8 bytes: the newest state index that a directory was invalidated at; missing if none was. */
@@ -37,7 +37,7 @@ public final class StateKeys {
   /** 8 bytes: rows in `changes`; missing if there never were any. */
   public static final byte[] CHANGE_COUNT = key("change-count");
 
-  /** 8 bytes: state index from which on `changes` has all changes; missing as that. */
+  /** 8 bytes: the state index from which {@code changes} is complete; missing like the count. */
   public static final byte[] CHANGES_FROM = key("changes-from");
 
   /** 8 bytes: rows in `leases`; missing before format level 7. */
@@ -56,8 +56,8 @@ public final class StateKeys {
   public static final byte[] VERDICT = key("verdict");
 
   /**
-   * A serialised Raft entry: the last one applied that names the members. Missing in a store that
-   * has applied none since a release that did not note it.
+   * A serialised Raft entry: the last applied one that lists the members. Missing if none was
+   * applied since the upgrade from a release that did not record it.
    */
   public static final byte[] CONFIGURATION = key("configuration");
 

@@ -42,7 +42,7 @@ public record SyncRow(
     Evidence evidence) {
   public static final SyncRow NONE = new SyncRow(0, 0, 0, 0, 0, 0, 0, 0, 0, Evidence.NONE);
 
-  /** Time of a mark that notes only that something was loaded, not that it was compared. */
+  /** The time of a mark that records only a load, and not a comparison. */
   public static final long LOADED_MILLIS = 1;
 
   private static final byte SHORT = 1;
@@ -160,24 +160,26 @@ public record SyncRow(
         evidence);
   }
 
-  /** The directory and all below it may differ. */
+  /** Invalidates the directory and its subtree. */
   public SyncRow withInvalidation(long index) {
     return withInvalidations(
         Math.max(invalidatedIndex, index), entriesIndex, namesIndex, names, belowIndex);
   }
 
-  /** Single entries may differ; 0 and 0 if none do any more. */
+  /**
+   * Sets the newest index and the number of single invalid entries; both are 0 if there are none.
+   */
   public SyncRow withNames(long newest, int count) {
     return withInvalidations(invalidatedIndex, entriesIndex, newest, count, belowIndex);
   }
 
-  /** All entries may differ, so that single ones need not be noted. */
+  /** Invalidates all entries, which replaces the invalidations of single ones. */
   public SyncRow withAllNames(long index) {
     return withInvalidations(
         invalidatedIndex, Math.max(entriesIndex, Math.max(namesIndex, index)), 0, 0, belowIndex);
   }
 
-  /** Something here or below it may differ. */
+  /** Records an invalidation in or below this directory. */
   public SyncRow withBelow(long index) {
     return withInvalidations(
         invalidatedIndex, entriesIndex, namesIndex, names, Math.max(belowIndex, index));

@@ -15,9 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Checks the storage of a stopped master, reading all of it and changing nothing: the log's
- * checksums and continuity ({@code LogVerify}), the store's checksums and structure ({@code
- * StoreVerify}), and that the two fit together.
+ * Verifies the storage of a stopped master. It reads everything and changes nothing. It checks the
+ * log's checksums and continuity ({@code LogVerify}), the inode store's checksums and structure
+ * ({@code StoreVerify}), and that the two match.
  */
 public final class JournalVerify {
   static final String REBUILD =
@@ -26,7 +26,7 @@ public final class JournalVerify {
 
   private JournalVerify() {}
 
-  /** As below, without progress. */
+  /** Checks the storage without reporting progress. */
   public static VerifyReport verify(Path storage) {
     return verify(storage, Progress.NONE);
   }
@@ -62,7 +62,7 @@ public final class JournalVerify {
     }
   }
 
-  /** Up to where the store has applied the log, if it says so: its damage is found later. */
+  /** The store's applied index, if it is readable. Damage is reported by a later check. */
   private static long applied(StoppedStorage stopped) {
     if (!stopped.hasStore()) {
       return -1;

@@ -12,11 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Options that are secret: journaled only as references to where each master finds them, never
- * shown. Stateless.
+ * Handles secret mount options. They are journaled only as references, which each master resolves,
+ * and are never shown. Stateless.
  */
 public final class SecretOptions {
-  /** What is shown instead. */
+  /** The text that is shown instead of a secret. */
   public static final String HIDDEN = "***";
 
   private static final List<String> WORDS =
@@ -31,9 +31,10 @@ public final class SecretOptions {
   }
 
   /**
-   * Refuses a secret that was given as it is.
+   * Rejects a secret that was given literally.
    *
-   * @throws MetadataException INVALID_ARGUMENT, saying what to write instead; never the value
+   * @throws MetadataException INVALID_ARGUMENT, saying what to write instead; the message never
+   *     includes the value
    */
   public static void check(String name, String value) {
     if (isSecret(name) && !SecretReference.isReference(value)) {
@@ -45,10 +46,9 @@ public final class SecretOptions {
   }
 
   /**
-   * The options as the store gets them, with references replaced by what they refer to on this
-   * machine.
+   * Returns the options for the store, with each reference resolved on this machine.
    *
-   * @throws MetadataException STORE_REFUSED if one cannot be read
+   * @throws MetadataException STORE_REFUSED if a secret cannot be read
    */
   public static Map<String, String> resolve(List<MountOption> options) {
     Map<String, String> resolved = new HashMap<>();
@@ -67,7 +67,7 @@ public final class SecretOptions {
             option -> isSecret(option.name()) && SecretReference.of(option.value()).isInFile());
   }
 
-  /** Says of each secret that an error names where it came from, which a store does not know. */
+  /** Adds the reference of each secret that an error names, because the store does not know it. */
   public static MetadataException explained(MetadataException error, List<MountOption> options) {
     for (MountOption option : options) {
       if (isSecret(option.name()) && error.getMessage().contains(option.name())) {

@@ -4,15 +4,9 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.ufs.decorate.CircuitBreaker.Outcome;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
-import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.spi.UfsFlatListing;
-import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -43,16 +37,10 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
     return breaker.isOpen();
   }
 
-  private <T> T guarded(StoreDeadline deadline, Supplier<T> request) {
-    return guarded(deadline, Outcome.ANSWERED, request);
-  }
-
-  /** Some stores are not asked before the first page: that a listing was opened says nothing. */
-  private <T> T opened(StoreDeadline deadline, Supplier<T> listing) {
-    return guarded(deadline, Outcome.NEITHER, listing);
-  }
-
-  private <T> T guarded(StoreDeadline deadline, Outcome whenDone, Supplier<T> request) {
+  @Override
+  <T> T around(RequestType type, String operation, StoreDeadline deadline, Supplier<T> request) {
+    // Some stores send nothing before the first page, so an opened listing proves nothing.
+    boolean opensListing = type == RequestType.LISTING || type == RequestType.FLAT_LISTING;
     boolean probe = breaker.admit();
     long start = time.nanoTime();
     Outcome outcome = Outcome.NEITHER;
@@ -63,7 +51,7 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
         message = unknown.reason();
         outcome = outcome(unknown.cause(), start, deadline);
       } else {
-        outcome = whenDone;
+        outcome = opensListing ? Outcome.NEITHER : Outcome.ANSWERED;
       }
       return answer;
     } catch (UfsException e) {
@@ -85,122 +73,5 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
     boolean waitedFor = time.nanoTime() - start >= patienceNanos;
     boolean notSent = failure.kind() == Kind.UNAVAILABLE && !deadline.expired();
     return waitedFor || notSent ? Outcome.FAILED : Outcome.NEITHER;
-  }
-
-  @Override
-  public String rootIdentity(StoreDeadline deadline) {
-    return guarded(deadline, () -> store.rootIdentity(deadline));
-  }
-
-  @Override
-  public StoreLookup status(String path, StoreDeadline deadline) {
-    try {
-      return guarded(deadline, () -> store.status(path, deadline));
-    } catch (UfsException e) {
-      return StoreLookup.unknown(e);
-    }
-  }
-
-  @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    UfsListing listing = opened(deadline, () -> store.list(path, startAfter, deadline));
-    return new UfsListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        return guarded(deadline, () -> listing.next(deadline));
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public UfsFlatListing listFlat(
-      String path, String startAfter, String endAt, StoreDeadline deadline) {
-    UfsFlatListing listing =
-        opened(deadline, () -> store.listFlat(path, startAfter, endAt, deadline));
-    return new UfsFlatListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        return guarded(deadline, () -> listing.next(deadline));
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.splitPoints(path, ranges, deadline));
-  }
-
-  @Override
-  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.createDirectory(path, attributes, deadline));
-  }
-
-  @Override
-  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.createFile(path, attributes, deadline));
-  }
-
-  @Override
-  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    run(deadline, () -> store.delete(path, expectedFingerprint, deadline));
-  }
-
-  @Override
-  public void deleteRecursive(String path, StoreDeadline deadline) {
-    run(deadline, () -> store.deleteRecursive(path, deadline));
-  }
-
-  @Override
-  public UfsStatus rename(
-      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    return guarded(
-        deadline, () -> store.rename(source, destination, expectedFingerprint, deadline));
-  }
-
-  @Override
-  public UfsStatus replace(
-      String source,
-      String destination,
-      String expectedFingerprint,
-      String replacedFingerprint,
-      StoreDeadline deadline) {
-    return guarded(
-        deadline,
-        () ->
-            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline));
-  }
-
-  @Override
-  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.isHalfRenamed(source, destination, deadline));
-  }
-
-  @Override
-  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.step(step, deadline));
-  }
-
-  @Override
-  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return guarded(deadline, () -> store.setAttributes(path, attributes, deadline));
-  }
-
-  private void run(StoreDeadline deadline, Runnable request) {
-    guarded(
-        deadline,
-        () -> {
-          request.run();
-          return true;
-        });
   }
 }

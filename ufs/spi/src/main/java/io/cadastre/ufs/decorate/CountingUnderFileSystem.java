@@ -1,15 +1,9 @@
 package io.cadastre.ufs.decorate;
 
 import io.cadastre.ufs.spi.StoreDeadline;
-import io.cadastre.ufs.spi.StoreLookup;
-import io.cadastre.ufs.spi.UfsAttributes;
-import io.cadastre.ufs.spi.UfsFlatListing;
-import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** Counts what is asked of a store, failed requests included. Adds no lock and no wait. */
 public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
@@ -76,121 +70,23 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
-  public String rootIdentity(StoreDeadline deadline) {
-    identities.increment();
-    return store.rootIdentity(deadline);
+  <T> T around(RequestType type, String operation, StoreDeadline deadline, Supplier<T> request) {
+    LongAdder counter =
+        switch (type) {
+          case IDENTITY -> identities;
+          case LOOKUP, RENAME_CHECK -> lookups;
+          case LISTING -> listings;
+          case FLAT_LISTING -> flatListings;
+          case PAGE -> pages;
+          case SPLIT -> splits;
+          case MUTATION -> mutations;
+        };
+    counter.increment();
+    return request.get();
   }
 
   @Override
-  public StoreLookup status(String path, StoreDeadline deadline) {
-    lookups.increment();
-    return store.status(path, deadline);
-  }
-
-  @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    listings.increment();
-    UfsListing listing = store.list(path, startAfter, deadline);
-    return new UfsListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        pages.increment();
-        Page page = listing.next(deadline);
-        entries.add(page.entries().size() + page.unreadable().size());
-        return page;
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public UfsFlatListing listFlat(
-      String path, String startAfter, String endAt, StoreDeadline deadline) {
-    flatListings.increment();
-    UfsFlatListing listing = store.listFlat(path, startAfter, endAt, deadline);
-    return new UfsFlatListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        pages.increment();
-        Page page = listing.next(deadline);
-        entries.add(page.entries().size() + page.unreadable().size());
-        return page;
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
-    splits.increment();
-    return store.splitPoints(path, ranges, deadline);
-  }
-
-  @Override
-  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    mutations.increment();
-    return store.createDirectory(path, attributes, deadline);
-  }
-
-  @Override
-  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    mutations.increment();
-    return store.createFile(path, attributes, deadline);
-  }
-
-  @Override
-  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    mutations.increment();
-    store.delete(path, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public void deleteRecursive(String path, StoreDeadline deadline) {
-    mutations.increment();
-    store.deleteRecursive(path, deadline);
-  }
-
-  @Override
-  public UfsStatus rename(
-      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    mutations.increment();
-    return store.rename(source, destination, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public UfsStatus replace(
-      String source,
-      String destination,
-      String expectedFingerprint,
-      String replacedFingerprint,
-      StoreDeadline deadline) {
-    mutations.increment();
-    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
-  }
-
-  @Override
-  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    lookups.increment();
-    return store.isHalfRenamed(source, destination, deadline);
-  }
-
-  @Override
-  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    mutations.increment();
-    return store.step(step, deadline);
-  }
-
-  @Override
-  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    mutations.increment();
-    return store.setAttributes(path, attributes, deadline);
+  void afterPage(int count, boolean last, StoreDeadline deadline) {
+    entries.add(count);
   }
 }

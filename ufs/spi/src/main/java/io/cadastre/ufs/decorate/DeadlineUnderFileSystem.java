@@ -1,16 +1,10 @@
 package io.cadastre.ufs.decorate;
 
 import io.cadastre.ufs.spi.StoreDeadline;
-import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StorePlace;
-import io.cadastre.ufs.spi.UfsAttributes;
-import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -42,27 +36,18 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   @Override
+  <T> T around(RequestType type, String operation, StoreDeadline deadline, Supplier<T> request) {
+    return pool.call(request, deadline);
+  }
+
+  @Override
   public StorePlace place(StoreDeadline deadline) {
     return pool.call(() -> store.place(deadline), deadline);
   }
 
   @Override
-  public String rootIdentity(StoreDeadline deadline) {
-    return pool.call(() -> store.rootIdentity(deadline), deadline);
-  }
-
-  @Override
   public void checkMount(boolean writable, StoreDeadline deadline) {
     run(() -> store.checkMount(writable, deadline), deadline);
-  }
-
-  @Override
-  public StoreLookup status(String path, StoreDeadline deadline) {
-    try {
-      return pool.call(() -> store.status(path, deadline), deadline);
-    } catch (UfsException e) {
-      return StoreLookup.unknown(e);
-    }
   }
 
   @Override
@@ -103,66 +88,6 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
         pages.close();
       }
     };
-  }
-
-  @Override
-  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
-    return pool.call(() -> store.splitPoints(path, ranges, deadline), deadline);
-  }
-
-  @Override
-  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return pool.call(() -> store.createDirectory(path, attributes, deadline), deadline);
-  }
-
-  @Override
-  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return pool.call(() -> store.createFile(path, attributes, deadline), deadline);
-  }
-
-  @Override
-  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    run(() -> store.delete(path, expectedFingerprint, deadline), deadline);
-  }
-
-  @Override
-  public void deleteRecursive(String path, StoreDeadline deadline) {
-    run(() -> store.deleteRecursive(path, deadline), deadline);
-  }
-
-  @Override
-  public UfsStatus rename(
-      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    return pool.call(
-        () -> store.rename(source, destination, expectedFingerprint, deadline), deadline);
-  }
-
-  @Override
-  public UfsStatus replace(
-      String source,
-      String destination,
-      String expectedFingerprint,
-      String replacedFingerprint,
-      StoreDeadline deadline) {
-    return pool.call(
-        () ->
-            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline),
-        deadline);
-  }
-
-  @Override
-  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    return pool.call(() -> store.isHalfRenamed(source, destination, deadline), deadline);
-  }
-
-  @Override
-  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    return pool.call(() -> store.step(step, deadline), deadline);
-  }
-
-  @Override
-  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    return pool.call(() -> store.setAttributes(path, attributes, deadline), deadline);
   }
 
   private void run(Runnable request, StoreDeadline deadline) {

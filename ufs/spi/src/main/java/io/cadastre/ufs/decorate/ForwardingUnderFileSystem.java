@@ -1,21 +1,202 @@
 package io.cadastre.ufs.decorate;
 
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.StorePrices;
 import io.cadastre.ufs.spi.StoreRequests;
+import io.cadastre.ufs.spi.UfsAttributes;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsFlatListing;
+import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
-/** Hands the questions that need no request to the wrapped store. */
+/**
+ * The base class of the store decorators. It passes each request through {@link #around}, where a
+ * decorator adds its behavior. It forwards all other methods directly, including {@link #place} and
+ * {@link #checkMount}.
+ */
 abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   final UnderFileSystem store;
 
   ForwardingUnderFileSystem(UnderFileSystem store) {
     this.store = Objects.requireNonNull(store, "store");
+  }
+
+  /**
+   * Runs one request. The decorator calls `request` at most once, or throws a {@link UfsException}.
+   *
+   * @param operation the name of the request in metrics
+   */
+  abstract <T> T around(
+      RequestType type, String operation, StoreDeadline deadline, Supplier<T> request);
+
+  /**
+   * Called with each page that was read, before the caller gets it. An exception fails the page.
+   *
+   * @param entries includes the unreadable ones
+   */
+  void afterPage(int entries, boolean last, StoreDeadline deadline) {}
+
+  @Override
+  public String rootIdentity(StoreDeadline deadline) {
+    return around(
+        RequestType.IDENTITY, "root_identity", deadline, () -> store.rootIdentity(deadline));
+  }
+
+  @Override
+  public StoreLookup status(String path, StoreDeadline deadline) {
+    try {
+      return around(RequestType.LOOKUP, "status", deadline, () -> store.status(path, deadline));
+    } catch (UfsException e) {
+      return StoreLookup.unknown(e);
+    }
+  }
+
+  @Override
+  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
+    UfsListing listing =
+        around(RequestType.LISTING, "list", deadline, () -> store.list(path, startAfter, deadline));
+    return new UfsListing() {
+      @Override
+      public Page next(StoreDeadline deadline) {
+        Page page = around(RequestType.PAGE, "list_page", deadline, () -> listing.next(deadline));
+        afterPage(page.entries().size() + page.unreadable().size(), page.last(), deadline);
+        return page;
+      }
+
+      @Override
+      public void close() {
+        listing.close();
+      }
+    };
+  }
+
+  @Override
+  public UfsFlatListing listFlat(
+      String path, String startAfter, String endAt, StoreDeadline deadline) {
+    UfsFlatListing listing =
+        around(
+            RequestType.FLAT_LISTING,
+            "list_flat",
+            deadline,
+            () -> store.listFlat(path, startAfter, endAt, deadline));
+    return new UfsFlatListing() {
+      @Override
+      public Page next(StoreDeadline deadline) {
+        Page page =
+            around(RequestType.PAGE, "list_flat_page", deadline, () -> listing.next(deadline));
+        afterPage(page.entries().size() + page.unreadable().size(), page.last(), deadline);
+        return page;
+      }
+
+      @Override
+      public void close() {
+        listing.close();
+      }
+    };
+  }
+
+  @Override
+  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
+    return around(
+        RequestType.SPLIT,
+        "split_points",
+        deadline,
+        () -> store.splitPoints(path, ranges, deadline));
+  }
+
+  @Override
+  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION,
+        "create_directory",
+        deadline,
+        () -> store.createDirectory(path, attributes, deadline));
+  }
+
+  @Override
+  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION,
+        "create_file",
+        deadline,
+        () -> store.createFile(path, attributes, deadline));
+  }
+
+  @Override
+  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
+    mutate("delete", deadline, () -> store.delete(path, expectedFingerprint, deadline));
+  }
+
+  @Override
+  public void deleteRecursive(String path, StoreDeadline deadline) {
+    mutate("delete_recursive", deadline, () -> store.deleteRecursive(path, deadline));
+  }
+
+  @Override
+  public UfsStatus rename(
+      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION,
+        "rename",
+        deadline,
+        () -> store.rename(source, destination, expectedFingerprint, deadline));
+  }
+
+  @Override
+  public UfsStatus replace(
+      String source,
+      String destination,
+      String expectedFingerprint,
+      String replacedFingerprint,
+      StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION,
+        "rename",
+        deadline,
+        () ->
+            store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline));
+  }
+
+  @Override
+  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
+    return around(
+        RequestType.RENAME_CHECK,
+        "status",
+        deadline,
+        () -> store.isHalfRenamed(source, destination, deadline));
+  }
+
+  @Override
+  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION, step.operation(), deadline, () -> store.step(step, deadline));
+  }
+
+  @Override
+  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
+    return around(
+        RequestType.MUTATION,
+        "set_attributes",
+        deadline,
+        () -> store.setAttributes(path, attributes, deadline));
+  }
+
+  private void mutate(String operation, StoreDeadline deadline, Runnable request) {
+    around(
+        RequestType.MUTATION,
+        operation,
+        deadline,
+        () -> {
+          request.run();
+          return true;
+        });
   }
 
   @Override
@@ -97,17 +278,6 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   public boolean supportsFlatListing() {
     return store.supportsFlatListing();
   }
-
-  // Each wrapper has to say what it makes of these, though the contract has a default.
-  @Override
-  public abstract UfsFlatListing listFlat(
-      String path, String startAfter, String endAt, StoreDeadline deadline);
-
-  @Override
-  public abstract List<String> splitPoints(String path, int ranges, StoreDeadline deadline);
-
-  @Override
-  public abstract UfsStep.Result step(UfsStep step, StoreDeadline deadline);
 
   @Override
   public boolean isOnThisHost() {

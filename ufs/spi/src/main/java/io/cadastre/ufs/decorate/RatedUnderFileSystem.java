@@ -2,18 +2,12 @@ package io.cadastre.ufs.decorate;
 
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.ufs.spi.StoreDeadline;
-import io.cadastre.ufs.spi.StoreLookup;
-import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.spi.UfsFlatListing;
-import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Sends no more requests to a store than a rate allows: each waits, in its caller's thread, for its
@@ -50,6 +44,18 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
     this.waited = waited;
   }
 
+  @Override
+  <T> T around(RequestType type, String operation, StoreDeadline deadline, Supplier<T> request) {
+    // An identity check accompanies every request, and rarely reaches the store by itself. The
+    // requests of a listing are its pages. The few requests that find split points count as one.
+    if (type != RequestType.IDENTITY
+        && type != RequestType.LISTING
+        && type != RequestType.FLAT_LISTING) {
+      await(deadline);
+    }
+    return request.get();
+  }
+
   private void await(StoreDeadline deadline) {
     long nanos = rate.take(deadline);
     if (nanos == 0) {
@@ -63,124 +69,5 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
       throw new UfsException(
           Kind.UNAVAILABLE, "Interrupted before the request was sent to the store", e);
     }
-  }
-
-  /** Asked with every request, and hardly ever a request of its own: it takes no turn. */
-  @Override
-  public String rootIdentity(StoreDeadline deadline) {
-    return store.rootIdentity(deadline);
-  }
-
-  @Override
-  public StoreLookup status(String path, StoreDeadline deadline) {
-    try {
-      await(deadline);
-    } catch (UfsException e) {
-      return StoreLookup.unknown(e);
-    }
-    return store.status(path, deadline);
-  }
-
-  /** The pages are the requests. */
-  @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    UfsListing listing = store.list(path, startAfter, deadline);
-    return new UfsListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        RatedUnderFileSystem.this.await(deadline);
-        return listing.next(deadline);
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public UfsFlatListing listFlat(
-      String path, String startAfter, String endAt, StoreDeadline deadline) {
-    UfsFlatListing listing = store.listFlat(path, startAfter, endAt, deadline);
-    return new UfsFlatListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        RatedUnderFileSystem.this.await(deadline);
-        return listing.next(deadline);
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
-    // A few requests to the store, counted as one.
-    await(deadline);
-    return store.splitPoints(path, ranges, deadline);
-  }
-
-  @Override
-  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    await(deadline);
-    return store.createDirectory(path, attributes, deadline);
-  }
-
-  @Override
-  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    await(deadline);
-    return store.createFile(path, attributes, deadline);
-  }
-
-  @Override
-  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    await(deadline);
-    store.delete(path, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public void deleteRecursive(String path, StoreDeadline deadline) {
-    await(deadline);
-    store.deleteRecursive(path, deadline);
-  }
-
-  @Override
-  public UfsStatus rename(
-      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    await(deadline);
-    return store.rename(source, destination, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public UfsStatus replace(
-      String source,
-      String destination,
-      String expectedFingerprint,
-      String replacedFingerprint,
-      StoreDeadline deadline) {
-    await(deadline);
-    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
-  }
-
-  @Override
-  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    await(deadline);
-    return store.isHalfRenamed(source, destination, deadline);
-  }
-
-  @Override
-  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    await(deadline);
-    return store.step(step, deadline);
-  }
-
-  @Override
-  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    await(deadline);
-    return store.setAttributes(path, attributes, deadline);
   }
 }

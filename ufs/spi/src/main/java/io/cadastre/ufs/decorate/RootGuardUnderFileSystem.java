@@ -2,15 +2,9 @@ package io.cadastre.ufs.decorate;
 
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
-import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.spi.UfsFlatListing;
-import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
-import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -34,134 +28,35 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
     this.expectedIdentity = Objects.requireNonNull(expectedIdentity, "expectedIdentity");
   }
 
-  /** The identity that is there, whether expected or not. */
   @Override
-  public String rootIdentity(StoreDeadline deadline) {
-    return store.rootIdentity(deadline);
+  <T> T around(RequestType type, String operation, StoreDeadline deadline, Supplier<T> request) {
+    return switch (type) {
+      // The caller wants the actual identity, and concludes nothing from split points.
+      case IDENTITY, SPLIT -> request.get();
+      case LOOKUP -> {
+        T answer = request.get();
+        if (!(answer instanceof StoreLookup.Unknown)) {
+          checkRoot(deadline);
+        }
+        yield answer;
+      }
+      case LISTING, FLAT_LISTING -> {
+        checkRoot(deadline);
+        yield checkingAbsence(request, deadline);
+      }
+      case PAGE -> checkingAbsence(request, deadline);
+      case RENAME_CHECK, MUTATION -> {
+        checkBeforeChange(deadline);
+        yield request.get();
+      }
+    };
   }
 
   @Override
-  public StoreLookup status(String path, StoreDeadline deadline) {
-    StoreLookup answer = store.status(path, deadline);
-    if (answer instanceof StoreLookup.Unknown) {
-      return answer;
-    }
-    try {
+  void afterPage(int entries, boolean last, StoreDeadline deadline) {
+    if (last) {
       checkRoot(deadline);
-      return answer;
-    } catch (UfsException e) {
-      return StoreLookup.unknown(e);
     }
-  }
-
-  @Override
-  public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
-    checkRoot(deadline);
-    UfsListing listing = checkingAbsence(() -> store.list(path, startAfter, deadline), deadline);
-    return new UfsListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        Page page = checkingAbsence(() -> listing.next(deadline), deadline);
-        if (page.last()) {
-          checkRoot(deadline);
-        }
-        return page;
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  @Override
-  public UfsFlatListing listFlat(
-      String path, String startAfter, String endAt, StoreDeadline deadline) {
-    checkRoot(deadline);
-    UfsFlatListing listing =
-        checkingAbsence(() -> store.listFlat(path, startAfter, endAt, deadline), deadline);
-    return new UfsFlatListing() {
-      @Override
-      public Page next(StoreDeadline deadline) {
-        Page page = checkingAbsence(() -> listing.next(deadline), deadline);
-        if (page.last()) {
-          checkRoot(deadline);
-        }
-        return page;
-      }
-
-      @Override
-      public void close() {
-        listing.close();
-      }
-    };
-  }
-
-  /** Not guarded: it says only where to cut, and nothing is concluded from that. */
-  @Override
-  public List<String> splitPoints(String path, int ranges, StoreDeadline deadline) {
-    return store.splitPoints(path, ranges, deadline);
-  }
-
-  @Override
-  public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.createDirectory(path, attributes, deadline);
-  }
-
-  @Override
-  public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.createFile(path, attributes, deadline);
-  }
-
-  @Override
-  public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    store.delete(path, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public void deleteRecursive(String path, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    store.deleteRecursive(path, deadline);
-  }
-
-  @Override
-  public UfsStatus rename(
-      String source, String destination, String expectedFingerprint, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.rename(source, destination, expectedFingerprint, deadline);
-  }
-
-  @Override
-  public UfsStatus replace(
-      String source,
-      String destination,
-      String expectedFingerprint,
-      String replacedFingerprint,
-      StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.replace(source, destination, expectedFingerprint, replacedFingerprint, deadline);
-  }
-
-  @Override
-  public boolean isHalfRenamed(String source, String destination, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.isHalfRenamed(source, destination, deadline);
-  }
-
-  @Override
-  public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.step(step, deadline);
-  }
-
-  @Override
-  public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    checkBeforeChange(deadline);
-    return store.setAttributes(path, attributes, deadline);
   }
 
   /** Another root lacks the directory too, so a listing's ABSENT is valid only after a check. */

@@ -12,6 +12,7 @@ import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.core.tls.TlsFiles;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ abstract class EachMasterCommand extends ClusterCommand {
 
   @Override
   protected final ExitCodes run(MetadataClient client) throws Exception {
-    ExecutorService threads = Executors.newCachedThreadPool();
+    ExecutorService threads = Executors.newCachedThreadPool(Threads.numbered("survey"));
     try {
       MasterSurvey survey = new MasterSurvey(threads);
       if (only != null && only.contains(":")) {

@@ -2,6 +2,7 @@ package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.core.thread.Threads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -12,7 +13,7 @@ import java.util.Deque;
  */
 final class Unfinished implements AutoCloseable {
   private final Deque<Runnable> undo = new ArrayDeque<>();
-  private final Thread hook = new Thread(this::undo, "undo");
+  private final Thread hook = Threads.daemon("undo", this::undo);
   private boolean settled;
 
   /**

@@ -4,6 +4,7 @@ import io.cadastre.client.AdminClient;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
+import io.cadastre.core.thread.Threads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ final class MasterWarnings {
             reports.put(
                 name,
                 CompletableFuture.supplyAsync(
-                    () -> admin.report(address), task -> new Thread(task, "report").start())));
+                    () -> admin.report(address), task -> Threads.daemon("report", task).start())));
     MasterWarnings result = new MasterWarnings();
     reports.forEach(result::add);
     return result;

@@ -2,6 +2,7 @@ package io.cadastre.journal.raft;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.PendingEntry;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalEntry;
@@ -99,8 +100,13 @@ public final class JournalWriter implements AutoCloseable {
   private record Queued(Submission submission, int bytes) {}
 
   public JournalWriter(
-      Journal journal, long term, ClusterClock clock, Settings settings, JournalMetrics metrics) {
-    this(journal, term, clock, settings, metrics, STUCK);
+      Journal journal,
+      long term,
+      ClusterClock clock,
+      Settings settings,
+      JournalMetrics metrics,
+      FatalHandler fatal) {
+    this(journal, term, clock, settings, metrics, fatal, STUCK);
   }
 
   /** As above, giving up leadership if an entry takes longer than this. */
@@ -110,6 +116,7 @@ public final class JournalWriter implements AutoCloseable {
       ClusterClock clock,
       Settings settings,
       JournalMetrics metrics,
+      FatalHandler fatal,
       Duration stuck) {
     this.journal = journal;
     this.stuckNanos = stuck.toNanos();
@@ -118,8 +125,7 @@ public final class JournalWriter implements AutoCloseable {
     this.clock = clock;
     this.settings = settings;
     this.metrics = metrics;
-    this.thread = new Thread(this::run, "journal-writer-" + term);
-    this.thread.setDaemon(true);
+    this.thread = Threads.vital("journal-writer-" + term, this::run, fatal::halt);
     this.thread.start();
   }
 

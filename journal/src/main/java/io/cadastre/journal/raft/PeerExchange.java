@@ -1,6 +1,7 @@
 package io.cadastre.journal.raft;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.raft.proto.MemberPosition;
 import io.cadastre.journal.raft.proto.PeerState;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -66,13 +66,7 @@ final class PeerExchange implements AutoCloseable {
     this.rollback = new RollbackGuard(directory);
     this.positions = new MemberPositions(directory.resolve("member-positions"), members);
     this.progress = new ProgressWatch(settings.electionTimeoutMax(), System::nanoTime);
-    this.saver =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, self + "-member-positions");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.saver = Threads.scheduler(1, Threads.named(self + "-member-positions"));
   }
 
   /**

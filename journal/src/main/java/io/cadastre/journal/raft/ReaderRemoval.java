@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.thread.Threads;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -43,8 +44,7 @@ final class ReaderRemoval implements AutoCloseable {
   /** Does nothing on a voter, which restarts when it becomes a reader. */
   void start(RaftServer.Division division) {
     if (isReader(division.getRaftConf(), division.getId())) {
-      thread = new Thread(() -> run(division), division.getId() + "-reader-removal");
-      thread.setDaemon(true);
+      thread = Threads.daemon(division.getId() + "-reader-removal", () -> run(division));
       thread.start();
     }
   }

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.thread.Threads;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,13 +25,7 @@ final class RoleManager implements AutoCloseable {
     this.self = self;
     this.listener = listener;
     this.fatal = fatal;
-    this.thread =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread created = new Thread(task, self + "-role");
-              created.setDaemon(true);
-              return created;
-            });
+    this.thread = Executors.newSingleThreadExecutor(Threads.named(self + "-role"));
   }
 
   /** The term in which this node leads and may serve, or 0. */

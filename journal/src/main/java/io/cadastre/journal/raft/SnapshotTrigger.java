@@ -1,6 +1,6 @@
 package io.cadastre.journal.raft;
 
-import java.util.concurrent.Executors;
+import io.cadastre.core.thread.Threads;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -24,13 +24,7 @@ final class SnapshotTrigger implements AutoCloseable {
   SnapshotTrigger(RaftJournal journal, RaftSettings settings) {
     this.journal = journal;
     this.settings = settings;
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, settings.nodeName() + "-snapshot-trigger");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.timer = Threads.scheduler(1, Threads.named(settings.nodeName() + "-snapshot-trigger"));
   }
 
   void start() {

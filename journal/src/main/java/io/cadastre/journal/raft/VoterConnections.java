@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.thread.Threads;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,8 +41,7 @@ final class VoterConnections implements AutoCloseable {
     this.server = server;
     this.group = group;
     this.members = members;
-    this.thread = new Thread(this::run, server.getId() + "-voter-connections");
-    thread.setDaemon(true);
+    this.thread = Threads.daemon(server.getId() + "-voter-connections", this::run);
   }
 
   void start() {

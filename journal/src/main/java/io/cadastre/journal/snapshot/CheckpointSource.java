@@ -2,6 +2,7 @@ package io.cadastre.journal.snapshot;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreException;
 import io.cadastre.journal.store.StoreSettings;
@@ -112,13 +113,7 @@ public final class CheckpointSource implements AutoCloseable {
       throw new UncheckedIOException("Cannot delete old checkpoints in " + directory, e);
     }
     ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, node + "-checkpoints");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Threads.scheduler(1, Threads.named(node + "-checkpoints"));
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     maker = executor;
     maker.scheduleWithFixedDelay(this::sweep, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);

@@ -1,5 +1,6 @@
 package io.cadastre.journal.snapshot;
 
+import io.cadastre.core.thread.Threads;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
@@ -11,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads of one long job, such as a hash, a backup or a transfer. {@link #close} returns only
@@ -41,15 +41,8 @@ public final class Workers implements AutoCloseable {
   /** Threads start when they are first needed. */
   public Workers(String name, int threads) {
     this.threads = threads;
-    AtomicInteger number = new AtomicInteger();
-    this.pool =
-        Executors.newFixedThreadPool(
-            threads,
-            task -> {
-              Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
+
+    this.pool = Executors.newFixedThreadPool(threads, Threads.numbered(name));
   }
 
   /** The number of threads for an offline tool, which has the machine to itself. */

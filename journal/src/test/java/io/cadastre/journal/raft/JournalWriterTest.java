@@ -99,7 +99,8 @@ class JournalWriterTest {
               node.journal.leadingTerm() - 1,
               new ClusterClock(TimeSource.system(), 0),
               TestNode.WRITER,
-              JournalMetrics.NONE);
+              JournalMetrics.NONE,
+              node::halt);
       TestCluster.Outcome outcome = new TestCluster.Outcome(cluster.create("stale"));
       stale.submit(outcome);
       assertThat(outcome.get()).isEqualTo("refused NOT_LEADER");
@@ -107,6 +108,29 @@ class JournalWriterTest {
       assertThat(TestCluster.has(node, "stale")).isFalse();
       stale.close();
       cluster.writeMany("a", 3);
+    }
+  }
+
+  @Test
+  void theMasterHaltsIfTheWriterThreadDies() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+      TestNode node = cluster.leader();
+      Journal broken =
+          (Journal)
+              Proxy.newProxyInstance(
+                  Journal.class.getClassLoader(),
+                  new Class<?>[] {Journal.class},
+                  (proxy, method, arguments) -> {
+                    throw new StackOverflowError("planted");
+                  });
+      try (JournalWriter writer = impatientWriter(node, broken)) {
+        writer.submit(new TestCluster.Outcome(cluster.create("lost")));
+        await().until(() -> !node.fatal.isEmpty());
+        assertThat(node.fatal)
+            .singleElement()
+            .asString()
+            .contains("journal-writer-" + writer.term(), "StackOverflowError: planted");
+      }
     }
   }
 
@@ -201,6 +225,7 @@ class JournalWriterTest {
         new ClusterClock(TimeSource.system(), 0),
         TestNode.WRITER,
         JournalMetrics.NONE,
+        node::halt,
         Duration.ofMillis(200));
   }
 
@@ -210,7 +235,8 @@ class JournalWriterTest {
         node.journal.leadingTerm(),
         new ClusterClock(TimeSource.system(), 0),
         settings,
-        JournalMetrics.NONE);
+        JournalMetrics.NONE,
+        node::halt);
   }
 
   private static void hold(CountDownLatch latch) {

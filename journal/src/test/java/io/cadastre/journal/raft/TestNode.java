@@ -48,13 +48,7 @@ final class TestNode implements AutoCloseable {
         RocksInodeStore.open(
             storage.resolve("store"), new StoreSettings(8 << 20, 4 << 20, 16 << 20));
     try {
-      this.journal =
-          new RaftJournal(
-              settings,
-              store,
-              ApplyMetrics.NONE,
-              new Roles(),
-              (reason, cause) -> fatal.add(reason + " / " + cause));
+      this.journal = new RaftJournal(settings, store, ApplyMetrics.NONE, new Roles(), this::halt);
     } catch (RuntimeException e) {
       store.close();
       throw e;
@@ -82,7 +76,8 @@ final class TestNode implements AutoCloseable {
               term,
               new ClusterClock(TimeSource.system(), lastMillis),
               WRITER,
-              JournalMetrics.NONE);
+              JournalMetrics.NONE,
+              TestNode.this::halt);
     }
 
     @Override
@@ -144,5 +139,9 @@ final class TestNode implements AutoCloseable {
   public void close() {
     journal.close();
     store.close();
+  }
+
+  void halt(String reason, Throwable cause) {
+    fatal.add(reason + " / " + cause);
   }
 }

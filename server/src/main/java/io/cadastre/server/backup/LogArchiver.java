@@ -4,6 +4,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -97,13 +97,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     this.intervalMillis = repositories.configured().uri().isEmpty() ? 0 : interval.toMillis();
     this.watch =
         // A slow repository must not delay the samples of the backlog.
-        Executors.newScheduledThreadPool(
-            2,
-            task -> {
-              Thread thread = new Thread(task, "archive-watch");
-              thread.setDaemon(true);
-              return thread;
-            });
+        Threads.scheduler(2, Threads.named("archive-watch"));
     if (isOn()) {
       watch.scheduleWithFixedDelay(this::look, 1, WATCH_SECONDS, TimeUnit.SECONDS);
       watch.scheduleWithFixedDelay(

@@ -7,6 +7,7 @@ import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.Manifest;
@@ -183,8 +184,7 @@ public final class MemberBackup implements AutoCloseable {
             .setClusterMillis(view.clusterMillis())
             .build();
     Optional<Path> missing = newDirectory;
-    thread = new Thread(() -> run(view, missing), maker.node() + "-backup");
-    thread.setDaemon(true);
+    thread = Threads.daemon(maker.node() + "-backup", () -> run(view, missing));
     thread.start();
   }
 

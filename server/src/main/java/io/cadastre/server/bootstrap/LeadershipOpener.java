@@ -13,6 +13,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.ClusterClock;
+import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.JournalMetrics;
 import io.cadastre.journal.raft.JournalWriter;
@@ -53,6 +54,7 @@ final class LeadershipOpener {
   private final BackPressure backPressure;
   private final JournalMetrics journalMetrics;
   private final MasterParts parts;
+  private final FatalHandler fatal;
   private final LockMetrics lockMetrics;
 
   /**
@@ -66,9 +68,11 @@ final class LeadershipOpener {
       Metrics metrics,
       Runnable admission,
       BackPressure backPressure,
-      MasterParts parts) {
+      MasterParts parts,
+      FatalHandler fatal) {
     this.journal = journal;
     this.parts = parts;
+    this.fatal = fatal;
     this.configuration = configuration;
     this.executors = executors;
     this.clusterId = clusterId;
@@ -147,7 +151,8 @@ final class LeadershipOpener {
                 configuration.get(ConfigKeys.JOURNAL_ENTRIES_IN_FLIGHT),
                 configuration.get(ConfigKeys.JOURNAL_QUEUE_BYTES),
                 configuration.get(ConfigKeys.JOURNAL_QUEUE_OPERATIONS)),
-            journalMetrics);
+            journalMetrics,
+            fatal);
     LockTable locks =
         parts
             .lockTables()

@@ -1,15 +1,14 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.thread.Threads;
 import io.cadastre.server.admission.FairExecutor;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The master's thread pools: each of a fixed size, each with a bounded queue, daemon threads with
@@ -60,10 +59,10 @@ final class MasterExecutors implements AutoCloseable {
     scans = new FairExecutor(scanPool, scanThreads, scansPerUser, PLANNER_QUEUE);
     admin = pool(node + "-admin", 4, ADMIN_QUEUE);
     stores = pool(node + "-store", storeThreads, STORE_QUEUE);
-    syncs = Executors.newCachedThreadPool(threads(node + "-sync"));
+    syncs = Executors.newCachedThreadPool(Threads.numbered(node + "-sync"));
     prefetch =
         prefetchThreads == 0 ? null : pool(node + "-prefetch", prefetchThreads, PLANNER_QUEUE);
-    timer = Executors.newScheduledThreadPool(1, threads(node + "-timer"));
+    timer = Threads.scheduler(1, Threads.numbered(node + "-timer"));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads, int queue) {
@@ -74,18 +73,9 @@ final class MasterExecutors implements AutoCloseable {
             60,
             TimeUnit.SECONDS,
             queue > 1_000 ? new LinkedBlockingQueue<>(queue) : new ArrayBlockingQueue<>(queue),
-            threads(name));
+            Threads.numbered(name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
-  }
-
-  private static ThreadFactory threads(String name) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   @Override

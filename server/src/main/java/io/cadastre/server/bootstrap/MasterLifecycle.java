@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.FatalHandler;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,7 +35,7 @@ final class MasterLifecycle implements AutoCloseable {
     MasterServer master = opener.get();
     master.onAgain(
         reason -> {
-          Thread next = new Thread(() -> next(master, reason), "next-life");
+          Thread next = Threads.vital("next-life", () -> next(master, reason), fatal::halt);
           // Otherwise all threads of the new master would be daemons, and the process would exit.
           next.setDaemon(false);
           next.start();

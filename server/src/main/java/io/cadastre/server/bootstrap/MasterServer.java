@@ -246,7 +246,8 @@ public final class MasterServer implements AutoCloseable {
                 metrics,
                 disk::checkWrite,
                 backPressure,
-                parts)
+                parts,
+                fatal)
             ::open,
         work,
         journal);

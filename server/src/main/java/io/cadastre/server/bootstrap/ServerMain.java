@@ -9,6 +9,7 @@ import io.cadastre.core.config.MachineReport;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.HostLookups;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.storage.StorageDirectory;
 import io.cadastre.journal.store.StoreException;
 import java.io.UncheckedIOException;
@@ -90,7 +91,7 @@ public final class ServerMain {
       MasterLifecycle lifecycle =
           new MasterLifecycle(
               () -> new MasterServer(configuration, ServerMain::halt), ServerMain::halt);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(lifecycle), "shutdown"));
+      Runtime.getRuntime().addShutdownHook(Threads.daemon("shutdown", () -> stop(lifecycle)));
       lifecycle.start();
       System.out.println(
           StartNotice.await(lifecycle.current().places(), () -> lifecycle.current().info()));

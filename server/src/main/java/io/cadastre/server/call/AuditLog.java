@@ -1,5 +1,6 @@
 package io.cadastre.server.call;
 
+import io.cadastre.core.thread.Threads;
 import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.transaction.Caller;
 import java.util.List;
@@ -60,8 +61,7 @@ public final class AuditLog implements AutoCloseable {
     this.node = node;
     this.activity = activity;
     this.sink = sink;
-    this.thread = new Thread(this::run, node + "-audit");
-    thread.setDaemon(true);
+    this.thread = Threads.daemon(node + "-audit", this::run);
     thread.start();
   }
 

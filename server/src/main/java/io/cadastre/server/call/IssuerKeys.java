@@ -10,6 +10,7 @@ import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.cadastre.core.api.AddressTrouble;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.thread.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -104,8 +105,7 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
     this.hasOwnAuthorities = tls != null;
     this.web = new DefaultResourceRetriever(PATIENCE_MILLIS, PATIENCE_MILLIS, MAX_BYTES, true, tls);
     this.pace = pace;
-    this.thread = new Thread(this::run, threadName);
-    thread.setDaemon(true);
+    this.thread = Threads.daemon(threadName, this::run);
     thread.start();
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.server.checkpoint;
 
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.raft.storage.StorageDirectory;
@@ -19,7 +20,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -77,13 +77,7 @@ public final class CheckpointFetch implements AutoCloseable {
     this.fetched = fetched;
     this.incoming = new StorageDirectory(place.storage()).incoming().path();
     this.firstApplied = journal.appliedRaftIndex();
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread reporter = new Thread(task, place.node() + "-fetch-report");
-              reporter.setDaemon(true);
-              return reporter;
-            });
+    this.timer = Threads.scheduler(1, Threads.named(place.node() + "-fetch-report"));
     timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -99,8 +93,7 @@ public final class CheckpointFetch implements AutoCloseable {
           "The leader's log begins at {}, and this master has applied {}: fetching a checkpoint",
           index,
           journal.appliedRaftIndex());
-      thread = new Thread(this::run, place.node() + "-fetch");
-      thread.setDaemon(true);
+      thread = Threads.daemon(place.node() + "-fetch", this::run);
       thread.start();
     }
   }

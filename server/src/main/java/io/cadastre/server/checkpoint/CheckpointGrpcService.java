@@ -13,6 +13,7 @@ import io.cadastre.core.api.proto.Part;
 import io.cadastre.core.api.proto.PartRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.snapshot.CheckpointFetcher;
 import io.cadastre.journal.snapshot.CheckpointManifest;
@@ -24,7 +25,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.CRC32C;
 
@@ -57,12 +57,12 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
     this.source = source;
     this.journal = journal;
     this.rate = rate;
-    this.control = pool(node + "-lend-", THREADS);
-    this.parts = pool(node + "-lend-part-", PART_THREADS);
+    this.control = pool(node + "-lend", THREADS);
+    this.parts = pool(node + "-lend-part", PART_THREADS);
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
-    AtomicInteger number = new AtomicInteger();
+
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             threads,
@@ -70,11 +70,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
             60,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE),
-            task -> {
-              Thread thread = new Thread(task, name + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
+            Threads.numbered(name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }

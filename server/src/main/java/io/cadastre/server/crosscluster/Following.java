@@ -4,6 +4,7 @@ import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
@@ -112,8 +113,7 @@ public final class Following implements LeaderTask {
         peer.getClusterId(),
         id -> {
           PeerFollower follower = new PeerFollower(leadership, calls, id, silenceNanos);
-          Thread thread = new Thread(follower, "follow-" + peer.getName());
-          thread.setDaemon(true);
+          Thread thread = Threads.daemon("follow-" + peer.getName(), follower);
           thread.start();
           add(peer.getName(), follower.state());
           return new Followed(peer.getName(), follower, thread);

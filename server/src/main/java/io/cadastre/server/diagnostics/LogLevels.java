@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.ChangeLogLevelResult;
 import io.cadastre.core.api.proto.LoggerLevel;
 import io.cadastre.core.api.proto.LoggerLevels;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class LogLevels {
 
   /** Not the master's timer, which may be stuck during an incident. */
   private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(1, DiagnosticThreads.named("log-level-expiry"));
+      Threads.scheduler(1, Threads.named("log-level-expiry"));
 
   private Future<?> nextExpiry;
   private Configuration changed;

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.thread.Threads;
 import io.cadastre.server.admission.FairExecutor;
 import io.cadastre.server.admission.User;
 import java.time.Duration;
@@ -7,10 +8,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The API's threads for work that must not run on an event loop. Thread-safe. */
 final class Workers implements AutoCloseable {
@@ -20,7 +19,7 @@ final class Workers implements AutoCloseable {
   private final ThreadPoolExecutor blockingThreads;
   private final FairExecutor blocking;
   private final ScheduledThreadPoolExecutor background =
-      new ScheduledThreadPoolExecutor(2, threads("http-background"));
+      Threads.scheduler(2, Threads.numbered("http-background"));
 
   /**
    * @param threads for the routes that block; one user gets at most half of them
@@ -34,18 +33,14 @@ final class Workers implements AutoCloseable {
   static ThreadPoolExecutor pool(String name, int threads) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads(name));
+            threads,
+            threads,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            Threads.numbered(name));
     pool.allowCoreThreadTimeOut(true);
     return pool;
-  }
-
-  private static ThreadFactory threads(String name) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /** For the few routes that wait on a thread. It rejects a task if the user's queue is full. */

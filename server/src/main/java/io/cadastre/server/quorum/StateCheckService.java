@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.StateHashRequest;
 import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.proto.CheckState;
@@ -90,11 +91,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(1),
-            task -> {
-              Thread thread = new Thread(task, node + "-state-hash");
-              thread.setDaemon(true);
-              return thread;
-            });
+            Threads.named(node + "-state-hash"));
   }
 
   /** A thread-safe map that keeps only its newest entries. */
@@ -207,8 +204,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     }
     CompletableFuture<Check> started = new CompletableFuture<>();
     Thread thread =
-        new Thread(() -> run(leadership, timeoutMillis, started), node + "-state-check");
-    thread.setDaemon(true);
+        Threads.daemon(node + "-state-check", () -> run(leadership, timeoutMillis, started));
     thread.start();
     return await(started, deadline)
         .orElseThrow(

@@ -1,6 +1,7 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,8 +19,7 @@ public final class LeaderTasks implements AutoCloseable {
 
   public LeaderTasks(Leadership leadership, List<LeaderTask> tasks) {
     for (LeaderTask task : tasks) {
-      Thread thread = new Thread(() -> run(leadership, task), "leader-" + task.name());
-      thread.setDaemon(true);
+      Thread thread = Threads.daemon("leader-" + task.name(), () -> run(leadership, task));
       threads.add(thread);
       thread.start();
     }

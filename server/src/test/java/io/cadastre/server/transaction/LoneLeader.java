@@ -74,9 +74,7 @@ final class LoneLeader implements AutoCloseable {
             store,
             ApplyMetrics.NONE,
             new Listener(leading),
-            (reason, cause) -> {
-              throw new AssertionError(reason, cause);
-            });
+            LoneLeader::halt);
     journal.start();
     long term = leading.orTimeout(30, TimeUnit.SECONDS).join();
     ClusterClock clock = new ClusterClock(clusterTime, 0);
@@ -90,7 +88,8 @@ final class LoneLeader implements AutoCloseable {
                 term,
                 clock,
                 new JournalWriter.Settings(64 << 10, 64, 4, 8 << 20, 2_000),
-                JournalMetrics.NONE),
+                JournalMetrics.NONE,
+                LoneLeader::halt),
             clock,
             new InodeIdAllocator(InodeRow.ROOT_ID + 1),
             new OperationTable(TimeUnit.HOURS.toMillis(1), () -> {}),
@@ -226,5 +225,9 @@ final class LoneLeader implements AutoCloseable {
     journal.close();
     store.close();
     timer.shutdownNow();
+  }
+
+  private static void halt(String reason, Throwable cause) {
+    throw new AssertionError(reason, cause);
   }
 }

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.ClusterEpoch;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.config.HostPort;
+import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.storage.Superseded;
 import io.cadastre.server.quorum.Dialer;
 import java.time.Duration;
@@ -88,13 +89,7 @@ public final class EpochWatch implements AutoCloseable {
     this.probes = new EpochProbes(dialer);
     this.halt = halt;
     // Bounded: at most one probe runs for each address.
-    this.threads =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, self.name() + "-epoch");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.threads = Executors.newCachedThreadPool(Threads.named(self.name() + "-epoch"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.spi;
 
+import io.cadastre.core.thread.Threads;
 import java.util.concurrent.ThreadFactory;
 
 /** Threads of a store that hold no process up: their requests may hang for ever. */
@@ -8,10 +9,6 @@ public final class DaemonThreads {
 
   /** Makes threads that all have this name. Thread-safe. */
   public static ThreadFactory named(String name) {
-    return work -> {
-      Thread thread = new Thread(work, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+    return Threads.named(name);
   }
 }

@@ -3,13 +3,12 @@ package io.cadastre.client;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.error.MetadataException;
-import java.util.concurrent.TimeUnit;
+import io.cadastre.core.time.Backoff;
 import java.util.function.Consumer;
 
 /** One run of {@link MetadataClient#changeTree}. For one thread, which blocks. */
 final class ChangeTreeCall {
-  private static final long FIRST_PAUSE_MILLIS = 10;
-  private static final long LONGEST_PAUSE_MILLIS = 500;
+  private static final Backoff POLLING = Backoff.ofMillis(10, 500);
 
   private final MetadataClient client;
 
@@ -19,8 +18,7 @@ final class ChangeTreeCall {
 
   LoadTask run(String path, TreeChanges changes, Consumer<LoadTask> progress) {
     long id = client.startChange(path, changes).value().getTaskId();
-    long pause = FIRST_PAUSE_MILLIS;
-    while (true) {
+    for (int polls = 0; ; polls++) {
       LoadTask task = state(id);
       progress.accept(task);
       if (task.hasError()) {
@@ -29,8 +27,7 @@ final class ChangeTreeCall {
       if (task.getEndedMillis() != 0) {
         return task;
       }
-      LeaderStream.pause(TimeUnit.MILLISECONDS.toNanos(pause));
-      pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+      LeaderStream.pause(POLLING.nanos(polls));
     }
   }
 

@@ -5,6 +5,8 @@ import io.cadastre.core.api.ClusterEpoch;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -267,10 +269,10 @@ final class LeaderFinder {
   private void ask(MasterChannel master, int waitMillis) {
     if (asked.add(master)) {
       long begin = System.nanoTime();
-      int doublings = Math.min(timesMute.getOrDefault(master, 0), MAX_DOUBLINGS);
+      Backoff timeouts = Backoff.doubling(settings.probeTimeout(), MAX_DOUBLINGS);
       master.askNodeInfo(
           waitMillis,
-          settings.probeTimeout().multipliedBy(1L << doublings),
+          Duration.ofNanos(timeouts.nanos(timesMute.getOrDefault(master, 0))),
           (info, failure) -> {
             asked.remove(master);
             long took = System.nanoTime() - begin;
@@ -384,8 +386,7 @@ final class LeaderFinder {
 
   private long pauseNanos(MasterChannel master) {
     int failures = timesUnreachable.getOrDefault(master, 0);
-    return settings.probePause().toNanos()
-        << Math.min(Math.max(failures - 1, 0), MAX_PAUSE_DOUBLINGS);
+    return Backoff.doubling(settings.probePause(), MAX_PAUSE_DOUBLINGS).nanos(failures - 1);
   }
 
   private void failed(MasterChannel master, MetadataException failure) {

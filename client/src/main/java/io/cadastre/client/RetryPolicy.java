@@ -4,6 +4,7 @@ import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.core.time.Backoff;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
@@ -45,6 +46,7 @@ final class RetryPolicy {
       int attempts, int storeErrors, boolean retries, boolean pinned, boolean maybeExecuted) {}
 
   private final RetrySettings settings;
+  private final Backoff delays;
   private final DoubleSupplier dice;
 
   /**
@@ -52,6 +54,7 @@ final class RetryPolicy {
    */
   RetryPolicy(RetrySettings settings, DoubleSupplier dice) {
     this.settings = settings;
+    this.delays = Backoff.ofMillis(settings.initialBackoffMillis(), settings.maxBackoffMillis());
     this.dice = dice;
   }
 
@@ -106,10 +109,7 @@ final class RetryPolicy {
 
   /** The pause after this many attempts in nanoseconds: doubling, with a jitter of one half. */
   long backoff(int attempts, int free) {
-    int doublings = Math.min(Math.max(attempts - free, 0), 20);
-    long millis =
-        Math.min((long) settings.initialBackoffMillis() << doublings, settings.maxBackoffMillis());
-    return (long) (millis * 1_000_000L * (0.5 + dice.getAsDouble() / 2));
+    return (long) (delays.nanos(attempts - free) * (0.5 + dice.getAsDouble() / 2));
   }
 
   /** At once the first time, then with short pauses, so that two confused masters don't spin us. */

@@ -1,5 +1,6 @@
 package io.cadastre.server.backup;
 
+import io.cadastre.core.time.Backoff;
 import java.time.Duration;
 
 /**
@@ -8,22 +9,22 @@ import java.time.Duration;
  * Reads no clock. Used by one thread.
  */
 public final class BackupBackoff {
-  private static final long FIRST_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(5);
 
-  private final long maxPauseNanos;
-  private long pauseNanos;
+  private final Backoff pauses;
+  private int attempts;
   private long endedNanos;
   private boolean running;
   private boolean failed;
 
   public BackupBackoff(Duration interval) {
-    this.maxPauseNanos = interval.toNanos();
+    this.pauses = Backoff.of(FIRST_PAUSE, interval);
   }
 
   /** An attempt begins. */
   public void began() {
     running = true;
-    pauseNanos = Math.min(maxPauseNanos, Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos));
+    attempts++;
   }
 
   /** Whether the last attempt is not known to have ended. */
@@ -47,10 +48,10 @@ public final class BackupBackoff {
   public void reset() {
     running = false;
     failed = false;
-    pauseNanos = 0;
+    attempts = 0;
   }
 
   public boolean mayBegin(long nowNanos) {
-    return !running && (pauseNanos == 0 || nowNanos - endedNanos >= pauseNanos);
+    return !running && (attempts == 0 || nowNanos - endedNanos >= pauses.nanos(attempts - 1));
   }
 }

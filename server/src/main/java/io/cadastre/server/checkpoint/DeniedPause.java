@@ -2,6 +2,7 @@ package io.cadastre.server.checkpoint;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -11,15 +12,13 @@ import java.util.function.Supplier;
  * until `quorum add` names it, and writes an audit line each time. Thread-safe.
  */
 final class DeniedPause {
-  private static final long MIN_NANOS = Duration.ofSeconds(2).toNanos();
-
   /** A leader of an older release does not announce its invitation, which is then this late. */
-  private static final long MAX_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final Backoff PAUSES = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
   private final LongSupplier nanoTime;
   private MetadataException denial;
   private long deniedNanos;
-  private long pauseNanos;
+  private int denials;
 
   DeniedPause(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -43,11 +42,11 @@ final class DeniedPause {
   /** The next request is sent. */
   synchronized void end() {
     denial = null;
-    pauseNanos = 0;
+    denials = 0;
   }
 
   private synchronized void throwIfPaused() {
-    if (denial != null && nanoTime.getAsLong() - deniedNanos < pauseNanos) {
+    if (denial != null && nanoTime.getAsLong() - deniedNanos < PAUSES.nanos(denials - 1)) {
       throw denial;
     }
   }
@@ -55,6 +54,6 @@ final class DeniedPause {
   private synchronized void denied(MetadataException e) {
     denial = e;
     deniedNanos = nanoTime.getAsLong();
-    pauseNanos = Math.min(MAX_NANOS, Math.max(MIN_NANOS, 2 * pauseNanos));
+    denials++;
   }
 }

@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.FollowRequest;
 import io.cadastre.core.api.proto.PlaceChange;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -37,8 +38,7 @@ final class PeerFollower implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFollower.class);
   private static final int LONGEST_WAIT_MILLIS = 1_000;
   private static final long JOURNAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long LONGEST_PAUSE_MILLIS = 2_000;
+  private static final Backoff BACKOFF = Backoff.ofMillis(100, 2_000);
 
   private final Leadership leadership;
   private final ClusterCalls calls;
@@ -56,7 +56,7 @@ final class PeerFollower implements Runnable {
   private PutPosition earlier;
 
   private int address;
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private int retries;
 
   /**
    * @param silenceNanos after which the cluster is out of contact; a quiet one must be heard
@@ -86,7 +86,7 @@ final class PeerFollower implements Runnable {
         if (!once()) {
           return;
         }
-        pauseMillis = FIRST_PAUSE_MILLIS;
+        retries = 0;
       } catch (MetadataException e) {
         address++;
         state.failed(e.getMessage());
@@ -109,8 +109,8 @@ final class PeerFollower implements Runnable {
 
   private boolean pause() {
     try {
+      long pauseMillis = BACKOFF.millis(retries++);
       Thread.sleep(pauseMillis / 2 + ThreadLocalRandom.current().nextLong(pauseMillis / 2 + 1));
-      pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
       return true;
     } catch (InterruptedException e) {
       return false;

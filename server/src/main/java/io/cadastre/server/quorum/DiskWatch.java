@@ -4,10 +4,13 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.thread.Threads;
+import io.cadastre.core.time.Backoff;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -24,8 +27,8 @@ import org.slf4j.LoggerFactory;
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
   private static final long PERIOD_MILLIS = 2_000;
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final Backoff HANDOVER_BACKOFF =
+      Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
   /** It is well again with a little more than the minimum, or it would change all the time. */
   private static final int MARGIN = 20;
@@ -51,7 +54,7 @@ public final class DiskWatch implements AutoCloseable {
   private final LongSupplier space;
   private final Thread thread;
   private Quorum quorum;
-  private long pauseNanos;
+  private int handovers;
   private long notBeforeNanos;
   private int turn;
   private volatile long min;
@@ -71,8 +74,7 @@ public final class DiskWatch implements AutoCloseable {
     this.free = space.getAsLong();
     this.used = usedOf(directory);
     this.low = free < min;
-    this.thread = new Thread(this::run, "disk-watch");
-    thread.setDaemon(true);
+    this.thread = Threads.daemon("disk-watch", this::run);
   }
 
   /**
@@ -142,7 +144,7 @@ public final class DiskWatch implements AutoCloseable {
     boolean lowNow = low ? free < min + min / MARGIN : free < min;
     if (lowNow != low) {
       low = lowNow;
-      pauseNanos = 0;
+      handovers = 0;
       if (low) {
         LOG.error(
             "{}; this master rejects writes, and gives up leadership if another master can lead",
@@ -151,16 +153,14 @@ public final class DiskWatch implements AutoCloseable {
         LOG.info("The disk of {} has {} bytes free again; accepting writes", directory, free);
       }
     }
-    if (low && quorum.leads() && (pauseNanos == 0 || nowNanos - notBeforeNanos >= 0)) {
+    if (low && quorum.leads() && (handovers == 0 || nowNanos - notBeforeNanos >= 0)) {
       handOver(nowNanos);
     }
   }
 
   private void handOver(long nowNanos) {
     List<String> others = quorum.successors();
-    pauseNanos =
-        pauseNanos == 0 ? FIRST_PAUSE_NANOS : Math.min(LONGEST_PAUSE_NANOS, 2 * pauseNanos);
-    notBeforeNanos = nowNanos + pauseNanos;
+    notBeforeNanos = nowNanos + HANDOVER_BACKOFF.nanos(handovers++);
     if (others.isEmpty()) {
       return;
     }

@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -22,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class IntentJournal {
   private static final Logger LOG = LoggerFactory.getLogger(IntentJournal.class);
-  private static final long FIRST_PAUSE_MILLIS = 5;
-  private static final long LONGEST_PAUSE_MILLIS = 500;
+  private static final Backoff BACKOFF = Backoff.ofMillis(5, 500);
 
   private final ScheduledExecutorService timer;
   private final Failpoints failpoints;
@@ -101,14 +101,14 @@ public final class IntentJournal {
       Leadership leadership, PlannedOperation operation, PlannedOperation planned) {
     CompletableFuture<Long> applied = new CompletableFuture<>();
     failpoints.hit(Failpoints.Point.BEFORE_EFFECT);
-    submit(leadership, operation, planned, FIRST_PAUSE_MILLIS, applied);
+    submit(leadership, operation, planned, 0, applied);
     return applied;
   }
 
   /** Journals the progress of an intent; otherwise as {@link #end}. */
   CompletableFuture<Long> append(Leadership leadership, PlannedOperation operation) {
     CompletableFuture<Long> applied = new CompletableFuture<>();
-    submit(leadership, operation, operation, FIRST_PAUSE_MILLIS, applied);
+    submit(leadership, operation, operation, 0, applied);
     return applied;
   }
 
@@ -120,9 +120,9 @@ public final class IntentJournal {
       Leadership leadership,
       PlannedOperation operation,
       PlannedOperation planned,
-      long pauseMillis,
+      int retries,
       CompletableFuture<Long> outcome) {
-    Runnable again = () -> retry(leadership, operation, planned, pauseMillis, outcome);
+    Runnable again = () -> retry(leadership, operation, planned, retries, outcome);
     try {
       leadership.writer().submit(new End(operation, outcome, again));
     } catch (MetadataException e) {
@@ -130,7 +130,7 @@ public final class IntentJournal {
         LOG.warn(
             "The result of a store change is too large for the journal; journaling the planned"
                 + " records instead");
-        submit(leadership, planned, planned, pauseMillis, outcome);
+        submit(leadership, planned, planned, retries, outcome);
       } else if (e.code() == ErrorCode.BUSY) {
         again.run();
       } else {
@@ -143,13 +143,12 @@ public final class IntentJournal {
       Leadership leadership,
       PlannedOperation operation,
       PlannedOperation planned,
-      long pauseMillis,
+      int retries,
       CompletableFuture<Long> outcome) {
-    long next = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
     try {
       timer.schedule(
-          () -> submit(leadership, operation, planned, next, outcome),
-          pauseMillis,
+          () -> submit(leadership, operation, planned, retries + 1, outcome),
+          BACKOFF.millis(retries),
           TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       LOG.debug("Stopping with an intent left open", e);

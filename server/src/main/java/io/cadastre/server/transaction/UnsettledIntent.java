@@ -1,6 +1,8 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.record.proto.OpenIntent;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -8,8 +10,7 @@ import java.util.Optional;
  * paths closed until somebody has found out. Thread-safe.
  */
 public final class UnsettledIntent {
-  private static final long FIRST_PAUSE_NANOS = 50_000_000L;
-  private static final int MAX_DOUBLINGS = 7;
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(50), 7);
 
   private final OpenIntent intent;
   private final LockedOutcome outcome;
@@ -75,7 +76,7 @@ public final class UnsettledIntent {
   public synchronized void again(String why) {
     reason = why;
     busy = false;
-    nextTryNanos = System.nanoTime() + (FIRST_PAUSE_NANOS << Math.min(tries++, MAX_DOUBLINGS));
+    nextTryNanos = System.nanoTime() + BACKOFF.nanos(tries++);
   }
 
   /** A step has succeeded, and the attempt continues. The next pause is a short one again. */

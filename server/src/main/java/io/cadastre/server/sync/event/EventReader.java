@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutEventSource;
@@ -40,7 +41,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private static final long POSITION_MILLIS = 60_000;
 
   private static final long FIRST_RETRY_MILLIS = 500;
-  private static final int MAX_DOUBLINGS = 6;
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(FIRST_RETRY_MILLIS), 6);
 
   private final MountedFileSystems stores;
   private final String source;
@@ -149,7 +150,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
       new InvalidationWriter(leadership).append(List.of(Records.of(next.build())));
       known = next.build();
     }
-    return FIRST_RETRY_MILLIS << Math.min(failed++, MAX_DOUBLINGS);
+    return BACKOFF.millis(failed++);
   }
 
   /** Whether these mounts name the source, with the options by which it is read. */

@@ -5,6 +5,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.InvalidationRuns;
@@ -12,6 +13,7 @@ import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +30,8 @@ final class InvalidatedMount {
   /** Between passes, so that a burst of events in one directory takes one listing. */
   private static final long PASS_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final Backoff FAILURE_BACKOFF =
+      Backoff.of(Duration.ofNanos(PASS_PAUSE_NANOS), Duration.ofMinutes(10));
 
   private final Leadership leadership;
   private final InvalidationRuns runs;
@@ -44,7 +47,7 @@ final class InvalidatedMount {
 
   private boolean loaded;
   private long resumeNanos = System.nanoTime();
-  private long failurePauseNanos;
+  private int failures;
 
   // The current pass; walk is null between passes.
   private InvalidationWalk walk;
@@ -125,7 +128,7 @@ final class InvalidatedMount {
     if (!passFailed) {
       handledIndex = passIndex;
       handledNanos = passNanos;
-      failurePauseNanos = 0;
+      failures = 0;
     }
   }
 
@@ -165,8 +168,7 @@ final class InvalidatedMount {
   /** The pass continues after the pause, so that one bad directory does not block the others. */
   private void failed(MountPoint mount, String reason) {
     passFailed = true;
-    failurePauseNanos =
-        Math.min(MAX_PAUSE_NANOS, Math.max(PASS_PAUSE_NANOS, 2 * failurePauseNanos));
+    long failurePauseNanos = FAILURE_BACKOFF.nanos(failures++);
     resumeNanos = System.nanoTime() + failurePauseNanos;
     LOG.info(
         "Pausing the comparison of invalidated paths in {} for {} s: {}",

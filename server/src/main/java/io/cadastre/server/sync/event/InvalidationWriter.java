@@ -3,6 +3,7 @@ package io.cadastre.server.sync.event;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -28,8 +29,7 @@ public final class InvalidationWriter {
   /** Limit on the changes in one operation, which may have 1 MiB in total. */
   private static final int MAX_BYTES = 512 << 10;
 
-  private static final long FIRST_PAUSE_MILLIS = 20;
-  private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final Backoff POLLING = Backoff.ofMillis(20, 1_000);
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Leadership leadership;
@@ -70,13 +70,11 @@ public final class InvalidationWriter {
 
   private boolean awaitSettled(List<StoreChanged> changes) throws InterruptedException {
     long begin = System.nanoTime();
-    long pause = FIRST_PAUSE_MILLIS;
-    while (isUnderWay(changes)) {
+    for (int polls = 0; isUnderWay(changes); polls++) {
       if (System.nanoTime() - begin > PATIENCE_NANOS) {
         return false;
       }
-      Thread.sleep(pause);
-      pause = Math.min(2 * pause, MAX_PAUSE_MILLIS);
+      Thread.sleep(POLLING.millis(polls));
     }
     return true;
   }

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.UfsException;
@@ -22,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreRetries {
   private static final Logger LOG = LoggerFactory.getLogger(StoreRetries.class);
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Backoff BACKOFF = Backoff.ofMillis(50, 10_000);
 
   /** A store that has not returned a page yet is more likely misconfigured than briefly down. */
   private static final long BRIEF_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -104,7 +104,7 @@ public final class StoreRetries {
     private final SyncTarget target;
     private UfsException failure;
     private long firstFailureNanos;
-    private long pauseNanos;
+    private int retries;
     private long nextNanos;
 
     private Attempts(SyncTarget target) {
@@ -130,9 +130,9 @@ public final class StoreRetries {
       long now = System.nanoTime();
       if (failure == null) {
         firstFailureNanos = now;
+        retries = 0;
       }
-      pauseNanos = failure == null ? FIRST_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
-      nextNanos = now + pauseNanos;
+      nextNanos = now + BACKOFF.nanos(retries++);
       // The other half is left for the caller to get the store's error, or stale data, in time.
       long allowed = Math.min(timeoutNanos, (deadlineNanos - firstFailureNanos) / 2);
       if (!cause.retryable() || nextNanos - firstFailureNanos > allowed || !isWanted()) {

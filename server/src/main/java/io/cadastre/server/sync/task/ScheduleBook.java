@@ -1,6 +1,7 @@
 package io.cadastre.server.sync.task;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.time.Backoff;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,8 +75,8 @@ final class ScheduleBook {
       return due;
     }
     // The last run did not get through, or left no mark, or its mark was broken again.
-    long pause = FIRST_RETRY_MILLIS << Math.min(page.inVain, 20);
-    return Math.max(due, page.endedMillis + Math.min(pause, Math.max(1, interval / 2)));
+    Backoff backoff = Backoff.ofMillis(FIRST_RETRY_MILLIS, Math.max(1, interval / 2));
+    return Math.max(due, page.endedMillis + backoff.millis(page.inVain));
   }
 
   boolean isRunning(NamespacePath path) {

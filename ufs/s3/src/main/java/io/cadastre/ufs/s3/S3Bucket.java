@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.time.Backoff;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
@@ -31,7 +32,8 @@ import software.amazon.awssdk.utils.Md5Utils;
  * UNKNOWN if any attempt of it may have been carried out. Thread-safe; blocks.
  */
 final class S3Bucket implements AutoCloseable {
-  private static final long FIRST_PAUSE_MILLIS = 25;
+  /** The deadline and `s3.retries.max` end the retries; the latter is at most 20. */
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(25), 20);
 
   /** Enough for a provider to renew its token. The master waits longer, and rereads key files. */
   private static final int EXPIRED_TOKEN_RETRIES = 2;
@@ -385,7 +387,7 @@ final class S3Bucket implements AutoCloseable {
       try {
         return request.get();
       } catch (UfsException e) {
-        long pauseMillis = FIRST_PAUSE_MILLIS << retries;
+        long pauseMillis = BACKOFF.millis(retries);
         if (!passing.test(e)
             || retries == maxRetries
             || 2 * pauseMillis > deadline.remainingMillis()) {

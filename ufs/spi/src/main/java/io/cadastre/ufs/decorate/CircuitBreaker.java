@@ -1,5 +1,6 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.core.time.Backoff;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -29,6 +30,7 @@ final class CircuitBreaker {
 
   private final String storeName;
   private final BreakerSettings settings;
+  private final Backoff pauses;
   private final TimeSource time;
   private final BreakerObserver observer;
   private final long[] failedAt;
@@ -37,7 +39,7 @@ final class CircuitBreaker {
   private boolean open;
   private boolean probing;
   private long openSinceMillis;
-  private long pauseNanos;
+  private int failedProbes;
   private long nextTry;
   private String lastFailure = "";
 
@@ -45,6 +47,7 @@ final class CircuitBreaker {
       String storeName, BreakerSettings settings, TimeSource time, BreakerObserver observer) {
     this.storeName = storeName;
     this.settings = settings;
+    this.pauses = Backoff.of(settings.pauseMin(), settings.pauseMax());
     this.time = time;
     this.observer = observer;
     this.failedAt = new long[settings.failures()];
@@ -114,8 +117,7 @@ final class CircuitBreaker {
         if (!open) {
           opens = countFailure();
         } else if (probe) {
-          pauseNanos = Math.min(2 * pauseNanos, settings.pauseMax().toNanos());
-          nextTry = time.nanoTime() + pauseNanos;
+          nextTry = time.nanoTime() + pauses.nanos(++failedProbes);
         }
       }
     }
@@ -141,8 +143,8 @@ final class CircuitBreaker {
     open = true;
     inARow = 0;
     openSinceMillis = time.wallMillis();
-    pauseNanos = settings.pauseMin().toNanos();
-    nextTry = now + pauseNanos;
+    failedProbes = 0;
+    nextTry = now + pauses.nanos(0);
     return true;
   }
 }

@@ -50,8 +50,8 @@ public abstract class ReplicatedTable<T> {
 
   /**
    * Removes the rows that a new cluster must not inherit when it is restored from a backup. A
-   * recovery of the same cluster does not call this. The backup may be older than the table's
-   * format level, and then lacks the table's family.
+   * recovery of the same cluster does not call this, and neither does a restore below the table's
+   * format level.
    */
   void resetInCopy(StoreBatch batch) {}
 

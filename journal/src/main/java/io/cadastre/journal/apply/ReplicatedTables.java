@@ -65,8 +65,10 @@ public final class ReplicatedTables {
   /** See {@link ReplicatedTable#resetInCopy}. */
   void resetInCopy() {
     for (ReplicatedTable<?> table : ALL) {
-      table.resetInCopy(batch);
-      changed.add(table);
+      if (state.formatLevel >= table.formatLevel()) {
+        table.resetInCopy(batch);
+        changed.add(table);
+      }
     }
   }
 

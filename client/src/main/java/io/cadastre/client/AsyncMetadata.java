@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The calls of {@link MetadataClient} as futures: {@code client.async()}. A future fails with a
- * {@link io.cadastre.core.error.MetadataException}. It completes on the client's I/O thread, where
- * a callback must not block, unless the client has a callback executor. Cancelling a future does
- * not take a sent call back.
+ * {@link io.cadastre.core.error.MetadataException}. Unless the client has a callback executor, a
+ * future completes on the client's I/O thread, where a callback must not block. Cancelling a future
+ * does not cancel a call that was already sent.
  */
 public final class AsyncMetadata {
   private final MetadataClient client;

@@ -4,10 +4,10 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * How a file is completed.
+ * Options for completing a file.
  *
- * @param size the size in bytes, outside mounts; on a mount the store is asked
- * @param inodeId the inode that must be at the path; 0: whichever is
+ * @param size the size in bytes, outside mounts. On a mount, the size comes from the store
+ * @param inodeId the id of the inode that must be at the path; 0 accepts any inode
  * @param overwrite create or replace the entry, and missing parents, from the object that is in the
  *     store now. Only in an object store. Cannot be combined with {@code size} or {@code inodeId}.
  *     A master of a release without this option ignores it

@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * How a file is made.
+ * Options for creating a file.
  *
- * @param parents make missing ancestors
- * @param mode POSIX permission bits, 0 to 07777; empty: the master's default
- * @param xattrs extended attributes, value by name
- * @param complete complete it at once, with size 0; outside mounts only
- * @param overwrite in an object store: check that the caller may write the file, create its
- *     parents, and return its store URI with inode id 0. No entry is created, and an existing file
- *     stays until it is completed with {@link CompleteOptions#overwrite}. Has no effect elsewhere.
- *     Cannot be combined with {@code complete} or {@code xattrs}. A master of a release without
- *     this option ignores it
+ * @param parents create missing ancestors
+ * @param mode POSIX permission bits, 0 to 07777; empty for the master's default
+ * @param xattrs the values of extended attributes, by name
+ * @param complete also complete the file, with size 0; only outside mounts
+ * @param overwrite in an object store: check that the caller may write the file, and return its
+ *     store URI with inode id 0. No entry is created for the file, and an existing one stays until
+ *     it is completed with {@link CompleteOptions#overwrite}. Has no effect elsewhere. Cannot be
+ *     combined with {@code complete} or {@code xattrs}. A master of a release without this option
+ *     ignores it
  */
 public record FileOptions(
     boolean parents,

@@ -23,18 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A client of a Cadastre cluster: finds the leading master, keeps one pipelined stream to it, has
- * reads answered by the others where that is as good, repeats what may be repeated within a call's
- * time, and gives each logical call one operation id, so that a repeated mutation changes nothing
- * twice.
+ * A client of a Cadastre cluster. It finds the leader, keeps one pipelined stream to it, and sends
+ * suitable reads to followers. It retries failed attempts within a call's timeout, where that is
+ * safe. Each logical call has one operation id, so a retried mutation takes effect only once.
  *
- * <p>Methods block; {@link #async()} has the same calls as futures; {@link #submit} and {@link
- * #batch} take {@link Operation}s. All are safe for use by many threads; one client per process is
- * enough. Errors are {@link io.cadastre.core.error.MetadataException}s. OUTCOME_UNKNOWN means that
- * a mutation may or may not have taken effect when its time ran out.
+ * <p>The methods block. {@link #async()} offers the same calls as futures, and {@link #submit} and
+ * {@link #batch} take {@link Operation}s. The client is thread-safe, and one is enough for a
+ * process. A failed call throws a {@link io.cadastre.core.error.MetadataException}. OUTCOME_UNKNOWN
+ * means that a mutation timed out, and may or may not have taken effect.
  *
- * <p>{@link #withTimeout} and the like give views that share this client's connections; only the
- * client that {@link MetadataClientBuilder#build} returned closes them.
+ * <p>{@link #withTimeout} and similar methods return views that share this client's connections.
+ * Only the client that {@link MetadataClientBuilder#build} returned closes them.
  */
 public final class MetadataClient implements AutoCloseable {
   private final CallEngine engine;
@@ -51,90 +50,96 @@ public final class MetadataClient implements AutoCloseable {
     return new MetadataClientBuilder();
   }
 
-  /** A view whose calls may take this long, retries included. */
+  /** Returns a view whose calls have this timeout, which includes retries. */
   public MetadataClient withTimeout(Duration timeout) {
     ClientSettings.positive(timeout, "timeout");
     return view(call.withTimeout(timeout));
   }
 
-  /** A view that calls as somebody else. */
+  /** Returns a view that calls as another user. */
   public MetadataClient withCaller(CallerIdentity caller) {
     return view(call.withCaller(caller));
   }
 
   /**
-   * A view that sends each call once, if {@code retries} is false, and gives its error as it is.
+   * Returns a view with retries on or off. Without retries, it sends each call once and reports the
+   * error unchanged.
    */
   public MetadataClient withRetries(boolean retries) {
     return view(call.withRetries(retries));
   }
 
-  /** A view that sends all calls to this master (host:port), leader or not, and never elsewhere. */
+  /**
+   * Returns a view that sends all calls only to this master (host:port), whether or not it is the
+   * leader.
+   */
   public MetadataClient pinnedTo(String master) {
     return view(call.withPin(engine.master(master)));
   }
 
   /**
-   * A view whose changes are decided on what the store has, compared before as these options say:
-   * their interval and load type, and the defaults of both. Without, policies of the path and the
-   * master's configuration say it.
+   * Returns a view that syncs the paths of each change with their store first, as these options
+   * specify. Only the interval, the load type and the defaults of both are used. Without such a
+   * view, the path's policies and the master's configuration apply.
    */
   public MetadataClient withSyncOfChanges(ReadOptions options) {
     return view(call.withSyncOfChanges(options));
   }
 
   /**
-   * A view whose reads have these options where they are called without any, such as {@code
-   * getStatus(path)}, {@code list(path)} and {@code listMounts()}.
+   * Returns a view with these default options for reads such as {@code getStatus(path)}, {@code
+   * list(path)} and {@code listMounts()}.
    */
   public MetadataClient withReadOptions(ReadOptions options) {
     return view(call.withReads(options));
   }
 
   /**
-   * A view whose reads these masters answer. All promise the same at each level; what changes is
-   * who has the work. A pinned view needs {@link ReadFrom#ANY} to read from a master that does not
-   * lead.
+   * Returns a view that sends reads to the given masters. The choice affects only the load: all
+   * masters give the same guarantees at each read level. A pinned view needs {@link ReadFrom#ANY}
+   * to read from a follower.
    */
   public MetadataClient withReadFrom(ReadFrom masters) {
     return view(call.withReadFrom(masters));
   }
 
-  /** The same calls as futures. */
+  /** Returns the same calls as futures. */
   public AsyncMetadata async() {
     return new AsyncMetadata(this);
   }
 
-  /** The calls of operators: members, journal, reports. */
+  /** Returns the calls for operators: membership, the journal and reports. */
   public AdminClient admin() {
     return new AdminClient(engine, call);
   }
 
-  /** The newest state index that any answer to this client carried; 0 before the first one. */
+  /** Returns the newest state index in any response to this client; 0 before the first response. */
   public long lastSeenIndex() {
     return engine.lastSeenIndex();
   }
 
   /**
-   * What this client has seen, as printable text for another process: a client that is built with
-   * it ({@link MetadataClientBuilder#session}) sees at least that, from whichever master.
+   * Returns a printable session token for another process. A client that is built with it ({@link
+   * MetadataClientBuilder#session}) sees at least what this client has seen, on any master.
    */
   public String session() {
     return engine.session(call).toString();
   }
 
   /**
-   * Sends an operation. The future completes as {@link AsyncMetadata} says; with more than {@link
-   * MetadataClientBuilder#maxOutstanding} calls unanswered it fails with BUSY and nothing is sent.
+   * Sends an operation. The future completes as described in {@link AsyncMetadata}. If more than
+   * {@link MetadataClientBuilder#maxOutstanding} calls are unanswered, it fails with BUSY and
+   * nothing is sent.
    */
   public <T> CompletableFuture<Answer<T>> submit(Operation<T> operation) {
     return engine.submit(operation, call);
   }
 
   /**
-   * Sends many operations together, in order, in as few frames as possible. Not atomic: each has
-   * its own answer, at its place in the list, and is repeated by itself, so that after a failover
-   * the order between two of them is not kept. Use one after the other where one needs another.
+   * Sends many operations in order, in as few frames as possible, and returns their futures in the
+   * same order. The batch is not atomic. Each operation is retried separately, so a failover can
+   * reorder them. If one operation depends on another, wait for the first before you send the
+   * second.
    */
   public <T> List<CompletableFuture<Answer<T>>> batch(List<Operation<T>> operations) {
     List<CompletableFuture<Answer<T>>> answers = new ArrayList<>(operations.size());
@@ -144,7 +149,10 @@ public final class MetadataClient implements AutoCloseable {
     return answers;
   }
 
-  /** Sends an operation and waits for its answer. Not from a callback on the I/O thread. */
+  /**
+   * Sends an operation and waits for its response. Must not be called from a callback on the I/O
+   * thread.
+   */
   public <T> Answer<T> call(Operation<T> operation) {
     return engine.await(operation, call);
   }
@@ -166,8 +174,8 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
-   * Counts what is known below a path, itself included. PERMISSION_DENIED if the caller may not
-   * list one of its directories.
+   * Counts the loaded entries at and below a path. Fails with PERMISSION_DENIED if the caller may
+   * not list one of the directories.
    */
   public Answer<CountResult> count(String path) {
     return count(path, call.reads());
@@ -207,7 +215,9 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
-   * @param overwrite replace an existing file (or an empty directory by a directory)
+   * Renames a file or directory.
+   *
+   * @param overwrite replace an existing file, or replace an empty directory with a directory
    */
   public Answer<Done> rename(String source, String destination, boolean overwrite) {
     return call(Operation.rename(source, destination, overwrite));
@@ -237,26 +247,27 @@ public final class MetadataClient implements AutoCloseable {
     return call(Operation.setPolicy(path, properties));
   }
 
-  /** Removes these properties of the path's policy; no keys: all of them. */
+  /** Removes these keys from the path's policy, or all of its keys if none are given. */
   public Answer<Done> unsetPolicy(String path, Collection<String> keys) {
     return call(Operation.unsetPolicy(path, keys));
   }
 
-  /** Policies at or below the path; empty path: all. */
+  /** Returns the policies at or below the path, or all policies if the path is empty. */
   public Answer<Policies> listPolicies(String path) {
     return call(Operation.listPolicies(path, call.reads()));
   }
 
-  /** The values in force for a path, and where each comes from. */
+  /** Returns the policy values that apply to a path, and the origin of each. */
   public Answer<EffectiveProperties> effectivePolicy(String path) {
     return call(Operation.effectivePolicy(path));
   }
 
   /**
-   * Makes a token by which a user proves who he is. It is made here, and the cluster is told its
-   * digest only: nobody can read it again. Every master that answers knows it when this returns.
+   * Creates an access token for a user. The client generates the token and sends only its digest,
+   * so the token cannot be retrieved later. When this method returns, every reachable master
+   * accepts the token.
    *
-   * @param life for how long it counts; zero: 90 days
+   * @param life how long the token is valid; zero means 90 days
    */
   public AccessToken createToken(String user, Collection<String> groups, Duration life) {
     AccessToken token = AccessToken.create();
@@ -265,14 +276,17 @@ public final class MetadataClient implements AutoCloseable {
     return token;
   }
 
-  /** Ends the token of this id everywhere, on open streams too. */
+  /** Revokes the token with this id on all masters, also for open streams. */
   public Answer<Done> revokeToken(String id) {
     Answer<Done> answer = call(Operation.revokeToken(id));
     awaitAllMasters();
     return answer;
   }
 
-  /** Until each master shows what this client has seen; one that does not answer is left out. */
+  /**
+   * Waits until each master has applied what this client has seen. Skips masters that do not
+   * respond.
+   */
   private void awaitAllMasters() {
     ReadOptions seen = ReadOptions.DEFAULT.withReadLevel(ReadLevel.SESSION);
     MetadataClient any =
@@ -285,20 +299,20 @@ public final class MetadataClient implements AutoCloseable {
     masters.forEach(CompletableFuture::join);
   }
 
-  /** The read-only switch of the whole cluster. */
+  /** Returns the control for the cluster's read-only switch. */
   public ReadOnlyControl readOnly() {
     return new ReadOnlyControl(this, call.timeout());
   }
 
-  /** Tokens that the cluster knows; who is no super-user sees his own. */
+  /** Returns the cluster's tokens. Callers who are not superusers see only their own. */
   public Answer<TokenList> listTokens() {
     return call(Operation.listTokens());
   }
 
   /**
-   * Lists a directory (a file lists as itself), page by page. Pages are fetched as they are read,
-   * so that memory stays flat however large the directory is. Close it. The call's timeout holds
-   * for each page.
+   * Lists a directory page by page. For a file, the listing has that one entry. The stream fetches
+   * pages as they are read, so its memory use does not depend on the size of the directory. The
+   * call's timeout applies to each page. Close the stream.
    */
   public ListStream list(String path, ListOptions options) {
     return new ListStream(engine, call, path, options);
@@ -309,64 +323,70 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
-   * Loads a path's metadata from its store. Blocks until done: the call's timeout holds for finding
-   * the leader and beginning, then it is waited for as long as its master says that it leads. After
-   * a leader change the call waits for the new leader to finish the load. A dry run, or a call
-   * without retries, fails with UNAVAILABLE instead; what the load did stays. A summary that
-   * carries an error is told to {@code progress}, then thrown.
+   * Loads a path's metadata from its store, and blocks until the load ends. The call's timeout
+   * covers finding the leader and starting the load. After that, the call waits as long as the
+   * master confirms that it is the leader.
    *
-   * @param progress told of each message from the master, the last one too, on the calling thread
-   * @return the last message: finished, with counts and the first failures
+   * <p>After a leader change, the call waits for the new leader to finish the load. A dry run, or a
+   * call without retries, fails with UNAVAILABLE instead, and the changes made so far remain. If
+   * the summary has an error, {@code progress} receives the summary before the error is thrown.
+   *
+   * @param progress receives each message from the master, including the last, on the calling
+   *     thread
+   * @return the last message, which is marked as finished and has the counts and the first failures
    */
   public LoadMetadataProgress loadMetadata(
       String path, LoadOptions options, Consumer<LoadMetadataProgress> progress) {
     return new LoadMetadataCall(this, engine, call, path, options).run(progress);
   }
 
-  /** Begins a load in the background, which goes on whoever leads; its id is in the answer. */
+  /** Starts a background load, which survives leader changes. The response has its task id. */
   public Answer<Done> startLoad(String path, LoadOptions options) {
     return call(Operation.startLoad(path, options));
   }
 
   /**
-   * Changes owner, group and mode of a path and of all below it, as {@code chown -R} and {@code
-   * chmod -R} do; symbolic links stay as they are. Blocks until it is done; the call's timeout
-   * holds for beginning and for each look at how far it is. The cluster goes on with it whatever
-   * becomes of this process.
+   * Changes the owner, group and mode of a subtree, as {@code chown -R} and {@code chmod -R} do.
+   * Symbolic links stay unchanged. Blocks until the change ends. The call's timeout applies to the
+   * start and to each progress check. The cluster finishes the change even if this process exits.
    *
-   * @param progress told how far it is, the last time too, on the calling thread
-   * @return with counts (updated: what was changed; failed: what could not be) and the first
-   *     failures; the state is CANCELLED if somebody stopped it
+   * @param progress receives each progress report, including the last, on the calling thread
+   * @return the task, with its counts (updated: entries that were changed; failed: entries that
+   *     could not be changed) and the first failures. Its state is CANCELLED if it was cancelled
    */
   public LoadTask changeTree(String path, TreeChanges changes, Consumer<LoadTask> progress) {
     return new ChangeTreeCall(this).run(path, changes, progress);
   }
 
-  /** Begins such a change and does not wait for it; {@link #listTasks} tells how far it is. */
+  /**
+   * Starts the change of {@link #changeTree} without waiting. {@link #listTasks} reports its
+   * progress.
+   */
   public Answer<Done> startChange(String path, TreeChanges changes) {
     return call(Operation.startChange(path, changes));
   }
 
-  /** Stops a load or a recursive change in the background; what it did stays. */
+  /** Cancels a background load or recursive change. The changes that it has made remain. */
   public Answer<Done> cancelTask(long taskId) {
     return call(Operation.cancelTask(taskId));
   }
 
   /**
-   * Asks a rename or recursive delete that is running in a store to stop; {@link #listTasks} lists
-   * them. The call that started the change gets the outcome.
+   * Requests that a rename or recursive delete that is running in a store stops. {@link #listTasks}
+   * lists such changes. The call that started the change receives the outcome.
    *
-   * @param path what is deleted, or the source or destination of the rename
+   * @param path the path that is being deleted, or the source or destination of the rename
    */
   public Answer<Done> cancelChange(String path) {
     return call(Operation.cancelChange(path));
   }
 
   /**
-   * Loads that wait, run or have ended, schedules, and mounts whose deletes are held back.
+   * Returns waiting, running and finished loads, sync schedules, and mounts with blocked deletes.
    *
-   * @param taskId one load in the background, with its failures; 0: all
-   * @param endedMax at most this many that have ended, the newest; 0: all that are kept
+   * @param taskId return only this background load, with its failures; 0 returns all
+   * @param endedMax the maximum number of finished loads, of which the newest are returned; 0
+   *     returns all that are retained
    */
   public Answer<TaskList> listTasks(long taskId, int endedMax) {
     return call(Operation.listTasks(taskId, endedMax));
@@ -374,20 +394,25 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Compares the namespace with the store and changes neither. Blocks until done, as {@link
-   * #loadMetadata} does; the master waits for the reader, so that memory stays flat on both sides.
-   * PERMISSION_DENIED if the caller may not list the path, or is no super-user and asks for a
-   * subtree, or for a path that was not loaded.
+   * #loadMetadata} does. The master waits for the consumer, so memory use is constant on both
+   * sides.
    *
-   * @param recursive the whole subtree, not only the path and its children
-   * @param differences told of each difference, on the calling thread
-   * @return counts, and the first failures: what they name could not be compared
+   * <p>Fails with PERMISSION_DENIED if the caller may not list the path. Only a superuser may
+   * compare a subtree, or a path that has not been loaded.
+   *
+   * @param recursive compare the whole subtree, not only the path and its children
+   * @param differences receives each difference, on the calling thread
+   * @return the counts and the first failures, which name the paths that could not be compared
    */
   public LoadMetadataProgress diff(
       String path, boolean recursive, Consumer<Difference> differences) {
     return new DiffCall(engine, call, path, recursive).run(differences);
   }
 
-  /** Closes the connections; calls under way fail, mutations that were sent as OUTCOME_UNKNOWN. */
+  /**
+   * Closes the connections. Calls in progress fail, and mutations that were already sent fail with
+   * OUTCOME_UNKNOWN.
+   */
   @Override
   public void close() {
     if (owner) {

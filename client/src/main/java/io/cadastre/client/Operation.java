@@ -50,20 +50,20 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One operation on the namespace, not yet sent: what {@link MetadataClient#submit} and {@link
- * MetadataClient#batch} take. Immutable; may be submitted many times, each time as a new logical
- * call. Paths are checked by the master.
+ * An unsent operation on the namespace, for {@link MetadataClient#submit} and {@link
+ * MetadataClient#batch}. It is immutable, and each submission is a new logical call. The master
+ * validates the paths.
  *
- * @param <T> the kind of its answer
+ * @param <T> the type of the result
  */
 public final class Operation<T> {
-  /** Who can answer it. */
+  /** Which masters can serve an operation. */
   enum Answerer {
     /** Only the leader. */
     LEADER,
-    /** Any master; the leader answers it soonest, as nobody else has to be asked for it. */
+    /** Any master. The leader has the lowest latency, because it contacts no other master. */
     ANY_LEADER_SOONEST,
-    /** Any master, equally soon. */
+    /** Any master, with the same latency. */
     ANY
   }
 
@@ -171,7 +171,9 @@ public final class Operation<T> {
   }
 
   /**
-   * @param overwrite replace an existing file (or an empty directory by a directory)
+   * Renames a file or directory.
+   *
+   * @param overwrite replace an existing file, or replace an empty directory with a directory
    */
   public static Operation<Done> rename(String source, String destination, boolean overwrite) {
     return mutation(
@@ -219,7 +221,7 @@ public final class Operation<T> {
     return listMounts(ReadOptions.DEFAULT);
   }
 
-  /** Of the options only the read level counts. */
+  /** Returns the mount table. Only the read level of the options is used. */
   public static Operation<MountTable> listMounts(ReadOptions options) {
     return read(
         Answerer.ANY_LEADER_SOONEST,
@@ -228,7 +230,7 @@ public final class Operation<T> {
         CallResponse::getMounts);
   }
 
-  /** Sets these properties of the path's policy, value by key; other properties stay. */
+  /** Sets these keys of the path's policy. Other keys stay unchanged. */
   public static Operation<Done> setPolicy(String path, Map<String, String> properties) {
     SetPolicy.Builder set = SetPolicy.newBuilder().setPath(path);
     properties.forEach(
@@ -236,7 +238,7 @@ public final class Operation<T> {
     return mutation(CallRequest.newBuilder().setSetPolicy(set));
   }
 
-  /** Removes these properties of the path's policy; no keys: all of them. */
+  /** Removes these keys from the path's policy, or all of its keys if none are given. */
   public static Operation<Done> unsetPolicy(String path, Collection<String> keys) {
     return mutation(
         CallRequest.newBuilder()
@@ -244,9 +246,9 @@ public final class Operation<T> {
   }
 
   /**
-   * Makes a token known, by which this user can prove who he is: only its digest is sent.
+   * Registers an access token for the user. Only the token's digest is sent.
    *
-   * @param life for how long it counts; zero: 90 days
+   * @param life how long the token is valid; zero means 90 days
    */
   public static Operation<Done> createToken(
       AccessToken token, String user, Collection<String> groups, Duration life) {
@@ -261,12 +263,12 @@ public final class Operation<T> {
                     .setLifeMillis(life.toMillis())));
   }
 
-  /** Ends the token of this id. */
+  /** Revokes the token with this id. */
   public static Operation<Done> revokeToken(String id) {
     return mutation(CallRequest.newBuilder().setRevokeToken(RevokeToken.newBuilder().setId(id)));
   }
 
-  /** Tokens that the cluster knows, without what is secret in them. */
+  /** Lists the cluster's tokens, without their secrets. */
   public static Operation<TokenList> listTokens() {
     return read(
         Answerer.LEADER,
@@ -290,12 +292,12 @@ public final class Operation<T> {
         CallResponse::getReadOnly);
   }
 
-  /** Policies at or below the path; empty: all. */
+  /** Lists the policies at or below the path, or all policies if the path is empty. */
   public static Operation<Policies> listPolicies(String path) {
     return listPolicies(path, ReadOptions.DEFAULT);
   }
 
-  /** Of the options only the read level counts. */
+  /** Like {@link #listPolicies(String)}. Only the read level of the options is used. */
   public static Operation<Policies> listPolicies(String path, ReadOptions options) {
     return read(
         Answerer.ANY_LEADER_SOONEST,
@@ -304,7 +306,7 @@ public final class Operation<T> {
         CallResponse::getPolicies);
   }
 
-  /** The values in force for a path, and where each comes from. */
+  /** Returns the policy values that apply to a path, and the origin of each. */
   public static Operation<EffectiveProperties> effectivePolicy(String path) {
     return read(
         Answerer.LEADER,
@@ -313,7 +315,7 @@ public final class Operation<T> {
         CallResponse::getEffective);
   }
 
-  /** A load in the background; its id is in the answer. It cannot be a dry run. */
+  /** Starts a background load, which cannot be a dry run. The response has its task id. */
   public static Operation<Done> startLoad(String path, LoadOptions options) {
     Checks.require(!options.dryRun(), "dryRun", "a background load cannot be a dry run");
     return mutation(
@@ -326,7 +328,10 @@ public final class Operation<T> {
                     .setOverrideGuard(options.overrideGuard())));
   }
 
-  /** A recursive change of owner, group and mode in the background; its id is in the answer. */
+  /**
+   * Starts a recursive change of owner, group and mode in the background. The response has its task
+   * id.
+   */
   public static Operation<Done> startChange(String path, TreeChanges changes) {
     return mutation(CallRequest.newBuilder().setChangeTree(changes.toProto(path)));
   }
@@ -341,7 +346,10 @@ public final class Operation<T> {
     return mutation(CallRequest.newBuilder().setRestoreEntries(request));
   }
 
-  /** Stops a load or a recursive change in the background; `changed` is false if it had ended. */
+  /**
+   * Cancels a background load or recursive change. In the response, {@code changed} is false if the
+   * task had already ended.
+   */
   public static Operation<Done> cancelTask(long taskId) {
     return mutation(
         CallRequest.newBuilder().setCancelTask(CancelTask.newBuilder().setTaskId(taskId)));
@@ -354,10 +362,11 @@ public final class Operation<T> {
   }
 
   /**
-   * Loads that wait, run or have ended, schedules, and mounts whose deletes are held back.
+   * See {@link MetadataClient#listTasks}.
    *
-   * @param taskId one load in the background, with its failures; 0: all
-   * @param endedMax at most this many that have ended, the newest; 0: all that are kept
+   * @param taskId return only this background load, with its failures; 0 returns all
+   * @param endedMax the maximum number of finished loads, of which the newest are returned; 0
+   *     returns all that are retained
    */
   public static Operation<TaskList> listTasks(long taskId, int endedMax) {
     return read(
@@ -368,12 +377,12 @@ public final class Operation<T> {
         CallResponse::getTasks);
   }
 
-  /** The request with its `op` and read level; id, caller and times are the sender's. */
+  /** The request with its `op` and read level. The sender adds the id, the caller and the times. */
   CallRequest request() {
     return request;
   }
 
-  /** Whether it changes something, and so needs an operation id and may end unknown. */
+  /** Whether this is a change, which needs an operation id and may have an unknown outcome. */
   public boolean mutation() {
     return mutation;
   }
@@ -382,7 +391,7 @@ public final class Operation<T> {
     return answerer;
   }
 
-  /** The value of an answer; empty if the answer is of another kind than the operation. */
+  /** Extracts the result from a response; empty if the response has another type of result. */
   Optional<T> read(CallResponse response) {
     return response.getResultCase() == expected
         ? Optional.of(reader.apply(response))

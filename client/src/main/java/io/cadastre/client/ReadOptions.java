@@ -6,19 +6,18 @@ import io.cadastre.core.api.proto.SyncOptions;
 import java.util.OptionalLong;
 
 /**
- * How a read keeps in step with the store, and how new its answer must be.
+ * When a read syncs with the store, and how current its result must be.
  *
  * @param loadType what to load from the store when no sync is due
- * @param syncIntervalMillis milliseconds: -1 never again, 0 on every access; empty: as the path's
- *     policy or the configuration says
- * @param readLevel how new the answer must be
- * @param boundMillis for BOUNDED: the greatest age of the answer in milliseconds, else 0
- * @param defaultLoadType where neither the call nor a policy of the path says it, instead of the
- *     master's own
- * @param defaultSyncIntervalMillis likewise for the interval
- * @param allowStale whether an answer from what is known is wanted, with {@link
- *     Served#staleReason}, when the store cannot be asked within half of the call's time; else such
- *     a read fails
+ * @param syncIntervalMillis the sync interval in milliseconds: -1 never syncs again, and 0 syncs on
+ *     every access. If empty, the path's policy or the configuration applies
+ * @param readLevel how current the result must be
+ * @param boundMillis for BOUNDED, the maximum age of the result in milliseconds; otherwise 0
+ * @param defaultLoadType replaces the master's load type if neither the call nor a policy of the
+ *     path sets one
+ * @param defaultSyncIntervalMillis the same for the sync interval
+ * @param allowStale if the store gives no result within half of the call's timeout, return the
+ *     known metadata with a {@link Served#staleReason} instead of failing
  * @param freshTables whatever the interval, compare the logs of Delta, Iceberg, Hudi and Spark's
  *     file sink with the store on every access, and likewise everything else inside such a table
  *     except for the status of a known data file. A master of a release without this option ignores
@@ -112,7 +111,7 @@ public record ReadOptions(
         freshTables);
   }
 
-  /** Any answer that is no older than this. */
+  /** Returns options with the level BOUNDED, which accept any result that is no older than this. */
   public ReadOptions withBoundMillis(int newBoundMillis) {
     return new ReadOptions(
         loadType,

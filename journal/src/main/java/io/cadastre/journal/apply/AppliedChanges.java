@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a batch changed, as far as caches and services must know. Handed to listeners on the apply
- * thread, after the batch is in the store and before its index is published. Names are UTF-8.
+ * The changes of one batch that caches and services need to know. Listeners receive them on the
+ * apply thread, after the batch is written and before its index is published. Names are UTF-8.
  */
 public final class AppliedChanges {
   /** The entry `name` of directory `parentId`. */
@@ -55,7 +55,7 @@ public final class AppliedChanges {
     verdict = found;
   }
 
-  /** Edges of directories that went, moved away, or whose attributes changed. */
+  /** Edges of directories that were removed or renamed, or whose attributes changed. */
   public List<Edge> directoryEdges() {
     return directoryEdges;
   }
@@ -81,7 +81,7 @@ public final class AppliedChanges {
     return tasksChanged;
   }
 
-  /** Whether a change of a store is kept that was not before. */
+  /** Whether the batch added to the log of store changes. */
   public boolean isStoreChanged() {
     return storeChanged;
   }
@@ -91,7 +91,7 @@ public final class AppliedChanges {
     return checkStateIndex;
   }
 
-  /** The verdict that this batch brought, or null. */
+  /** The state check's verdict in this batch, or null. */
   public StateVerdict verdict() {
     return verdict;
   }

@@ -13,8 +13,8 @@ import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.journal.store.UncountedRows;
 
 /**
- * The namespace at one state index: rows, mount table, policies, tokens and counters of that
- * moment. Thread-safe; whoever got one closes it once.
+ * The namespace at one state index: its rows, mount table, policies, table images and counters.
+ * Thread-safe. Each holder closes the view exactly once.
  */
 public final class AppliedView implements RowReader, AutoCloseable {
   private final StoreView rows;
@@ -71,7 +71,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.answers = answers;
   }
 
-  /** Takes another hold; false if the view is gone. */
+  /** Adds a reference; false if the view is already released. */
   public boolean retain() {
     return rows.retain();
   }
@@ -110,7 +110,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     return clusterMillis;
   }
 
-  /** The newest state index that a directory was invalidated at; 0 if none ever was. */
+  /** The newest state index at which a directory was invalidated; 0 if none ever was. */
   public long invalidatedIndex() {
     return invalidatedIndex;
   }
@@ -119,7 +119,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     return mounts;
   }
 
-  /** The whole row of a mount that is in the table, for who puts it back changed. */
+  /** The complete row of an existing mount, for a caller that journals a changed copy. */
   public PutMount storedMount(long mountId) {
     return Tables.parseMount(rows.get(Family.MOUNTS, KeyLayout.id(mountId)));
   }
@@ -138,7 +138,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     return clusterId;
   }
 
-  /** The Raft group of this life of the cluster. */
+  /** The Raft group of the cluster's current epoch. */
   public String groupId() {
     return groupId;
   }
@@ -147,22 +147,22 @@ public final class AppliedView implements RowReader, AutoCloseable {
     return recoveryEpoch;
   }
 
-  /** The next inode id to hand out. */
+  /** The next inode id to allocate. */
   public long nextInodeId() {
     return nextInodeId;
   }
 
-  /** Stored answers of operations. */
+  /** The number of stored responses. */
   public long operationCount() {
     return operationCount;
   }
 
-  /** Changes of stores that are kept. */
+  /** The number of rows in the log of store changes. */
   public long changeCount() {
     return changeCount;
   }
 
-  /** The state index from which on all changes of stores are kept; 0 if none are. */
+  /** The state index from which the log of store changes is complete; 0 if there is no log. */
   public long changesFrom() {
     return changesFrom;
   }
@@ -178,7 +178,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   }
 
   /**
-   * Which operation ids need no look into this view. It may be ahead of the view, but only by
+   * Shows which operation ids need no lookup in this view. It may be ahead of the view, but only by
    * operations that are in flight.
    */
   public AnswerWindows answers() {

@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries, in log order, on one thread: drains what has queued up into one write
- * batch that also holds the new applied term-index, writes it, tells the listeners, publishes the
- * new view, and completes the waiting futures. The same code runs on every replica; on the leader
- * an entry comes with its {@link PendingEntry}.
+ * Applies committed entries in log order, on one thread. It drains the queue into one write batch,
+ * which also holds the new applied term-index. It then writes the batch, notifies the listeners,
+ * publishes the new view, and completes the waiting futures. The same code runs on every replica.
+ * On the leader, an entry comes with its {@link PendingEntry}.
  *
- * <p>The queue is bounded: a slow store makes the log's own updater wait. Any failure here ends the
- * process through {@code fatal}: a replica that cannot apply must not go on.
+ * <p>The queue is bounded, so a slow inode store blocks the log's updater thread. Any failure ends
+ * the process through {@code fatal}, because a replica that cannot apply must not continue.
  */
 public final class ApplyEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyEngine.class);
@@ -85,15 +85,14 @@ public final class ApplyEngine implements AutoCloseable {
   private record Barrier(Runnable action) implements Item {}
 
   /**
-   * @param fatal told of the first failure, on the apply thread, after which nothing more is
-   *     applied
+   * @param fatal receives the first failure, on the apply thread. Nothing is applied afterwards
    */
   public ApplyEngine(
       RocksInodeStore store, String name, ApplyMetrics metrics, Consumer<Throwable> fatal) {
     this(store, name, metrics, fatal, new TermFence());
   }
 
-  /** As above, with this fence. */
+  /** Like the other constructor, with this term fence. */
   public ApplyEngine(
       RocksInodeStore store,
       String name,
@@ -105,7 +104,7 @@ public final class ApplyEngine implements AutoCloseable {
     this.fatal = fatal;
     this.metrics = metrics;
     this.state = ClusterState.load(store);
-    // Also in a store that has had this level since before the family was known.
+    // The store may have reached this level under a release that did not know one of the families.
     store.provide(state.formatLevel);
     this.batch = new StoreBatch(store);
     this.answers = new AnswerWindows(store);
@@ -118,24 +117,25 @@ public final class ApplyEngine implements AutoCloseable {
     this.thread.start();
   }
 
-  /** Registers a listener; before entries are applied. */
+  /** Registers a listener. Call it before entries are applied. */
   public void addListener(AppliedListener listener) {
     listeners.add(listener);
   }
 
   /**
-   * Who gets a view right behind each CheckState record, on the apply thread; it closes the view.
-   * Must only hand it over.
+   * Sets the handler that receives a view immediately after each CheckState record. It runs on the
+   * apply thread, so it must only pass the view on. The receiver closes the view.
    */
   public void onStateCheck(Consumer<AppliedView> handler) {
     stateCheck = handler;
   }
 
   /**
-   * Takes a committed entry. Blocks while the queue is full. The future completes, in log order,
-   * once readers see the entry; never, if the applier fails or is closed before.
+   * Queues a committed entry, and blocks while the queue is full. The futures complete in log
+   * order, once readers can see the entry. A future never completes if the applier fails or is
+   * closed first.
    *
-   * @param pending the leader's side, or null
+   * @param pending the leader's state for this entry, or null
    * @throws IllegalStateException if the applier has failed or is closed
    */
   public CompletableFuture<Void> apply(
@@ -153,21 +153,21 @@ public final class ApplyEngine implements AutoCloseable {
     return done;
   }
 
-  /** Takes an entry of the log itself that changes nothing: only the applied index moves. */
+  /** Queues one of Raft's own entries, which only advances the applied index. */
   public void advance(long term, long index) {
     put(new Marker(term, index, null));
   }
 
   /**
-   * Takes an entry that names the members.
+   * Queues a configuration entry.
    *
-   * @param configuration the entry; kept in the store, so that a copy of it says who they are
+   * @param configuration the entry. It is stored, so that a copy of the store names the members
    */
   public void configure(long term, long index, byte[] configuration) {
     put(new Marker(term, index, configuration));
   }
 
-  /** Runs the action on the apply thread once everything taken before has been published. */
+  /** Runs the action on the apply thread once everything queued earlier has been published. */
   public void afterAll(Runnable action) {
     put(new Barrier(action));
   }
@@ -193,7 +193,7 @@ public final class ApplyEngine implements AutoCloseable {
     return new IllegalStateException("interrupted while handing an entry to the applier", cause);
   }
 
-  /** Whether entries are still taken: false once the applier has failed or is closed. */
+  /** Whether the engine accepts entries; false once it has failed or is closed. */
   public boolean isRunning() {
     return running;
   }
@@ -213,29 +213,29 @@ public final class ApplyEngine implements AutoCloseable {
     throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
   }
 
-  /** What the newest published view shows: its state index, and the Raft index of that. */
+  /** The state index and the Raft index of the newest published view. */
   public record Published(long stateIndex, long raftIndex) {}
 
-  /** Costs no more than a look. */
+  /** Reads only memory, and does not retain the view. */
   public Published published() {
     AppliedView view = current;
     return new Published(view.stateIndex(), view.raftIndex());
   }
 
   /**
-   * Completes once a view shows this state index. On the apply thread, so whoever goes on from here
-   * hands over at once; whoever gives up cancels it.
+   * Completes once a view has this state index. It completes on the apply thread, so dependent work
+   * must move to another thread immediately. A caller that stops waiting must cancel the future.
    */
   public CompletableFuture<Void> await(long stateIndex) {
     return waiters.await(stateIndex);
   }
 
-  /** Which life of the cluster this is. */
+  /** The cluster's recovery epoch. */
   public long epoch() {
     return current.recoveryEpoch();
   }
 
-  /** The cluster's format level, as far as it is applied here. */
+  /** The cluster's format level in the newest published view. */
   public long formatLevel() {
     return current.formatLevel();
   }
@@ -293,8 +293,8 @@ public final class ApplyEngine implements AutoCloseable {
   }
 
   /**
-   * Raft index of the entry that was taken up last. For the handler of a fatal error, which runs on
-   * the applier's thread.
+   * The Raft index of the last entry that the engine started to apply. For the handler of a fatal
+   * error, which runs on the apply thread.
    */
   public long stoppedAt() {
     return state.appliedIndex;
@@ -311,8 +311,8 @@ public final class ApplyEngine implements AutoCloseable {
   }
 
   /**
-   * A CheckState record must be in the last entry of its batch: its snapshot is taken right behind
-   * it.
+   * A CheckState record must be in the last entry of its batch, because its snapshot is taken
+   * immediately after it.
    */
   private static boolean endsBatch(Item item) {
     return item instanceof Entry entry && entry.entry().getChecksState();
@@ -418,13 +418,13 @@ public final class ApplyEngine implements AutoCloseable {
   }
 
   /**
-   * Stops the thread behind the batch it works on. What is queued is not applied; the log still has
-   * it. Views that are held stay good until they are closed.
+   * Stops the thread after its current batch. Queued entries are not applied, but remain in the
+   * log. Open views stay valid until they are closed.
    */
   @Override
   public void close() {
     running = false;
-    // Wakes the thread if it waits for work; if the queue is full, it does not.
+    // Wakes the thread if it is waiting for work. If the queue is full, the thread is not waiting.
     queue.offer(new Barrier(() -> {}));
     if (Thread.currentThread() != thread) {
       try {

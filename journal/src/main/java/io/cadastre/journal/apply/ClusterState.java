@@ -14,8 +14,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * The rows of the `state` family in memory: the applier's own copy, written back with each batch.
- * Used by the apply thread; others see it through {@link AppliedView}.
+ * The applier's in-memory copy of the rows of the `state` family, which it writes back with each
+ * batch. Used by the apply thread. Other threads see the values through {@link AppliedView}.
  */
 final class ClusterState {
   long appliedTerm;
@@ -43,7 +43,7 @@ final class ClusterState {
   /** The last value that was saved under each of the {@link StateKeys}. */
   private final Map<byte[], byte[]> saved = new IdentityHashMap<>();
 
-  /** What the store says; a new store says term 0, index -1. */
+  /** Reads the stored state. A new store has term 0 and index -1. */
   static ClusterState load(RowReader store) {
     ClusterState state = new ClusterState();
     byte[] applied = store.get(Family.STATE, StateKeys.APPLIED);

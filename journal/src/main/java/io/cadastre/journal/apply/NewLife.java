@@ -17,18 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes a restored or recovered state that of a new life. What the old one was doing is not gone on
- * with, since it may have ended long ago: open intents go, tasks end. Stored answers stay: a call
- * that is made again gets the one that belongs to its effect.
+ * Starts a new epoch on a restored or recovered state. Work of the old epoch is not resumed,
+ * because it may have ended long ago: open intents are removed, and tasks are cancelled. Stored
+ * responses remain, so a retried call gets the response that matches its effect.
  *
- * <p>A copy asks nothing of a store until its mount is activated: the first comparison would delete
- * again what was just restored. A recovery goes on with its mounts and compares them anew: the
- * stores have the changes that its log has lost. For the applier.
+ * <p>A restored copy sends no request to a store until the mount is activated, because the first
+ * sync would delete what was just restored. A recovered cluster keeps its mounts active and syncs
+ * them again, because the stores have the changes that its log has lost. Used by the apply thread.
  */
 final class NewLife {
   private static final byte[] FIRST = new byte[0];
 
-  /** Behind every key of 16 bytes. */
+  /** Sorts after every key of 16 bytes. */
   private static final byte[] END = new byte[17];
 
   static {
@@ -47,12 +47,12 @@ final class NewLife {
     this.tables = tables;
   }
 
-  /** Changes the rows, and returns the mounts as they are then. */
+  /** Changes the rows, and returns the resulting mount table. */
   MountTable begin(BeginLife life, MountTable before) {
     state.clusterId = life.getClusterId();
     state.recoveryEpoch = life.getEpoch();
     state.nextInodeId = Math.max(state.nextInodeId, life.getNextInodeId());
-    // A release that does not know inactive mounts would ask their stores.
+    // A release that does not know inactive mounts would access their stores.
     state.formatLevel = Math.max(state.formatLevel, FormatVersion.INACTIVE_MOUNTS);
     batch.deleteRange(Family.INTENTS, FIRST, END);
     batch.delete(Family.STATE, StateKeys.VERDICT);
@@ -72,7 +72,7 @@ final class NewLife {
   private MountTable copy(MountTable before) {
     state.groupId = state.clusterId;
     batch.delete(Family.STATE, StateKeys.GROUP_ID);
-    // To the others this is another cluster: it joins them anew.
+    // To its peers, the copy is a different cluster, which must join them again.
     batch.deleteRange(Family.PEERS, FIRST, KeyLayout.peer("\uffff"));
     tables.resetInCopy();
     return deactivated(before);
@@ -93,7 +93,10 @@ final class NewLife {
     return MountTable.of(mounts);
   }
 
-  /** The old cluster may have taken what came since the backup: whoever reads on misses it. */
+  /**
+   * The old cluster may have consumed events since the backup. Resuming from a stored position
+   * would miss them.
+   */
   private void forgetEvents() {
     try (RowCursor rows = batch.stored(Family.EVENTS)) {
       for (; rows.valid(); rows.next()) {

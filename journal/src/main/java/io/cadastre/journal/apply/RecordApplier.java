@@ -26,9 +26,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Turns records into rows; the only writer of the store, the same on every replica. Deterministic:
- * no clock, no randomness, no business rule, no I/O but the store. What a record presupposes is
- * asserted, and a record that does not fit stops the replica ({@link ApplyException}).
+ * Turns records into rows. It is the only writer of the inode store, and is deterministic on every
+ * replica: it uses no clock, randomness or business rule, and no I/O outside the store. It asserts
+ * each record's preconditions, and a record that does not fit halts the replica ({@link
+ * ApplyException}).
  *
  * <p>{@link TreeRows} applies the records that change inodes, and each {@link ReplicatedTable}
  * applies its own. Used by the apply thread.
@@ -75,7 +76,7 @@ final class RecordApplier {
   }
 
   /**
-   * Applies one operation at the state index that `state` has moved to.
+   * Applies one operation at the current state index of `state`.
    *
    * @param checksState whether its entry may hold a CheckState record
    */
@@ -95,7 +96,7 @@ final class RecordApplier {
     return mounts;
   }
 
-  /** Writes pending sums into the batch and hands out what has changed since the last call. */
+  /** Writes pending sums into the batch, and returns the changes since the last call. */
   AppliedChanges finish() {
     tree.settleAll();
     tree.flushObservers();
@@ -179,7 +180,7 @@ final class RecordApplier {
   }
 
   private void putMount(PutMount mount) {
-    // Refuses a path that is none and a second mount at one path before anything is written.
+    // Rejects an invalid path, and a second mount at one path, before anything is written.
     mounts = mounts.with(Tables.mount(mount));
     batch.put(Family.MOUNTS, KeyLayout.id(mount.getMountId()), mount.toByteArray());
     changes.mountsChanged();

@@ -20,7 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the small tables of the store that every view carries in memory. */
+/** Reads the mount table and the policies, which every view holds in memory. */
 public final class Tables {
   private static final byte[] FIRST = new byte[0];
 
@@ -44,7 +44,7 @@ public final class Tables {
     }
   }
 
-  /** A mount as views show it. */
+  /** Converts a stored mount to its form in views. */
   static MountPoint mount(PutMount row) {
     List<MountOption> options = new ArrayList<>();
     for (StoreOption option : row.getOptionsList()) {

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
  * The part of {@link RecordApplier} that creates, changes, moves and removes inodes. It reports
  * these changes to each {@link TreeObserver}.
  *
- * <p>What entries do to the directory above them (child count, times) is summed up per directory
- * and written once a batch, or before a record that moves or replaces that directory's own row.
- * Used by the apply thread.
+ * <p>The effects of entries on their parent's child count and times are summed for each directory.
+ * They are written once in a batch, or before a record that moves or replaces that directory's own
+ * row. Used by the apply thread.
  */
 final class TreeRows {
   private final StoreBatch batch;
@@ -41,7 +41,7 @@ final class TreeRows {
   private final Map<Long, DirectoryDelta> deltas = new HashMap<>();
 
   /**
-   * @param changes those of the current batch
+   * @param changes supplies the changes of the current batch
    */
   TreeRows(
       StoreBatch batch,
@@ -56,7 +56,7 @@ final class TreeRows {
     this.changes = changes;
   }
 
-  /** What is pending for one directory. Its way up is settled before anything changes it. */
+  /** The pending changes of one directory. They are written before its parent or name changes. */
   private static final class DirectoryDelta {
     final DirectoryRow directory;
     long childCount;
@@ -193,7 +193,7 @@ final class TreeRows {
     changes.get().policiesChanged();
   }
 
-  /** Refuses a path that is none: the policy table could not be read again. */
+  /** Rejects an invalid path, which would make the policy table unreadable. */
   byte[] policyKey(String path) {
     require(NamespacePath.of(path).toString().equals(path), "PutPolicy with an invalid path");
     return KeyLayout.policy(path);
@@ -239,7 +239,7 @@ final class TreeRows {
               && (toName.isEmpty()
                   || Arrays.compareUnsigned(directory.name(), toName.toByteArray()) < 0),
           "ReclaimDetached that detaches a directory outside of its range");
-      // What is pending for the directory was meant for its row, which goes.
+      // The pending changes belong to the directory's row, which is being deleted.
       deltas.remove(id);
       markDetached(id);
     }
@@ -290,7 +290,7 @@ final class TreeRows {
     deltas.get(id).removalIndex = state.stateIndex();
   }
 
-  /** Writes what is pending for this directory, before a record that reads or moves its row. */
+  /** Writes this directory's pending changes, before a record that reads or moves its row. */
   private void settle(long id) {
     DirectoryDelta delta = deltas.remove(id);
     if (delta != null) {

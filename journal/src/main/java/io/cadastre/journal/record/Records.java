@@ -33,8 +33,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Makes records. Rows and names are wrapped, not copied: do not change an array after handing it
- * in.
+ * Creates records. Rows and names are wrapped, not copied, so the caller must not change an array
+ * after passing it.
  */
 public final class Records {
   private Records() {}
@@ -48,7 +48,7 @@ public final class Records {
   }
 
   /**
-   * @param parentMillis the parent's mtime and ctime become at least this; 0 leaves them
+   * @param parentMillis the parent's mtime and ctime become at least this; 0 leaves them unchanged
    */
   public static JournalRecord create(long parentId, String name, byte[] row, long parentMillis) {
     return JournalRecord.newBuilder()
@@ -62,10 +62,11 @@ public final class Records {
   }
 
   /**
-   * Many inodes of one directory at once; for a cluster of {@link FormatVersion#CREATE_INODES}.
+   * Creates many inodes in one directory. Requires the format level {@link
+   * FormatVersion#CREATE_INODES}.
    *
    * @param names ascending in unsigned bytes
-   * @param rows as many
+   * @param rows one for each name
    */
   public static JournalRecord create(
       long parentId, List<byte[]> names, List<byte[]> rows, long parentMillis) {
@@ -178,7 +179,7 @@ public final class Records {
         .build();
   }
 
-  /** Forgets changes of stores before this state index, which are so many. */
+  /** Removes the store changes before this state index. {@code count} is their number. */
   public static JournalRecord trimChanges(long belowIndex, long count) {
     return JournalRecord.newBuilder()
         .setTrimChanges(TrimChanges.newBuilder().setBelowIndex(belowIndex).setCount(count))
@@ -204,8 +205,8 @@ public final class Records {
   }
 
   /**
-   * A directory's CHILDREN or ALL mark, or an invalidation of all of it (then only the index
-   * counts).
+   * A directory's CHILDREN or ALL mark, or an invalidation of its subtree, which uses only the
+   * index.
    */
   public static JournalRecord mark(
       PutSyncMark.Depth depth, long directoryId, long millis, long stateIndex) {
@@ -241,7 +242,7 @@ public final class Records {
         .build();
   }
 
-  /** Of whatever is or is not at a name: that the store may differ there since this index. */
+  /** Invalidates a name, whether or not it exists: the store may differ there since this index. */
   public static JournalRecord invalidEntry(long parentId, byte[] name, long stateIndex) {
     return name(PutSyncMark.Depth.ENTRY, parentId, name, stateIndex);
   }
@@ -277,7 +278,9 @@ public final class Records {
         .build();
   }
 
-  /** That a name was compared with the store, which was asked after this index. */
+  /**
+   * Records that a name was compared with the store, by a request that was sent after this index.
+   */
   public static JournalRecord comparedEntry(long parentId, byte[] name, long stateIndex) {
     return name(PutSyncMark.Depth.SELF, parentId, name, stateIndex);
   }

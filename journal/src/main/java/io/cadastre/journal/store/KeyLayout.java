@@ -7,19 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Every key of the store is built and taken apart here, and nowhere else. Numbers are 8 bytes,
- * big-endian, so that keys order as numbers do; names are UTF-8, so that a directory's entries
- * order as stores list them.
+ * Builds and parses the keys of the inode store. Numbers are 8 bytes, big-endian, so that keys sort
+ * numerically. Names are UTF-8, so that a directory's entries sort as stores list them. Each {@code
+ * ReplicatedTable} defines and documents the keys and values of its own rows.
  *
  * <pre>
  * family      key                          value
  * children    parent id, name              InodeRow. The root: parent id 0, empty name
- * directories inode id                     DirectoryRow: the way up, and indexes of structural changes
+ * directories inode id                     DirectoryRow: parent and name, and indexes of structural changes
  * mounts      mount id                     PutMount
  * policies    path, UTF-8                  PutPolicy
  * sync        directory id                 SyncRow: marks CHILDREN and ALL, invalidations
  * operations  client, sequence             OperationAnswer
- *             client, 2^64-1               8 bytes: sequences below are answered and gone; 8 bytes: cluster time of that
+ *             client, 2^64-1               8 bytes: lower sequences are answered and removed; 8 bytes: cluster time of that
  * intents     client, sequence             OpenIntent
  * detached    directory id                 8 bytes: state index at which it was detached
  * tasks       task id                      PutTask
@@ -27,7 +27,6 @@ import java.util.Arrays;
  * changes     state index, number          StoreChanged
  * peers       cluster id, UTF-8            Peer
  * events      name of the source, UTF-8     PutEventSource
- * tokens      token id                     PutToken
  * totals      directory id                 TotalsRow: sums and maxima over everything below
  * incomplete  parent id, name              8 bytes: creation time of this incomplete file, UTC ms
  * leases      parent path, 0, name         WriteLeaseRow: the uploads to this path
@@ -35,7 +34,7 @@ import java.util.Arrays;
  * </pre>
  */
 public final class KeyLayout {
-  /** The sequence under which a client's watermark lies; no operation has it. */
+  /** The sequence number of a client's watermark. No operation has it. */
   public static final long WATERMARK = -1L;
 
   private static final VarHandle LONG =
@@ -56,17 +55,17 @@ public final class KeyLayout {
     return child(parentId, name.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** First key of a directory's entries. */
+  /** The first key of a directory's entries. */
   public static byte[] firstChild(long parentId) {
     return id(parentId);
   }
 
-  /** First key behind a directory's entries. */
+  /** The first key after a directory's entries. */
   public static byte[] afterChildren(long parentId) {
     return id(parentId + 1);
   }
 
-  /** First key behind this one. */
+  /** The first key after this one. */
   public static byte[] after(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }
@@ -88,7 +87,7 @@ public final class KeyLayout {
     return new String(name, StandardCharsets.UTF_8);
   }
 
-  /** Key made of one number: a directory, a mount, a detached subtree, a task. */
+  /** A key that is one number: the id of a directory, a mount, a detached subtree or a task. */
   public static byte[] id(long id) {
     byte[] key = new byte[8];
     LONG.set(key, 0, id);
@@ -108,7 +107,8 @@ public final class KeyLayout {
   }
 
   /**
-   * Key of an operation's answer, of an intent, or with {@link #WATERMARK} of a client's watermark.
+   * The key of a stored response or of an intent. With {@link #WATERMARK}, the key of a client's
+   * watermark.
    */
   public static byte[] operation(long client, long sequence) {
     byte[] key = new byte[16];
@@ -117,7 +117,7 @@ public final class KeyLayout {
     return key;
   }
 
-  /** Key of a change of a store; number 0 is the first of a state index. */
+  /** The key of a store change. The changes of one state index are numbered from 0. */
   public static byte[] change(long stateIndex, long number) {
     return operation(stateIndex, number);
   }

@@ -30,10 +30,11 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Reads every row of a store and checks that they belong together: each parses; each directory
- * hangs where it says, holds as many entries as it says, and is below the root; nothing else has
- * entries but subtrees that wait to be reclaimed. The directories are checked on all cores, in
- * batches. Memory does not grow with the store.
+ * Reads every row of an inode store and checks that the rows are consistent. Each row must parse.
+ * Each directory must be at its recorded place, have its recorded number of entries, and be below
+ * the root. Apart from directories, only subtrees that wait to be reclaimed may have entries.
+ *
+ * <p>The directories are checked on all cores, in batches. Memory use does not grow with the store.
  */
 final class StoreVerify {
   private static final byte[] FIRST = new byte[0];
@@ -205,7 +206,7 @@ final class StoreVerify {
   private void verifyEntry(long parent, byte[] key, byte[] row) {
     long id = InodeRow.id(row);
     byte[] name = KeyLayout.nameBytesOf(key);
-    // Parses all of it.
+    // Parses the whole body.
     boolean sane = InodeRow.body(row).getId() == id && id > 0 && name.length > 0;
     if (!sane) {
       findings.error("An entry of directory " + parent + " has no id or no name", ADVICE);
@@ -226,7 +227,10 @@ final class StoreVerify {
     }
   }
 
-  /** Looks at each parent id once: it must be a directory's, or one that waits to be reclaimed. */
+  /**
+   * Checks each parent id once: it must belong to a directory, or to a subtree that waits to be
+   * reclaimed.
+   */
   private void verifyParents() {
     try (RowCursor rows = store.scan(Family.CHILDREN, FIRST, null)) {
       while (rows.valid()) {
@@ -327,7 +331,7 @@ final class StoreVerify {
     }
   }
 
-  /** What may differ is counted where it hangs, and noted in the directory above. */
+  /** Invalidations must be counted in their directory, and recorded in its parent. */
   private void verifyMarks(long id, SyncRow row) {
     long names = 0;
     try (RowCursor rows =

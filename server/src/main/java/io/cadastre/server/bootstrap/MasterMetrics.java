@@ -27,13 +27,15 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/** Registers the gauges that look at components from outside, and makes what these report to. */
+/**
+ * Registers the gauges that poll components, and creates the observers that components report to.
+ */
 final class MasterMetrics {
   private static final int MAX_DETACHED = 10_000;
 
   private MasterMetrics() {}
 
-  /** Told of what is applied and of snapshots. */
+  /** Returns the observer of applied batches and snapshots. */
   static ApplyMetrics apply(Metrics metrics) {
     Timer micros = metrics.timer(MetricNames.APPLY_MICROS);
     Histogram batch = metrics.histogram(MetricNames.APPLY_BATCH_ENTRIES);
@@ -58,7 +60,7 @@ final class MasterMetrics {
     };
   }
 
-  /** Told of stores and of requests to them. */
+  /** Returns the observer of stores and their requests. */
   static StoreObserver stores(Metrics metrics) {
     return new StoreMetrics(metrics);
   }
@@ -152,7 +154,7 @@ final class MasterMetrics {
     metrics.gauge(MetricNames.STORE_DISK_BYTES, store::diskBytes);
     metrics.gauge(
         MetricNames.STORE_MEMTABLE_BYTES, () -> sum(store, "rocksdb.cur-size-all-mem-tables"));
-    // One cache for all families.
+    // All families share one cache.
     metrics.gauge(
         MetricNames.STORE_CACHE_BYTES,
         () -> store.property(Family.CHILDREN, "rocksdb.block-cache-usage"));

@@ -63,7 +63,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One master: all the wiring, by constructor, and the order of starting and stopping. */
+/**
+ * One master. Wires all components through their constructors, and starts and stops them in order.
+ */
 public final class MasterServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MasterServer.class);
   private static final long SWEEP_MILLIS = 50;
@@ -98,7 +100,7 @@ public final class MasterServer implements AutoCloseable {
   private ClusterTop top;
 
   /**
-   * Opens the storage and wires everything; {@link #start()} starts it.
+   * Opens the storage and wires the components; {@link #start()} starts them.
    *
    * @throws MetadataException if the configuration, the storage or its identity does not allow a
    *     start
@@ -112,9 +114,9 @@ public final class MasterServer implements AutoCloseable {
   }
 
   /**
-   * As above, with these kinds of store and these failpoints.
+   * Like the first constructor, with these kinds of store and these failpoints.
    *
-   * @throws MetadataException as above
+   * @throws MetadataException if the master cannot start
    */
   public MasterServer(
       Configuration configuration,
@@ -131,9 +133,9 @@ public final class MasterServer implements AutoCloseable {
   }
 
   /**
-   * As above, with this answer to how many bytes the disk has left.
+   * Like the previous constructor, with this source for the disk's free bytes.
    *
-   * @throws MetadataException as above
+   * @throws MetadataException if the master cannot start
    */
   public MasterServer(
       Configuration configuration,
@@ -145,9 +147,9 @@ public final class MasterServer implements AutoCloseable {
   }
 
   /**
-   * As above, with these parts.
+   * Like the first constructor, with these parts.
    *
-   * @throws MetadataException as above
+   * @throws MetadataException if the master cannot start
    */
   MasterServer(
       Configuration configuration,
@@ -385,8 +387,9 @@ public final class MasterServer implements AutoCloseable {
   }
 
   /**
-   * Who is told, once and with the reason, that this master must be closed and another one opened
-   * on its storage. By default the process halts, and its next start does that.
+   * Sets the listener that is notified, once and with the reason, when this master must be closed
+   * and a new one opened on its storage. By default the process halts, and its next start opens the
+   * new master.
    */
   void onAgain(Consumer<String> listener) {
     again = listener;
@@ -407,7 +410,7 @@ public final class MasterServer implements AutoCloseable {
     http.start(metrics, status, this::apiSources);
     journal.start();
     if (joins) {
-      // Nobody sends it the log before it is a member, and that it becomes with a checkpoint.
+      // Only a member receives the log, and a master needs a checkpoint to become a member.
       checkpoints.fetch().behind(0);
     } else if (!storage.identity().joined()) {
       storage.identity().markJoined(storage.directory().path());
@@ -448,32 +451,32 @@ public final class MasterServer implements AutoCloseable {
     }
   }
 
-  /** Where it listens, in words. */
+  /** Describes the addresses on which this master listens. */
   String places() {
     return "clients on " + rpcAddress + http.address().map(at -> ", HTTP on " + at).orElse("");
   }
 
-  /** What it is now. */
+  /** This master's current status. */
   NodeInfo info() {
     return status.info();
   }
 
-  /** The replicated journal; for tests that meddle with it. */
+  /** The replicated journal; for tests that manipulate it. */
   JournalMember journal() {
     return journal;
   }
 
-  /** Null if it does not lead; for tests that run a leader's task by hand. */
+  /** Null unless this master is the leader; for tests that run a leader's task directly. */
   Leadership leadership() {
     return role.current();
   }
 
-  /** When its reads may be answered; for tests of who goes on with them. */
+  /** Decides when reads may be served; for tests of which thread resumes a read. */
   ReplicaReads reads() {
     return replica.reads();
   }
 
-  /** How it is; for tests that look at it from inside. */
+  /** This master's health; for tests in the same process. */
   Health health() {
     return status.health();
   }
@@ -483,12 +486,15 @@ public final class MasterServer implements AutoCloseable {
     return backPressure;
   }
 
-  /** What it measures; for tests that look at it from inside. */
+  /** This master's metrics; for tests in the same process. */
   Metrics metrics() {
     return metrics;
   }
 
-  /** Stops: another one leads, no new calls, leave the quorum, close the store last. */
+  /**
+   * Stops in this order: transfers leadership, refuses new calls, leaves the quorum, and closes the
+   * inode store.
+   */
   @Override
   public void close() {
     quorum.leave(others);
@@ -496,7 +502,10 @@ public final class MasterServer implements AutoCloseable {
     release();
   }
 
-  /** Stops and cuts off every call that is on its way: as near as a process comes to a kill. */
+  /**
+   * Stops and aborts every call in progress. This is the closest to a kill that is possible within
+   * the process.
+   */
   void closeAtOnce() {
     rpc.closeAtOnce();
     release();

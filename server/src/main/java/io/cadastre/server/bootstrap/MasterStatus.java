@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What this master tells about itself, over gRPC and HTTP. From memory; thread-safe. */
+/** Reports this master's status over gRPC and HTTP. Reads only memory; thread-safe. */
 final class MasterStatus implements NodeStatus, HealthSource {
   private static final int MAX_INTENTS = 10;
 
@@ -53,7 +53,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private final long startedMillis = System.currentTimeMillis();
 
   /**
-   * @param members asks the others
+   * @param members queries the other members
    */
   MasterStatus(
       String clusterId,
@@ -303,7 +303,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
         : "off";
   }
 
-  /** The log is purged only up to what every member has: name the one that holds it. */
+  /** The log is purged only up to what every member has. Names the member that limits the purge. */
   private void logHolder(Report.Builder report) {
     List<JournalMember.MemberInfo> infos = new ArrayList<>(journal.members());
     infos.stream()
@@ -328,7 +328,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
     return ReportLine.newBuilder().setSection(section).setKey(key).setValue(String.valueOf(value));
   }
 
-  /** Whether it follows another master that leads. */
+  /** Whether this master follows a leader. */
   private boolean follows() {
     String leader = role.leaderName();
     String own = roleName();

@@ -4,9 +4,9 @@ import io.cadastre.core.inode.InodeAccess;
 import java.util.Objects;
 
 /**
- * What resolving a path needs to know of a directory: where to go on, and who may. Nothing that
- * changes with the directory's children (times, counts) is kept here, so that creating a file does
- * not invalidate its parent.
+ * What path resolution needs to know about a directory: its id, and who may traverse it. It holds
+ * nothing that changes with the directory's children, such as times or counts, so creating a file
+ * does not invalidate its parent.
  *
  * @param id inode id of the directory
  * @param access should be {@link InodeAccess#interned}

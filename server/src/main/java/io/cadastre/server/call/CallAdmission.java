@@ -89,7 +89,9 @@ public final class CallAdmission {
     return true;
   }
 
-  /** Requests one slot for each of a user's calls; they wait as long as the most urgent may. */
+  /**
+   * Requests one slot for each of a user's calls. The shortest of their timeouts limits the wait.
+   */
   public Permit request(User user, List<CallRequest> calls, Admission.Listener listener) {
     long timeout = Long.MAX_VALUE;
     for (CallRequest call : calls) {

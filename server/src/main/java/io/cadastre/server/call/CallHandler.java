@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call from its request to its response: who calls, for which cluster, by when; then the audit
- * line and the metrics. Used by the unary and by the pipelined form. Thread-safe; runs on planner
- * threads.
+ * Takes one call from its request to its response. It resolves the caller, checks the cluster id
+ * and sets the deadline, and afterwards writes the audit line and the metrics. Serves both unary
+ * and pipelined calls. Thread-safe; runs on planner threads.
  */
 public final class CallHandler {
   private static final Logger LOG = LoggerFactory.getLogger(CallHandler.class);
@@ -63,10 +63,11 @@ public final class CallHandler {
   }
 
   /**
-   * Waits until the reads among these calls can be answered, or not: once for a frame of them.
+   * Waits, once for a whole frame, until this master knows whether it can serve the reads among
+   * these calls.
    *
-   * @param arrivalNanos when they came
-   * @return completes on a thread that must be left at once
+   * @param arrivalNanos when the calls arrived
+   * @return completes on a thread that dependent work must leave immediately
    */
   public CompletableFuture<Void> prepare(List<CallRequest> requests, long arrivalNanos) {
     return namespace.prepare(requests, arrivalNanos);
@@ -75,8 +76,8 @@ public final class CallHandler {
   /**
    * Runs a call.
    *
-   * @param arrivalNanos when it came, by System.nanoTime
-   * @param frameCaller who calls, unless the request says so itself
+   * @param arrivalNanos when the call arrived, by System.nanoTime
+   * @param frameCaller the caller, unless the request names its own
    * @param answer called once, on any thread
    */
   public void handle(

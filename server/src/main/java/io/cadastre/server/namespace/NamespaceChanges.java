@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Changes of the namespace: compared first where a store has a say. On the leader; thread-safe. */
+/** Runs mutations on the leader, after syncing the paths that depend on a store. Thread-safe. */
 final class NamespaceChanges {
   private final LeadershipSource leaderships;
   private final Transactions transactions;
@@ -48,7 +48,7 @@ final class NamespaceChanges {
   /**
    * Runs one change.
    *
-   * @throws MetadataException if the request is wrong, or this master does not lead
+   * @throws MetadataException if the request is invalid, or this master is not the leader
    */
   CompletableFuture<CallResponse.Builder> run(
       NamespaceReads.Call received, OperationFactory factory) {
@@ -91,7 +91,10 @@ final class NamespaceChanges {
         .thenApply(applied -> done(leadership, applied));
   }
 
-  /** A rename or delete in a store can outlast the id's TTL, and its caller keeps asking. */
+  /**
+   * A rename or delete in a store can outlast the TTL of its operation id, while its caller keeps
+   * retrying.
+   */
   private void admit(
       Leadership leadership, CallContext call, CallRequest request, List<NamespacePath> paths) {
     try {
@@ -106,8 +109,8 @@ final class NamespaceChanges {
   }
 
   /**
-   * A change that was made must not be refused when it is asked for again, because its store cannot
-   * be asked now or the disk is full. Looked up only where a store could be asked.
+   * The retry of a completed change must not be refused because its store is now unreachable or the
+   * disk is full. The lookup is made only for paths on a mount.
    */
   private boolean isRepeat(Leadership leadership, CallContext call, List<NamespacePath> paths) {
     try (AppliedView view = leadership.view()) {
@@ -121,8 +124,8 @@ final class NamespaceChanges {
   }
 
   /**
-   * A change is decided on what the store has: the paths and the directories above them are
-   * compared if they are due.
+   * A change is planned against the store's contents, so its paths and their parents are synced if
+   * they are due.
    */
   private CompletableFuture<String> syncBefore(
       Leadership leadership,
@@ -141,7 +144,7 @@ final class NamespaceChanges {
     return synced;
   }
 
-  /** A delete is also decided on what is below its path. */
+  /** A delete also depends on the entries below its path. */
   private CompletableFuture<String> syncDeleted(
       Leadership leadership, User user, CallRequest request, long deadlineNanos) {
     Delete delete = request.getDelete();
@@ -168,7 +171,7 @@ final class NamespaceChanges {
 
   private static CompletableFuture<String> then(
       CompletableFuture<String> first, Supplier<CompletableFuture<String>> second) {
-    // Also turns what the second one throws into a failed future.
+    // Also turns an exception from the supplier into a failed future.
     return first.thenCompose(unused -> second.get());
   }
 

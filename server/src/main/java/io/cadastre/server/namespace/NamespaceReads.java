@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Reads of the namespace, each from one view. On any master; thread-safe. */
+/** Serves reads of the namespace, each from one view. Runs on any master; thread-safe. */
 public final class NamespaceReads {
   private final LeadershipSource leaderships;
   private final ReplicaReads replica;
@@ -67,7 +67,7 @@ public final class NamespaceReads {
     this.scans = scans;
   }
 
-  /** What a read does with its view. */
+  /** Builds the response of a read from its view. */
   interface Reader {
     CallResponse.Builder read(AppliedView view, ReadPass pass);
   }
@@ -92,7 +92,7 @@ public final class NamespaceReads {
             CallResponse.newBuilder().setExists(exists(view, pass, path, call.caller())));
   }
 
-  /** Answers like a stat if one lookup is enough, and else walks on a thread for scans. */
+  /** Responds like a stat if one lookup is enough. Otherwise walks the subtree on a scan thread. */
   CompletableFuture<CallResponse.Builder> count(Call call) {
     Count request = call.request().getCount();
     LargestEntries.checkLimit(Integer.toUnsignedLong(request.getLargest()));
@@ -166,7 +166,7 @@ public final class NamespaceReads {
             : wanted;
     NamespacePath path = NamespacePath.of(request.getPath());
     Recency recency = Recency.of(request);
-    // A listing that goes on was compared with the store when it began.
+    // A resumed listing was synced when it began.
     ReadNeed need =
         request.getResumeToken().isEmpty()
             ? new ReadNeed(

@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The front door of the namespace: reads ({@link NamespaceReads}) on any master, changes ({@link
- * NamespaceChanges}) and tasks on the leader. Called on planner threads, never on the network's
- * event loop; blocks on nothing but the store's own reads.
+ * The entry point for calls on the namespace. It runs each call as {@link CallSpecs} declares:
+ * {@link NamespaceReads} on any master, and {@link NamespaceChanges} and {@link LeaderReads} on the
+ * leader. Called on planner threads, never on a network event loop. Blocks only on reads of the
+ * inode store.
  */
 public final class NamespaceService {
   private final ReplicaReads replica;
@@ -44,7 +45,7 @@ public final class NamespaceService {
   }
 
   /**
-   * Waits until the reads among these calls can be answered, or not; see {@link
+   * Waits until this master knows whether it can serve the reads among these calls; see {@link
    * ReplicaReads#prepare}.
    */
   public CompletableFuture<Void> prepare(List<CallRequest> requests, long arrivalNanos) {

@@ -18,7 +18,7 @@ import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Resolution;
 import java.util.function.BooleanSupplier;
 
-/** Syncs by command, which their callers follow. On the leader; thread-safe. */
+/** Runs the syncs that a command starts and follows. Used on the leader; thread-safe. */
 public final class SyncCommands {
   private final LeadershipSource leaderships;
   private final PathResolver resolver;
@@ -37,16 +37,16 @@ public final class SyncCommands {
   }
 
   /**
-   * A run that its caller follows.
+   * A run whose progress its caller receives.
    *
-   * @param termOver whether the term of leading that it belongs to is over, so that it must end
+   * @param termOver whether the run's term of leadership has ended, so that the run must end too
    */
   public record FollowedLoad(Loads.Load load, BooleanSupplier termOver) {}
 
   /**
-   * `load-metadata`.
+   * Starts the run of `load-metadata`.
    *
-   * @throws MetadataException if the caller may not, or the path lies on no mount
+   * @throws MetadataException if the caller lacks permission, or the path is not on a mount
    */
   public FollowedLoad loadMetadata(LoadMetadataRequest wanted, Caller caller, long deadlineNanos) {
     LoadMetadataRequest request = wanted;
@@ -80,8 +80,8 @@ public final class SyncCommands {
   /**
    * Compares the namespace with a store and changes neither.
    *
-   * @param listener told of each difference, on the run's threads
-   * @throws MetadataException if the caller may not, or the path lies on no mount
+   * @param listener receives each difference, on the run's threads
+   * @throws MetadataException if the caller lacks permission, or the path is not on a mount
    */
   public FollowedLoad diff(DiffRequest request, Caller caller, DifferenceListener listener) {
     Leadership leadership = leaderships.require();
@@ -95,9 +95,9 @@ public final class SyncCommands {
   }
 
   /**
-   * A comparison shows what is in the store as the master sees it. So whoever may list a directory
-   * may have its entries compared; what lies deeper, and what the namespace does not know, so that
-   * nobody can say whose it is, only a super-user.
+   * A comparison shows the store with the master's permissions. A caller who may list a directory
+   * may therefore compare only its entries. Only a superuser may compare deeper levels, or a path
+   * that is not loaded and so has no known owner.
    */
   private static void checkMayCompare(Caller caller, Resolution top, boolean recursive) {
     if (recursive || !top.exists()) {

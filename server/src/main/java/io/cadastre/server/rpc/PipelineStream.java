@@ -31,23 +31,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * One client's pipelined stream. A frame of calls is a task of the planner pool, which runs them in
- * their order; one of lookups, which need none, is cut into several. Answers leave in frames that
- * carry whatever is ready. The next frame is asked for only while fewer than a limit of calls are
- * open and few bytes of answers wait to be read, so a client that sends faster than it reads is
- * held back by the network, not by memory. The calls of one user in a frame are admitted, queued or
- * refused together.
+ * One client's pipelined stream. Each frame of calls is a task of the planner pool, which runs the
+ * calls in order. Lookups need no order, so a frame of only lookups is split into several tasks.
+ * The calls of one user in a frame are admitted, queued or refused together. Each response frame
+ * carries the responses that are ready.
+ *
+ * <p>The stream requests the next frame only while the open calls and the bytes of unread responses
+ * are below their limits. Flow control therefore slows a client that sends faster than it reads,
+ * and memory stays bounded.
  */
 final class PipelineStream implements StreamObserver<RequestFrame> {
   private static final int FRAME_RESPONSES = 512;
 
-  /** Answers that may wait for the client to read them before no more is asked of it. */
+  /**
+   * While this many bytes of responses wait for the client, the stream requests no further frame.
+   */
   private static final long MAX_READY_BYTES = 4 << 20;
 
   /**
-   * Calls whose answers leave together, and lookups of a task. Fewer cost more frames of answers;
-   * with more, one thread looks up while the others, and the client, wait for it. Under 128 callers
-   * of stat on two processors 32 gave the most of 8, 16, 32 and 64.
+   * The number of calls whose responses are sent together, and of lookups in one task. A smaller
+   * value costs more response frames. With a larger one, one thread does the lookups while the
+   * others and the client wait. With 128 callers of stat on two processors, 32 gave a higher rate
+   * than 8, 16 and 64.
    */
   private static final int RUN_OF_CALLS = 32;
 
@@ -129,7 +134,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
         .forEach((user, calls) -> new Frame(calls, caller, clusterId, arrival).admit(user));
   }
 
-  /** Calls of one user that came together. */
+  /** The calls of one user in one frame. */
   private final class Frame implements Admission.Listener {
     private final List<CallRequest> calls;
     private final io.cadastre.core.api.proto.Caller caller;
@@ -214,8 +219,8 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   }
 
   /**
-   * Runs calls. What is answered meanwhile, most reads are, leaves together behind a run of them,
-   * on this thread: waking another one for each answer would cost more than a lookup.
+   * Runs calls. Most reads complete synchronously, and this thread sends their responses together
+   * after each run of calls. Waking another thread for each response would cost more than a lookup.
    */
   private void handle(List<CallRequest> calls, Frame frame) {
     int turn = Math.min(calls.size(), CALLS_PER_TURN);
@@ -239,7 +244,10 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     }
   }
 
-  /** Gathers what its own thread answers until its end; all else leaves at once. */
+  /**
+   * Collects the responses that its own thread produces until the run ends. Sends all others
+   * immediately.
+   */
   private final class Run implements Consumer<CallResponse> {
     private final Thread thread = Thread.currentThread();
     private List<CallResponse> answers = new ArrayList<>(RUN_OF_CALLS);
@@ -310,8 +318,8 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   }
 
   /**
-   * Sends what is ready, as long as the client takes it. One run at a time: whoever moved {@link
-   * #sending} from 0.
+   * Sends the ready responses while the client accepts them. Only the caller that raised {@link
+   * #sending} from 0 starts this method, so it never runs concurrently.
    */
   private void send() {
     int seen;
@@ -346,7 +354,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     abandon();
   }
 
-  /** The client has gone: its queued calls never run. */
+  /** The client has disconnected, so its queued calls never run. */
   private void abandon() {
     finished = true;
     ready.clear();

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Everything that belongs to one term of leading: made when this master has won and caught up,
- * closed when it leads no more. Whoever starts an operation takes the leadership first, before any
- * lock, and stays with it: that is how the term fence gets its term. Thread-safe.
+ * Holds all state of one term of leadership. It is created when this master has won the election
+ * and caught up, and closed when it stops being the leader. An operation gets this object before
+ * any lock and keeps it, which gives the term fence its term. Thread-safe.
  */
 public final class Leadership implements AutoCloseable {
   private final Journal journal;
@@ -78,7 +78,7 @@ public final class Leadership implements AutoCloseable {
     return operations;
   }
 
-  /** Store changes that are journaled as begun and not as ended. */
+  /** The store changes whose start is journaled, but not their end. */
   public OpenIntents intents() {
     return intents;
   }
@@ -87,7 +87,7 @@ public final class Leadership implements AutoCloseable {
    * Takes over an intent that an earlier leader left open. If it runs in steps, retries of its call
    * join it as they would have joined the first attempt.
    *
-   * @param patientUntilNanos until when that leader's requests may still reach the store
+   * @param patientUntilNanos the time until which that leader's requests may still reach the store
    */
   public void inherit(OpenIntent intent, LockedPaths held, long patientUntilNanos) {
     CompletableFuture<Applied> answer =
@@ -112,15 +112,16 @@ public final class Leadership implements AutoCloseable {
     return journal.view();
   }
 
-  /** Which life of the cluster this is. */
+  /** The cluster's recovery epoch. */
   public long epoch() {
     return journal.engine().epoch();
   }
 
   /**
-   * Journals what the master does by itself: no caller, no locks, no stored answer.
+   * Journals records that the master creates by itself, without a caller, locks or a stored
+   * response.
    *
-   * @return the state index at which it was applied; fails with a {@link MetadataException}
+   * @return the state index at which they were applied; fails with a {@link MetadataException}
    */
   public CompletableFuture<Long> append(List<JournalRecord> records) {
     CompletableFuture<Long> applied = new CompletableFuture<>();
@@ -162,22 +163,24 @@ public final class Leadership implements AutoCloseable {
     backPressure.await(this::isClosed);
   }
 
-  /** Whether this term still leads, and nobody else can at this moment. */
+  /**
+   * Whether this master is still the leader of this term, and no other master can be leader now.
+   */
   public boolean mayServe() {
     return journal.leadingTerm() == term && journal.mayServe();
   }
 
-  /** Tells callers whose deadline has passed; called some ten times a second. */
+  /** Fails the calls whose deadline has passed. Called about ten times a second. */
   public void sweepDeadlines() {
     inFlight.sweep(System.nanoTime());
   }
 
-  /** Whether this term of leading is over. */
+  /** Whether this term of leadership has ended. */
   public boolean isClosed() {
     return closed;
   }
 
-  /** Mutations that somebody waits for. */
+  /** The number of mutations that a caller is waiting for. */
   public int inProgress() {
     return inFlight.size();
   }

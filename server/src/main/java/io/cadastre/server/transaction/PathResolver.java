@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Walks a path down through one view, checking that the caller may pass each directory. Directories
- * come from the cache, the target's row from the store. Thread-safe.
+ * Resolves a path in one view, and checks that the caller may traverse each directory. Directories
+ * come from the cache, and the target's row from the inode store. Thread-safe.
  */
 public final class PathResolver {
   private final DirectoryCache cache;
@@ -36,9 +36,9 @@ public final class PathResolver {
   /**
    * Resolves a path.
    *
-   * @return with a null row if the target or a directory above it is missing
-   * @throws MetadataException NOT_A_DIRECTORY if a component above the target is something else;
-   *     PERMISSION_DENIED if the caller may not pass a directory
+   * @return a resolution, whose row is null if the target or one of its ancestors is missing
+   * @throws MetadataException NOT_A_DIRECTORY if an ancestor is not a directory; PERMISSION_DENIED
+   *     if the caller may not traverse a directory
    */
   public Resolution resolve(AppliedView view, NamespacePath path, Caller caller) {
     return resolve(view, path, caller, false);
@@ -105,7 +105,7 @@ public final class PathResolver {
   /**
    * Makes the permission checks of {@link #resolve} on a path that was resolved for another caller.
    *
-   * @throws MetadataException PERMISSION_DENIED if the caller may not pass a directory
+   * @throws MetadataException PERMISSION_DENIED if the caller may not traverse a directory
    */
   public static void checkPassage(Caller caller, Resolution resolution) {
     for (int i = 0; i < resolution.directories().size(); i++) {

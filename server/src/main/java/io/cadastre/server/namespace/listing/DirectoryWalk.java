@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * The entries of a directory in key order, with `recursive` each directory followed at once by what
- * is in it; or a file as the only entry. One view, one open cursor per level, nothing else in
- * memory. Used by one thread at a time.
+ * Iterates over the entries of a directory in key order. With `recursive`, each directory is
+ * followed immediately by its contents. A file is its own only entry. The walk holds one view and
+ * one open cursor for each level, and nothing else. Used by one thread at a time.
  */
 public final class DirectoryWalk implements AutoCloseable {
   private final AppliedView view;
@@ -42,7 +42,8 @@ public final class DirectoryWalk implements AutoCloseable {
   }
 
   /**
-   * @param after last entry that was seen, relative to the top; empty to begin
+   * @param after the last entry that was returned, relative to the top; empty to start at the
+   *     beginning
    * @param skipped the ids of directories whose contents may be left out
    */
   DirectoryWalk(
@@ -58,8 +59,8 @@ public final class DirectoryWalk implements AutoCloseable {
   }
 
   /**
-   * @param enters whether what is in the last entry that was seen comes next; else what is behind
-   *     it
+   * @param enters whether the walk resumes with the contents of the last returned entry, or after
+   *     them
    */
   public DirectoryWalk(
       AppliedView view,
@@ -95,9 +96,9 @@ public final class DirectoryWalk implements AutoCloseable {
   }
 
   /**
-   * Of a file: itself, as an entry of its directory.
+   * Returns a walk whose only entry is a file, as an entry of its directory.
    *
-   * @param after its name if it was seen; empty to begin
+   * @param after the file's name if it was already returned; otherwise empty
    */
   static DirectoryWalk ofFile(
       AppliedView view, NamespacePath file, long parentId, Caller caller, String after) {
@@ -121,7 +122,7 @@ public final class DirectoryWalk implements AutoCloseable {
     levels.push(new Level(prefix, view.scan(Family.CHILDREN, from, end)));
   }
 
-  /** Rebuilds the levels as they were when `after` had just been handed out. */
+  /** Restores the levels to their state just after `after` was returned. */
   private void seekAfter(long directoryId, String after, boolean enters) {
     List<String> names = new ArrayList<>(List.of(after.split("/")));
     long id = directoryId;
@@ -139,7 +140,7 @@ public final class DirectoryWalk implements AutoCloseable {
       id = InodeRow.id(row);
       prefix = prefix + names.get(i) + "/";
       if (last) {
-        // It was handed out, so what comes next is inside it.
+        // The directory was already returned, so its contents come next.
         push(id, prefix, null);
       }
     }
@@ -189,7 +190,9 @@ public final class DirectoryWalk implements AutoCloseable {
     return levels.peek().cursor.value();
   }
 
-  /** Where the current entry's directory lies below the top: empty, or ends in a slash. */
+  /**
+   * The path of the current entry's directory, relative to the top. It is empty or ends in a slash.
+   */
   public String prefix() {
     return levels.peek().prefix;
   }

@@ -25,11 +25,11 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * Opens listings of directories, and of files as themselves. Thread-safe; called on threads that
- * may wait for the store's reads.
+ * Opens listings of directories and of single files. Thread-safe; called on threads that may wait
+ * for reads of the inode store.
  */
 public final class ListService {
-  /** Most entries of a page that a caller may ask for. */
+  /** The largest page size that a caller may request. */
   public static final int MAX_PAGE_ENTRIES = 10_000;
 
   private final String node;
@@ -70,9 +70,9 @@ public final class ListService {
    * Opens a listing.
    *
    * @param slot from {@link #admit}; closed with the listing
-   * @param view newest state; taken over
-   * @param served says where the view is from; of one that is gone on with, only why it may be
-   *     stale
+   * @param view the newest state; this method takes ownership of it
+   * @param served the origin of the view. If the listing resumes on its earlier view, only the
+   *     stale reason is used
    * @throws MetadataException VIEW_EXPIRED if the token's view is gone and the caller did not allow
    *     a newer one
    */

@@ -23,12 +23,12 @@ import java.util.List;
 
 /**
  * Completes an upload to an object store: creates or replaces the entry from the object that is
- * there now. The store is asked under the path's lock, so commits of several writers may come in
- * any order, and the last one leaves the entry of the object that won in the store.
+ * there now. The object is looked up under the path's lock, so commits of several writers may
+ * arrive in any order, and the last one leaves the entry of the object that won in the store.
  *
  * <p>The entry always gets a new inode id, so that an overtaken writer cannot remove it by the id
- * of its incomplete file. Parents that were deleted during the upload are made again, as the object
- * has made them in the store.
+ * of its incomplete file. Parents that were deleted during the upload are created again, because
+ * the object implies them in the store.
  *
  * <p>Unless the request names a mode, the entry keeps the owner, group and mode of the file that it
  * replaces, as it does when another program overwrites the object.

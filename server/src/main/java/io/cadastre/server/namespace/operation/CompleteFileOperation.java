@@ -27,8 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Completes a file: outside mounts with the size that the caller says, on a mount with what the
- * store says.
+ * Completes a file. Its size comes from the caller outside mounts, and from the store on a mount.
  */
 public final class CompleteFileOperation implements Operation {
   private final NamespacePath path;
@@ -73,8 +72,9 @@ public final class CompleteFileOperation implements Operation {
   }
 
   /**
-   * In an object store the writer has published its bytes by now, whoever has the entry. So the
-   * refusal invalidates the path, here and in clusters that share the store.
+   * In an object store, the writer has already published its bytes, even if the entry now belongs
+   * to another writer. The refusal therefore invalidates the path, here and in clusters that share
+   * the store.
    */
   private Plan refuseOvertaken(PlanContext context, Resolution file, MetadataException refusal) {
     MountResolution mount =

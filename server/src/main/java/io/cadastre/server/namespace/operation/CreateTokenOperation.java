@@ -24,18 +24,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Makes a token known, by its digest: the token itself never reaches a master before it is used.
- * Forgets those that have expired long ago, so that their number stays bounded.
+ * Registers a token by its digest, so the token itself does not reach a master before it is used.
+ * Also removes tokens that expired long ago, which bounds their number.
  */
 public final class CreateTokenOperation implements Operation {
-  /** Name lock of whoever changes the table. */
+  /** The name of the lock for all changes of the token table. */
   static final String LOCK = "tokens";
 
   static final int MAX_TOKENS = 10_000;
 
   private static final Duration DEFAULT_LIFE = Duration.ofDays(90);
 
-  /** A caller who shows one that has expired since is told so. */
+  /** How long an expired token is kept, so that its user gets an error that names the expiry. */
   private static final Duration KEPT_EXPIRED = Duration.ofDays(30);
 
   private static final int MAX_CHARACTERS = 255;

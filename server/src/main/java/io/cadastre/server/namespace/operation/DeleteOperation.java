@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * `rm`. A subtree of any size goes by one record that takes its root out of the namespace; what is
- * below is reclaimed later. Permissions are checked on the directory above only, as for a rename:
- * whoever may remove the edge may remove what hangs on it.
+ * Deletes a path, like `rm`. One record detaches the root of a subtree of any size, and its
+ * contents are reclaimed later. As for a rename, permissions are checked only on the parent: a
+ * caller who may remove the entry may remove everything below it.
  */
 public final class DeleteOperation implements Operation {
-  /** Most policies that one operation moves or removes. */
+  /** The maximum number of policies that one operation moves or removes. */
   static final int MAX_POLICIES = 1_000;
 
   private final NamespacePath path;
@@ -98,7 +98,10 @@ public final class DeleteOperation implements Operation {
         records, Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 
-  /** Whether a directory has no entries: a scan, because the count is only kept for show. */
+  /**
+   * Whether a directory has no entries. Scans, because the stored child count is only
+   * informational.
+   */
   static boolean isEmpty(AppliedView view, long directoryId) {
     try (RowCursor entries = view.children(directoryId)) {
       return !entries.valid();
@@ -112,7 +115,7 @@ public final class DeleteOperation implements Operation {
     Permissions.checkSticky(context.caller(), path, parent.access(), InodeAccess.of(body));
   }
 
-  /** Records that remove the policies of a path and of what is below it. */
+  /** Returns the records that remove the policies at and below a path. */
   static List<JournalRecord> removePolicies(AppliedView view, NamespacePath path) {
     List<JournalRecord> records = new ArrayList<>();
     for (NamespacePath policy : view.policies().under(path).keySet()) {

@@ -8,14 +8,15 @@ import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 
 /**
- * The directory that a store's root is shown as. What the store does not hold is that of the
- * directory that was there, else as of one that the caller makes. Stateless.
+ * Builds the directory that represents a store's root. Attributes that the store lacks come from
+ * the directory that was at the path, or else are those of a directory that the caller creates.
+ * Stateless.
  */
 final class MountPointInode {
   private MountPointInode() {}
 
   /**
-   * Its row, with an id of its own.
+   * Returns the directory's row, with a new inode id.
    *
    * @param ownership whether the store holds owner, group and mode
    */
@@ -37,7 +38,7 @@ final class MountPointInode {
         body.setGroup(root.group());
       }
     }
-    // A root that is a name and nothing more has no time either.
+    // A root without a fingerprint is only a name, and has no modification time either.
     return InodeRow.encode(
         root.fingerprint().isEmpty() ? mtime : root.mtimeMillis(),
         context.nowMillis(),

@@ -16,16 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The directories above a new inode: which lock covers making the missing ones, and the records
- * that make them. An operation with "make parents" locks the first missing component exclusively,
- * which covers everything below it.
+ * Handles the ancestors of a new inode: the lock that covers creating the missing ones, and the
+ * records that create them. An operation with `parents` locks the first missing component
+ * exclusively, which covers everything below it.
  */
 final class ParentDirectories {
   private ParentDirectories() {}
 
   /**
-   * The path to lock exclusively for making `path`, and with `parents` whatever is missing above
-   * it, as far as this view tells.
+   * The path to lock exclusively in order to create `path`, and with `parents` the ancestors that
+   * are missing in this view.
    */
   static NamespacePath lockedPath(
       PathResolver resolver, AppliedView view, NamespacePath path, boolean parents) {
@@ -37,23 +37,23 @@ final class ParentDirectories {
   }
 
   /**
-   * Whether the locks taken cover everything that has to be made: without `parents` that is the
-   * path itself, whatever is missing above it.
+   * Whether the held lock covers everything that must be created. Without `parents`, that is only
+   * the path itself, even if ancestors are missing.
    */
   static boolean covered(NamespacePath locked, Resolution resolution, boolean parents) {
     return !parents || resolution.existingDepth() + 1 >= locked.depth();
   }
 
   /**
-   * What it takes to have the parent there: records, the parent's id, and its group for what is
-   * made in it.
+   * The records that create the missing ancestors, the parent's id, and the group that its new
+   * entries inherit.
    */
   record Made(List<JournalRecord> records, long parentId, String group) {}
 
   /**
-   * Records for the missing directories above the target.
+   * Plans the missing directories above the target.
    *
-   * @throws MetadataException NOT_FOUND if something is missing and `parents` is false;
+   * @throws MetadataException NOT_FOUND if an ancestor is missing and `parents` is false;
    *     PERMISSION_DENIED
    */
   static Made make(PlanContext context, Resolution resolution, boolean parents) {

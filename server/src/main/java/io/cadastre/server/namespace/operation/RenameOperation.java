@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * `mv` of a file or a directory, within one mount or outside all of them. Policies below move
- * along.
+ * Renames a file or directory, like `mv`, within one mount or outside all mounts. The policies
+ * below it move too.
  */
 public final class RenameOperation implements Operation {
   private final NamespacePath source;
@@ -149,7 +149,7 @@ public final class RenameOperation implements Operation {
                 row)
             .setParentMillis(context.nowMillis());
     List<JournalRecord> records = new ArrayList<>(before);
-    // A policy that was set on what is replaced goes with it.
+    // The policies of the replaced entry are removed with it.
     for (NamespacePath policy : context.view().policies().under(destination).keySet()) {
       records.add(Records.removePolicy(policy.toString()));
     }

@@ -16,7 +16,7 @@ import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
 import java.util.List;
 
-/** Ends a token, which its owner and super-users may. */
+/** Revokes a token. Only its owner and superusers may do that. */
 public final class RevokeTokenOperation implements Operation {
   private final String id;
 
@@ -48,7 +48,7 @@ public final class RevokeTokenOperation implements Operation {
         List.of(TokenRows.remove(id)), Done.newBuilder().setChanged(true).build());
   }
 
-  /** Others do not learn of it. */
+  /** Other callers must not learn that the token exists. */
   public static boolean isVisible(KnownToken token, Caller caller) {
     return caller.superuser() || token.user().equals(caller.user());
   }

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * `chown`, `chgrp`, `chmod`, `touch`, extended attributes, and outside mounts the size of a file.
+ * Implements `chown`, `chgrp`, `chmod` and `touch`, and sets extended attributes. Outside mounts,
+ * it also sets the size of a file.
  */
 public final class SetAttributesOperation implements Operation {
   private static final int MAX_NAME = 255;
@@ -59,7 +60,7 @@ public final class SetAttributesOperation implements Operation {
     }
   }
 
-  /** Such a request would raise ctime and change index, and nothing says who may do that. */
+  /** An empty request would raise the ctime and the change index without any permission check. */
   private static boolean namesNothing(SetAttributes request) {
     return !request.hasOwner()
         && !request.hasGroup()
@@ -171,8 +172,9 @@ public final class SetAttributesOperation implements Operation {
   }
 
   /**
-   * Owner and group need their permission also if they stay as they are: the change is written all
-   * the same, here and in the store. As on POSIX an owner may "change" both to what they are.
+   * Setting the owner or group needs permission even if the value is unchanged, because the change
+   * is still written, here and in the store. As in POSIX, an owner may set both to their current
+   * values.
    */
   private void checkAllowed(Caller caller, InodeBody body) {
     InodeAccess access = InodeAccess.of(body);

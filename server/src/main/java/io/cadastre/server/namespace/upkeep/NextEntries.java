@@ -20,14 +20,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The entries of a tree that a recursive change comes to next, a bounded number, from a view of its
- * own. A directory comes before its entries and, unless the caller may enter anything, is the last
- * of its batch: whether he may enter it depends on the mode that it gets. Used once.
+ * Finds a bounded number of the next entries of a recursive change, in its own view. A directory
+ * comes before its entries. Unless the caller is a superuser, a directory also ends its batch,
+ * because its new mode decides whether the caller may enter it. Used once.
  */
 final class NextEntries {
   private static final int MAX_ENTRIES = 200;
 
-  /** So few of them in stores that the requests of others have no long wait. */
+  /**
+   * Limits the entries on mounts in one batch, so that other requests to the stores do not wait
+   * long.
+   */
   private static final int MAX_IN_STORES = 8;
 
   private static final Caller SYSTEM = Caller.system("internal");
@@ -52,18 +55,18 @@ final class NextEntries {
     return paths;
   }
 
-  /** Where the change is once these are done; empty if there are none. */
+  /** The position of the change after these entries; empty if there are none. */
   Optional<String> after() {
     return Optional.ofNullable(after);
   }
 
-  /** The directory that was dealt with last, if what is in it had to be left out. */
+  /** The last directory that was processed, if its contents had to be skipped. */
   Optional<Closed> closed() {
     return Optional.ofNullable(closed);
   }
 
   /**
-   * @throws MetadataException if the top is not there any more, or not to be reached by the caller
+   * @throws MetadataException if the top no longer exists, or the caller may not reach it
    */
   void look(NamespacePath top, TreeChange.Builder change) {
     try (AppliedView view = leadership.view()) {
@@ -109,7 +112,9 @@ final class NextEntries {
     return NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative);
   }
 
-  /** Whether the caller may list what was dealt with last; of what is no directory it is true. */
+  /**
+   * Whether the caller may list the last entry that was processed; true if that is not a directory.
+   */
   private boolean mayEnter(AppliedView view, NamespacePath last) {
     if (caller.superuser()) {
       return true;

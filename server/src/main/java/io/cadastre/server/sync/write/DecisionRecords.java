@@ -24,18 +24,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the journal's records of decisions, and counts them once they are applied. Used by one
- * thread.
+ * Turns decisions into journal records, and counts them once they are applied. Used by one thread.
  */
 final class DecisionRecords {
   private final SyncContext context;
   private final EvidenceRecords evidence;
   private Counts made = new Counts();
-  // All that one run writes lies in one mount. Looked up anew for each entry: it may be given away.
+  // A run writes only within one mount. Looked up again for each journal entry, because its owner
+  // may change.
   private InodeBody mountPoint;
   private JournalRecord mountPointMend;
 
-  /** How many of each kind. */
+  /** The number of decisions of each kind. */
   private static final class Counts {
     private long created;
     private long updated;
@@ -68,10 +68,10 @@ final class DecisionRecords {
   }
 
   /**
-   * What was made since the last call.
+   * Takes the counts of the records that were planned since the last call.
    *
-   * @return to be run, by any thread, once it is applied: puts it into the summary. If it is never
-   *     applied it is not to be run.
+   * @return adds the counts to the summary. Run it, on any thread, only once the records are
+   *     applied
    */
   Runnable takeMade() {
     Counts taken = made;
@@ -81,7 +81,7 @@ final class DecisionRecords {
   }
 
   /**
-   * @param row what the namespace has there; null for a create
+   * @param row the namespace's current row; null for a create
    */
   List<JournalRecord> of(AppliedView view, Pending pending, byte[] row) {
     List<JournalRecord> records = new ArrayList<>(planned(view, pending, row));
@@ -243,8 +243,8 @@ final class DecisionRecords {
   }
 
   /**
-   * The records, and the mount point's own if it lacked an owner. Their locks hold it shared, so
-   * nobody else changes its owner meanwhile.
+   * Returns the records, and an update of the mount point if it lacked an owner. Their locks hold
+   * the mount point shared, so no other operation changes its owner meanwhile.
    */
   private List<JournalRecord> mended(List<JournalRecord> records) {
     if (mountPointMend == null) {
@@ -256,7 +256,7 @@ final class DecisionRecords {
     return all;
   }
 
-  /** One more of these in the summary of a run that writes nothing. */
+  /** Counts a decision in the summary of a run that writes nothing. */
   void count(SyncDecision decision) {
     Counts one = new Counts();
     one.count(decision);

@@ -199,7 +199,7 @@ public final class ApplyEngine implements AutoCloseable {
   }
 
   /**
-   * A view of the newest published state; close it.
+   * Returns a view of the newest published state. The caller must close it.
    *
    * @throws MetadataException UNAVAILABLE once the applier is closed
    */

@@ -53,7 +53,7 @@ final class RecordApplier {
   private boolean mayCheckState;
 
   /**
-   * @param mounts the table as stored
+   * @param mounts the stored mount table
    */
   RecordApplier(
       StoreBatch batch,

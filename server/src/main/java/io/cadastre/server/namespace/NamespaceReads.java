@@ -156,7 +156,7 @@ public final class NamespaceReads {
             CallResponse.newBuilder().setEffective(policies.effective(view.policies(), path)));
   }
 
-  /** Opens a listing; close it. Called on a thread of the scan pool. */
+  /** Opens a listing, which the caller must close. Called on a thread of the scan pool. */
   CompletableFuture<Listing> list(
       ListRequest wanted, Caller caller, long arrivalNanos, long deadlineNanos) {
     // Until the totals are complete the client counts each directory, which syncs the subtree.

@@ -52,7 +52,7 @@ public final class NamespaceService {
     return replica.prepare(requests, arrivalNanos);
   }
 
-  /** Opens a listing; close it. Called on a thread of the scan pool. */
+  /** Opens a listing, which the caller must close. Called on a thread of the scan pool. */
   public CompletableFuture<Listing> list(
       ListRequest request, Caller caller, long arrivalNanos, long deadlineNanos) {
     sync.called();

@@ -107,7 +107,7 @@ public final class Leadership implements AutoCloseable {
     return inFlight;
   }
 
-  /** A view of the newest published state; close it. */
+  /** Returns a view of the newest published state. The caller must close it. */
   public AppliedView view() {
     return journal.view();
   }

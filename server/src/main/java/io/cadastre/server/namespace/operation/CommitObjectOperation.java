@@ -103,7 +103,7 @@ public final class CommitObjectOperation implements Operation {
     return new Plan.ThroughStore(stores.commitObject(mount, file, body.getId(), records));
   }
 
-  /** An entry with the defaults of a sync may be this very upload, which belongs to its writer. */
+  /** An entry with a sync's default attributes may be this upload, which belongs to its writer. */
   private static boolean hasOwnAttributes(
       PlanContext context, MountResolution mount, InodeBody file) {
     InodeBody defaults = context.resolve(mount.mount().path()).body();

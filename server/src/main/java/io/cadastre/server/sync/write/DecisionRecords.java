@@ -233,7 +233,7 @@ final class DecisionRecords {
     }
   }
 
-  /** For a mount point without an owner, as data of version 0.1.0 may have. */
+  /** Gives a mount point without an owner, which data of version 0.1.0 may have, its parent's. */
   private InodeBody ownedAsAbove(Resolution found) {
     InodeAccess above = found.parent().access();
     return found.body().toBuilder()

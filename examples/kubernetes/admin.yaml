@@ -1,3 +1,4 @@
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
 # A pod for running commands as the user `admin`: kubectl exec -it deploy/cadastre-admin -- cadastre quorum info
 apiVersion: apps/v1
 kind: Deployment
@@ -16,15 +17,22 @@ spec:
       terminationGracePeriodSeconds: 0
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
+        runAsGroup: 10001
+        runAsUser: 10001
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
         - name: shell
           image: cadastre
           command: [sleep, infinity]
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

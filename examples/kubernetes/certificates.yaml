@@ -1,12 +1,5 @@
-# cert-manager resources: a private CA, one certificate for all masters, and one for the user `admin`. Do not use this issuer for
-# anything else: any certificate that it signs for a master's host name authenticates as that master.
-apiVersion: cert-manager.io/v1
-kind: Issuer
-metadata:
-  name: cadastre-self-signed
-spec:
-  selfSigned: {}
----
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
+# A private CA.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -24,14 +17,8 @@ spec:
   issuerRef:
     name: cadastre-self-signed
 ---
-apiVersion: cert-manager.io/v1
-kind: Issuer
-metadata:
-  name: cadastre
-spec:
-  ca:
-    secretName: cadastre-ca
----
+# One certificate for all masters. Do not use its issuer for anything else: any certificate that it signs for a master's host name
+# authenticates as that master.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -42,7 +29,7 @@ spec:
     - cadastre-0.cadastre
     - cadastre-1.cadastre
     - cadastre-2.cadastre
-    # For clients in other namespaces. Replace `default` with the namespace of the masters.
+    # For clients in other namespaces. These names must contain the namespace of the masters.
     - cadastre-0.cadastre.default.svc
     - cadastre-1.cadastre.default.svc
     - cadastre-2.cadastre.default.svc
@@ -71,3 +58,18 @@ spec:
     size: 256
   issuerRef:
     name: cadastre
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: cadastre-self-signed
+spec:
+  selfSigned: {}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: cadastre
+spec:
+  ca:
+    secretName: cadastre-ca

@@ -1,4 +1,5 @@
-# Deploys three masters; see docs/operating/install.md. To preview the manifests: kubectl kustomize .
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
+# Deploys three masters. To preview the manifests: kubectl kustomize .
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

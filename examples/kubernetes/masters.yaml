@@ -1,3 +1,4 @@
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -18,9 +19,9 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
+        runAsGroup: 10001
+        runAsUser: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -31,21 +32,44 @@ spec:
               labelSelector:
                 matchLabels:
                   app: cadastre
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: cadastre
       initContainers:
         # Formats an empty volume only if the ConfigMap cadastre-bootstrap requests it. Otherwise an empty volume is a lost disk:
         # the master has forgotten its votes and acknowledged entries, so it refuses to start.
+        # While the ConfigMap lists the pod as `offline`, this container waits, so that you can run offline commands in it.
         - name: format
           image: cadastre
+          resources:
+            limits:
+              memory: 1536Mi
+            requests:
+              cpu: "1"
+              memory: 1536Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           command:
             - /bin/sh
             - -euc
             - |
               setting() { cat "/bootstrap/$1" 2>/dev/null || true; }
+              offline() { setting offline | tr ', ' '\n\n' | grep -qxF "$POD_NAME"; }
+              trap 'exit 143' TERM
+              if offline; then echo "$POD_NAME is offline until cadastre-bootstrap no longer lists it"; fi
+              while offline; do sleep 1; done
               if [ -e /var/lib/cadastre/master/identity.properties ]; then
                 echo "The storage of $POD_NAME is already formatted"
               elif [ -n "$(setting cluster-id)" ]; then
                 cadastre journal format --yes "-Dcadastre.master.name=$POD_NAME" --cluster-id "$(setting cluster-id)"
-              elif [ "$(setting lost-disk)" = "$POD_NAME" ]; then
+              elif [ "$(setting lost-disk)" = "$POD_NAME" ] || [ "$(setting new-master)" = "$POD_NAME" ]; then
                 cadastre journal format --yes "-Dcadastre.master.name=$POD_NAME" --join "$(setting join)"
               else
                 echo "The storage of $POD_NAME is empty, and cadastre-bootstrap does not request formatting"
@@ -55,11 +79,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - name: data
               mountPath: /var/lib/cadastre
@@ -70,8 +89,20 @@ spec:
             - name: tmp
               mountPath: /tmp
       containers:
+        # The master sizes its heap, caches and threads for the memory limit; see docs/operating/sizing.md.
         - name: master
           image: cadastre
+          resources:
+            limits:
+              memory: 1536Mi
+            requests:
+              cpu: "1"
+              memory: 1536Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           args:
             - master
             - start
@@ -122,19 +153,6 @@ spec:
               scheme: HTTPS
             periodSeconds: 2
             timeoutSeconds: 2
-          # The master sizes its heap, caches and threads for the memory limit; see docs/operating/resources.md. Without a limit,
-          # it would size itself for the whole node.
-          resources:
-            requests:
-              cpu: "1"
-              memory: 1536Mi
-            limits:
-              memory: 1536Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
           volumeMounts:
             - name: data
               mountPath: /var/lib/cadastre

@@ -1,3 +1,15 @@
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
+# Voluntary evictions take down at most one master at a time, so that a majority keeps running.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cadastre
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: cadastre
+---
 # Gives each master a DNS name, such as cadastre-0.cadastre. The names must resolve before the pods are ready, because the
 # masters need them to elect a leader.
 apiVersion: v1
@@ -18,14 +30,3 @@ spec:
       port: 19871
     - name: http
       port: 19872
----
-# Voluntary evictions take down at most one master at a time, so that a majority keeps running.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: cadastre
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app: cadastre

@@ -63,7 +63,7 @@ class ExamplesTest {
   @Test
   void theBootstrapConfigMapIsDeletedOnlyAfterAStepThatSucceeded() throws IOException {
     assertThat(
-            read("docs/operating/install.md")
+            read("docs/operating/kubernetes.md")
                 .lines()
                 .filter(line -> line.contains("delete configmap")))
         .isNotEmpty()

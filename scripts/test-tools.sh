@@ -1,11 +1,12 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test and .ci/run.
 
-# Debian package -> what is not checked without it. jdk-17 and python-env (see python/tests/environment.yml) are not packages.
+# Debian package -> what is not checked without it. helm, jdk-17 and python-env (see python/tests/environment.yml) are not packages.
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
   [gcc]="the model of the sync rules"
+  [helm]="the Helm chart, and the manifests that are generated from it"
   [jdk-17]="the simulation, which runs on no other JDK"
   [jq]="verifying a backup without Cadastre"
   [libc6-dev]="the model of the sync rules"
@@ -66,5 +67,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed -e '/^jdk-17$/d' -e '/^python-env$/d'
+  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^python-env$/d'
 }

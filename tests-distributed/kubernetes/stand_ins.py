@@ -164,7 +164,8 @@ class Pod:
         (root / "tmp").mkdir(exist_ok=True)
         if not container["securityContext"].get("readOnlyRootFilesystem"):
             (root / "tmp").chmod(0o1777)
-        mounts = {path: path for path in HOST_DIRECTORIES if os.path.exists(path)} | {"/opt/cadastre": INSTALLATION}
+        # Java looks up the mount point of a file, so the root directory must be one.
+        mounts = {"/": str(root), "/opt/cadastre": INSTALLATION} | {path: path for path in HOST_DIRECTORIES if os.path.exists(path)}
         mounts |= {mount["mountPath"]: str(self.volumes[mount["name"]]) for mount in container["volumeMounts"]
                    if mount["name"] in self.volumes}
         environment = IMAGE_ENVIRONMENT | {item["name"]: self.variable(container, item) for item in container.get("env", [])}

@@ -10,7 +10,8 @@ metadata:
   name: {{ .Release.Name }}-conf
 data:
   cadastre-site.properties: |
-    # All masters share this file. The StatefulSet sets cadastre.master.name to the name of the pod.
+    # All pods share this file. A master overrides the name with that of its pod; the admin pod's `journal` commands need any valid one.
+    cadastre.master.name={{ .Release.Name }}-0
     cadastre.cluster.members={{ join "," $members }}
     cadastre.masters={{ join "," $masters }}
     cadastre.master.storage.dir=/var/lib/cadastre/master

@@ -64,6 +64,8 @@ spec:
             - /bin/sh
             - -euc
             - |
+              echo "cadastre.master.name=$POD_NAME" >"$CADASTRE_CONF"
+              sed '/^cadastre.master.name/d' /etc/cadastre/cadastre-site.properties >>"$CADASTRE_CONF"
               setting() { cat "/bootstrap/$1" 2>/dev/null || true; }
               offline() { setting offline | tr ', ' '\n\n' | grep -qxF "$POD_NAME"; }
               trap 'exit 143' TERM
@@ -72,9 +74,9 @@ spec:
               if [ -e /var/lib/cadastre/master/identity.properties ]; then
                 echo "The storage of $POD_NAME is already formatted"
               elif [ -n "$(setting cluster-id)" ]; then
-                cadastre journal format --yes "-Dcadastre.master.name=$POD_NAME" --cluster-id "$(setting cluster-id)"
+                cadastre journal format --yes --cluster-id "$(setting cluster-id)"
               elif [ "$(setting lost-disk)" = "$POD_NAME" ] || [ "$(setting new-master)" = "$POD_NAME" ]; then
-                cadastre journal format --yes "-Dcadastre.master.name=$POD_NAME" --join "$(setting join)"
+                cadastre journal format --yes --join "$(setting join)"
               else
                 echo "The storage of $POD_NAME is empty, and {{ $name }}-bootstrap does not request formatting"
               fi
@@ -83,6 +85,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # A copy of the configuration with this pod's name.
+            - name: CADASTRE_CONF
+              value: /tmp/cadastre-site.properties
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

@@ -115,6 +115,8 @@ class Reader:
             return int(opened.tell())
 
     def _read_range(self, entry: Entry, size: int, start: Optional[int], end: Optional[int], options: dict[str, Any]) -> bytes:
+        if size == 0 and is_object(entry["storeUri"]):  # The store may refuse the read, as it does for an archived object.
+            return self.read(entry, None, None, options)[start:end]
         first, last, _ = slice(start, end).indices(size)
         if first >= last:
             return b""  # S3 would refuse such a range, or ignore it.

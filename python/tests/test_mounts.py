@@ -168,3 +168,12 @@ def test_new_objects_get_the_encryption_of_their_mount(memory_fs: CadastreFileSy
         memory_fs._namespace.change("mounts/update", path="/memory", removeOptions=list(encryption))
     keys = [describe(memory, name).get("SSEKMSKeyId") for name in ("empty", "copy", "multipart", "chosen", "moved")]
     assert keys == ["of-mount"] * 3 + [None, "own"]
+
+
+@pytest.mark.s3
+def test_a_range_of_an_empty_archived_object_is_refused(memory_fs: CadastreFileSystem, memory: Place) -> None:
+    memory_fs.pipe(memory.path + "/cold", b"", StorageClass="GLACIER")
+    memory_fs.pipe(memory.path + "/warm", b"")
+    with pytest.raises(PermissionError):
+        memory_fs.cat_file(memory.path + "/cold", start=0)
+    assert memory_fs.cat_file(memory.path + "/warm", start=0) == b""

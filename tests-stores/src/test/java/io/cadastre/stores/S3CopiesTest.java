@@ -136,6 +136,19 @@ class S3CopiesTest extends AbstractMountedBucketTest {
   }
 
   @Test
+  void anEmptyArchivedObjectIsRefusedLikeAnyOther() {
+    bucket.write("f", new byte[0]);
+    bucket.archive("f");
+    options.put("s3.conditions", "auto");
+    start();
+
+    assertThat(failure(() -> client.rename("/m/f", "/m/g", false)))
+        .hasMessageContaining("the object is archived");
+
+    assertThat(files()).containsExactly("f");
+  }
+
+  @Test
   void theMountsKeyEncryptsEveryObjectThatHasNoKey() {
     write("d/plain", "x");
     bucket.write("d/own", new byte[1], Map.of(ENCRYPTION, "aws:kms", KEY, "payroll"));

@@ -63,7 +63,8 @@ final class ObjectCopier {
   /**
    * Copies a file within one deadline. More endpoints enforce conditions on uploads than on
    * CopyObject, so a copy to a free key is an upload, unless conditions are known to hold. A locked
-   * object is the exception, because some endpoints ignore the lock of a multipart upload.
+   * object is the exception, because some endpoints ignore the lock of a multipart upload. So is an
+   * archived object: the upload of an empty one would not read it, and the store could not refuse.
    *
    * @return the copy's ETag
    * @throws UfsException as {@link #copyWhole}
@@ -75,6 +76,7 @@ final class ObjectCopier {
         size > options.singleCopyMaxBytes()
             || (copy.replaced() == null
                 && !headers.hasLock()
+                && !headers.isArchived()
                 && !options.conditionsHold()
                 && options.conditions() != S3Options.Conditions.OFF);
     Optional<String> uploaded = Optional.empty();

@@ -87,6 +87,10 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata)
             .allMatch(c -> c >= ' ' && c <= '~');
   }
 
+  boolean isArchived() {
+    return ARCHIVES.contains(settings.getOrDefault(STORAGE_CLASS, ""));
+  }
+
   boolean hasLock() {
     return settings.keySet().stream().anyMatch(name -> name.startsWith(LOCK));
   }

@@ -3,8 +3,8 @@ package io.cadastre.client;
 import io.cadastre.core.api.proto.ReadOnlyStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.time.Backoff;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -12,8 +12,7 @@ import java.util.function.Consumer;
  * continue. Only a superuser may change it. Methods block; thread-safe.
  */
 public final class ReadOnlyControl {
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Backoff POLLING = Backoff.ofMillis(5, 500);
 
   private final MetadataClient client;
   private final Duration timeout;
@@ -46,7 +45,7 @@ public final class ReadOnlyControl {
   public Switched turnOn(String reason, Consumer<ReadOnlyStatus> waiting) {
     long start = System.nanoTime();
     boolean changed = call(Operation.setReadOnly(true, reason)).getChanged();
-    for (long pause = FIRST_PAUSE_NANOS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS)) {
+    for (int polls = 0; ; polls++) {
       ReadOnlyStatus status = status();
       if (!status.getOn()) {
         throw new MetadataException(
@@ -64,7 +63,7 @@ public final class ReadOnlyControl {
             .with("finishing", status.getFinishingChanges());
       }
       waiting.accept(status);
-      LeaderStream.pause(pause);
+      LeaderStream.pause(POLLING.nanos(polls));
     }
   }
 

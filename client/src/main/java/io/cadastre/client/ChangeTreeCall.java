@@ -6,7 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.time.Backoff;
 import java.util.function.Consumer;
 
-/** One run of {@link MetadataClient#changeTree}. For one thread, which blocks. */
+/** One call of {@link MetadataClient#changeTree}. Used by one thread, which it blocks. */
 final class ChangeTreeCall {
   private static final Backoff POLLING = Backoff.ofMillis(10, 500);
 

@@ -19,92 +19,94 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Knows the leader, or finds it: asks all masters at once, each again after a pause for as long as
- * nobody leads, so that a frozen master delays nobody. What a master says of another one is only a
- * reason to ask that one first. For the I/O thread.
+ * Tracks the leader, and searches for it when it is unknown. A search probes all masters
+ * concurrently, so a frozen master delays no other probe. Each probe is repeated after a pause
+ * until a master leads. A master's hint about the leader only decides which master is probed first.
+ * Used by the I/O thread.
  *
- * <p>Of several that say that they lead, the highest epoch wins, then the highest term. One with a
- * lower term than a leader seen before is believed only when every master was heard or had its
- * time. One with a lower epoch than any master has reported is never used ({@link KnownEpochs}).
- * The first leader of a client waits briefly for the other masters, which may report a higher
- * epoch.
+ * <p>If several masters claim to lead, the highest epoch wins, then the highest term. A leader with
+ * a lower term than an earlier leader is accepted only after every master has responded or timed
+ * out. A master with a lower epoch than any reported one is never used ({@link KnownEpochs}).
+ * Before a client accepts its first leader, it waits briefly for the other masters, which may
+ * report a higher epoch.
  */
 final class LeaderFinder {
   static final String LEADER_ROLE = "LEADER";
 
-  /** A mute master's time doubles this often, so that a slow connection is not cut for ever. */
+  /** A silent master's probe timeout doubles this often, so that a slow connection can succeed. */
   private static final int MAX_DOUBLINGS = 2;
 
   /**
-   * The pause before a master is asked again that cannot be reached doubles this often: many
-   * clients may wait for a cluster that is starting, and take the processors that it needs.
+   * The pause between probes of an unreachable master doubles this often. Many clients may wait for
+   * a starting cluster, and would otherwise use the CPU that it needs.
    */
   private static final int MAX_PAUSE_DOUBLINGS = 2;
 
-  /** A change of leaders is over before this, and nobody is told of it. */
+  /** The user is notified of a search only after this time, which a normal failover stays below. */
   private static final long TELL_NANOS = 1_000_000_000;
 
   /**
-   * A master that is asked again may keep the question so long, until there is news. Clients that
-   * only polled would take the processors that the election needs.
+   * A master may hold a repeated probe this long, until its state changes (long polling). Plain
+   * polling would use the CPU that the election needs.
    */
   private static final int WAIT_MILLIS = 400;
 
-  /** While calls are made, all other masters are asked this often whether there was a recovery. */
+  /** While the client makes calls, it probes the other masters this often to detect a recovery. */
   private static final long LOOK_AROUND_NANOS = 10_000_000_000L;
 
-  /** Told on the I/O thread. */
+  /** Called on the I/O thread. */
   interface Listener {
     /**
-     * @param previous the leader before; null if none was known. May be the same master.
+     * @param previous the previous leader, which may be the same master; null if none was known
      */
     void onLeader(Leader leader, Leader previous);
 
-    /** All masters were heard or had their time, and none leads. Told again with each answer. */
+    /** All masters have responded or timed out, and none leads. Repeated after each response. */
     void onNoLeader();
 
     /**
-     * A master was asked what it is.
+     * A probe has ended.
      *
-     * @param info null if it did not say so in time
+     * @param info null if the master did not respond in time
      */
     void onAnswer(MasterChannel master, NodeInfo info, long roundTripNanos);
 
-    /** This client must not use the master any more: it is of another history. */
+    /** This client must stop using the master, which belongs to another history. */
     void onExcluded(MasterChannel master);
 
     /**
-     * No address can be that of a master that works now.
+     * None of the addresses can belong to a working master.
      *
-     * @return whether all who waited for a leader were given this error; else the search goes on
+     * @return whether all callers that waited for a leader got this error; if not, the search
+     *     continues
      */
     default boolean onNobody(MetadataException error) {
       return false;
     }
 
-    /** A master did not answer in time; its connection is replaced unless calls are on it. */
+    /** A probe has timed out. The master's connection is replaced unless it carries calls. */
     boolean mayReconnect(MasterChannel master);
   }
 
-  /** One search, from the first question to the first good answer. */
+  /** One search, from the first probe until a leader is accepted. */
   private static final class Search {
     private final Set<MasterChannel> heard = new HashSet<>();
     private final Map<MasterChannel, AddressTrouble> troubles = new HashMap<>();
     private Leader lowerTerm;
 
-    /** Masters that have answered, or cannot be reached; not those that were too slow. */
+    /** Masters that have responded or are unreachable; excludes those that timed out. */
     private final Set<MasterChannel> settled = new HashSet<>();
 
-    /** Of a client without a leader so far: those that lead, while it waits for the others. */
+    /** Masters that claim to lead, while a client without a first leader waits for the others. */
     private final Map<MasterChannel, Leader> candidates = new HashMap<>();
 
     private final Set<MasterChannel> excluded = new HashSet<>();
     private boolean answered;
 
-    /** Since when nothing but troubles was heard. */
+    /** The time since which every probe has ended with an {@link AddressTrouble}. */
     private long hopelessNanos = System.nanoTime();
 
-    /** Whether no address can be that of a master that works now. */
+    /** Whether none of the addresses can belong to a working master. */
     private boolean isHopeless(List<MasterChannel> all) {
       return troubles.keySet().containsAll(all);
     }
@@ -122,12 +124,12 @@ final class LeaderFinder {
   private final Map<MasterChannel, Long> roundTrips = new HashMap<>();
   private final Map<String, String> lastWords = new ConcurrentSkipListMap<>();
 
-  /** What each master has reported last; those that this client must not use are left out. */
+  /** The epoch that each master reported last, except for masters that this client must not use. */
   private final Map<MasterChannel, ClusterEpoch> reported = new HashMap<>();
 
   private Leader current;
 
-  /** Of the last leader; null before the first. */
+  /** The epoch of the last leader; null before the first. */
   private ClusterEpoch leaderEpoch;
 
   private long lookedAroundNanos = System.nanoTime();
@@ -136,11 +138,11 @@ final class LeaderFinder {
   private Search search;
   private boolean told;
 
-  /** Why no address can be that of a master that works now; null if one may be. */
+  /** Why none of the addresses can belong to a working master; null if one can. */
   private volatile MetadataException nobody;
 
   /**
-   * @param wanted whether anybody still waits for a leader; a search ends when nobody does
+   * @param wanted whether any caller still waits for a leader; a search ends when none does
    */
   LeaderFinder(
       Masters masters,
@@ -162,17 +164,17 @@ final class LeaderFinder {
     return current;
   }
 
-  /** What each master said or failed with last, for the user who waits in vain. From any thread. */
+  /** Each master's last response or error, for a caller whose wait has failed. Thread-safe. */
   String lastWords() {
     return lastWords.toString();
   }
 
-  /** Why nobody can have answered up to now; empty if somebody might have. From any thread. */
+  /** Why no master can have responded so far; empty if one could have. Thread-safe. */
   Optional<MetadataException> nobody() {
     return Optional.ofNullable(nobody);
   }
 
-  /** Searches until found or not wanted any more; does nothing if a search is under way. */
+  /** Searches until a leader is found or no longer needed. Does nothing during a search. */
   void search() {
     if (search == null) {
       search = new Search();
@@ -200,9 +202,9 @@ final class LeaderFinder {
   }
 
   /**
-   * A master turned out not to lead, or its stream broke.
+   * Reports that a master does not lead, or that its stream has broken.
    *
-   * @param hint host:port of the leader as that master sees it; empty if it does not know
+   * @param hint the leader's host:port according to that master; empty if it does not know
    */
   void lost(MasterChannel master, String hint) {
     masters.learn(hint).filter(hinted -> !hinted.equals(master)).ifPresent(this::ask);
@@ -210,7 +212,8 @@ final class LeaderFinder {
       current = null;
       doubted = null;
       search = null;
-      // Who waits while this one was in doubt has no call that would come back and ask.
+      // Callers that waited while this leader was in doubt have no failed call that would start a
+      // search.
       if (wanted.getAsBoolean()) {
         search();
       }
@@ -218,8 +221,8 @@ final class LeaderFinder {
   }
 
   /**
-   * The leader is silent while calls wait: asks all masters, itself too, whether it is replaced.
-   * Ends when it says that it leads, or another one does in a higher term.
+   * Probes all masters, including the leader, because the leader is silent while calls wait. The
+   * search ends when the leader confirms its role, or another master leads in a higher term.
    */
   void doubt() {
     if (current != null && doubted == null) {
@@ -229,12 +232,12 @@ final class LeaderFinder {
     }
   }
 
-  /** Asks a master what it is, for who wants to know more than who leads. */
+  /** Probes one master, for a caller that needs more than the leader's identity. */
   void look(MasterChannel master) {
     ask(master);
   }
 
-  /** A leader of an old epoch answers every call, so nothing else would make the client search. */
+  /** A leader of an old epoch responds to every call, so nothing else would start a search. */
   void lookAroundIfDue() {
     long now = System.nanoTime();
     if (current != null && now - lookedAroundNanos >= LOOK_AROUND_NANOS) {
@@ -244,7 +247,7 @@ final class LeaderFinder {
     }
   }
 
-  /** Leaves all masters whose last reported epoch this client must not use any more. */
+  /** Stops using all masters whose last reported epoch is now excluded. */
   void leaveExcluded() {
     for (MasterChannel master : List.copyOf(reported.keySet())) {
       ClusterEpoch epoch = reported.get(master);
@@ -288,7 +291,7 @@ final class LeaderFinder {
     }
   }
 
-  /** Notes the epoch that a master has reported. */
+  /** Records the epoch that a master has reported. */
   private boolean isUsable(MasterChannel master, ClusterEpoch epoch) {
     epochs.heard(epoch);
     reported.put(master, epoch);
@@ -433,9 +436,9 @@ final class LeaderFinder {
     }
   }
 
-  /** Keeps a client's first leader until the others are heard, for half a probe timeout at most. */
+  /** Defers the first leader until the other masters respond, for at most half a probe timeout. */
   private void nominate(Leader leader) {
-    // The answer may be to a look for a replica.
+    // The response may belong to a probe for a replica, outside any search.
     if (wanted.getAsBoolean()) {
       search();
     }
@@ -460,7 +463,7 @@ final class LeaderFinder {
             other -> giveUp(CallErrors.recoveredTwice(best, other)), () -> accept(best));
   }
 
-  /** A cluster that was set up anew starts with low terms again. */
+  /** Accepts a lower term if there is no other leader: a reformatted cluster restarts its terms. */
   private void concludeIfAllWereHeard() {
     if (!search.heard.containsAll(masters.all())) {
       return;

@@ -10,37 +10,39 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 
 /**
- * Decides what follows a failed attempt, by the error's {@link RetryAdvice}: pure, but for the dice
- * of the jitter. The call's deadline is the dispatcher's business.
+ * Decides what follows a failed attempt, from the error's {@link RetryAdvice}. Deterministic except
+ * for the jitter. The dispatcher enforces the call's deadline.
  */
 final class RetryPolicy {
-  /** The longest pause before asking again who leads: a failover must be seen soon. */
+  /**
+   * The maximum pause before the next search for the leader, so that a failover is noticed soon.
+   */
   private static final int MAX_ELSEWHERE_MILLIS = 50;
 
-  /** Ends of a stream that the next stream would meet again, whether or not a master sent them. */
+  /** Errors that end a stream and would end the next one too, whether or not a master sent them. */
   private static final Set<ErrorCode> REFUSED_AT_THE_DOOR =
       EnumSet.of(ErrorCode.UNSUPPORTED, ErrorCode.UNAUTHENTICATED, ErrorCode.PERMISSION_DENIED);
 
   /** What to do next. */
   sealed interface Decision {
-    /** Give this to the caller. */
+    /** Return this error to the caller. */
     record Fail(MetadataException error) implements Decision {}
 
     /** Send again after a pause, to whichever master leads then. */
     record Resend(long pauseNanos) implements Decision {}
 
-    /** The master is not the right one: find the leader, and send again after a pause. */
+    /** This master cannot serve the call: find the leader, and send again after a pause. */
     record Elsewhere(long pauseNanos) implements Decision {}
   }
 
   /**
-   * A call as this policy sees it.
+   * The state of a call.
    *
-   * @param attempts how often it was sent, the failed attempt included
+   * @param attempts how often the call was sent, including the failed attempt
    * @param storeErrors see {@link #countStoreError}
-   * @param retries whether it may be repeated
-   * @param pinned whether it may go to one master only
-   * @param maybeExecuted whether it is a mutation that an earlier attempt may have carried out
+   * @param retries whether the call may be repeated
+   * @param pinned whether the call may go to only one master
+   * @param maybeExecuted whether the call is a mutation that an earlier attempt may have executed
    */
   record State(
       int attempts, int storeErrors, boolean retries, boolean pinned, boolean maybeExecuted) {}
@@ -50,7 +52,7 @@ final class RetryPolicy {
   private final DoubleSupplier dice;
 
   /**
-   * @param dice numbers from 0 to 1
+   * @param dice supplies random numbers from 0 to 1
    */
   RetryPolicy(RetrySettings settings, DoubleSupplier dice) {
     this.settings = settings;
@@ -58,7 +60,7 @@ final class RetryPolicy {
     this.dice = dice;
   }
 
-  /** After an error that a master answered. */
+  /** Decides after a master has responded with an error. */
   Decision afterError(State call, MetadataException error) {
     RetryAdvice.Retry retry = error.advice().retry();
     if (!call.retries() || !allows(settings, retry, call.storeErrors(), call.pinned())) {
@@ -93,7 +95,7 @@ final class RetryPolicy {
     };
   }
 
-  /** After the stream broke before the answer came. */
+  /** Decides after the stream has broken before the response. */
   Decision afterBreak(State call, MetadataException cause) {
     boolean refusedForGood =
         cause.context().containsKey(ErrorInfos.NOT_BEGUN)
@@ -107,12 +109,12 @@ final class RetryPolicy {
         : new Decision.Elsewhere(soon(call.attempts()));
   }
 
-  /** The pause after this many attempts in nanoseconds: doubling, with a jitter of one half. */
+  /** The pause after this many attempts, in nanoseconds. Jitter shortens it by up to a half. */
   long backoff(int attempts, int free) {
     return (long) (delays.nanos(attempts - free) * (0.5 + dice.getAsDouble() / 2));
   }
 
-  /** At once the first time, then with short pauses, so that two confused masters don't spin us. */
+  /** No pause the first time, then short ones, in case two masters redirect to each other. */
   private long soon(int attempts) {
     return attempts <= 1 ? 0 : Math.min(backoff(attempts, 2), MAX_ELSEWHERE_MILLIS * 1_000_000L);
   }

@@ -69,7 +69,7 @@ abstract class EachMasterCommand extends ClusterCommand {
     }
   }
 
-  /** Tells the client port of an older release from a Raft port. */
+  /** Distinguishes the client port of an older release from a Raft port. */
   private static boolean hasAdminService(MetadataClient client, String master) {
     try {
       client.admin().stateHash(master, 0);
@@ -101,7 +101,7 @@ abstract class EachMasterCommand extends ClusterCommand {
 
   /** The failure of a command for which all masters have failed. */
   final RuntimeException noResult(Map<Master, MetadataException> failed) {
-    // A refusal says more than a master that is down.
+    // A refusal is more informative than a master that is down.
     MetadataException decisive =
         failed.values().stream()
             .filter(error -> ExitCodes.of(error.code()) != ExitCodes.UNAVAILABLE)

@@ -7,9 +7,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What must not stay half done. Unless it is kept, it is undone once, the newest step first: by
- * {@link #close}, or by a shutdown hook when the process is told to end (Ctrl-C, TERM), in which
- * case the command may still be at work. For one command's thread, and the hook's.
+ * Undoes the steps of a command that does not finish. Unless {@link #keep} is called, the steps are
+ * undone once, the newest first. Either {@link #close} does that, or a shutdown hook on Ctrl-C or
+ * SIGTERM. The command may still be running while the hook runs. Used by the command's thread and
+ * the hook's thread.
  */
 final class Unfinished implements AutoCloseable {
   private final Deque<Runnable> undo = new ArrayDeque<>();
@@ -17,7 +18,7 @@ final class Unfinished implements AutoCloseable {
   private boolean settled;
 
   /**
-   * @throws CliFailure INTERRUPTED if the process is ending already
+   * @throws CliFailure INTERRUPTED if the process is already shutting down
    */
   Unfinished() {
     try {
@@ -28,9 +29,10 @@ final class Unfinished implements AutoCloseable {
   }
 
   /**
-   * Says how something that was just begun is undone.
+   * Registers the action that undoes a step which has just begun.
    *
-   * @throws CliFailure INTERRUPTED if all is undone already; then this is, too
+   * @throws CliFailure INTERRUPTED if the earlier steps are already undone; this step is then
+   *     undone too
    */
   synchronized void add(Runnable step) {
     if (settled) {
@@ -41,9 +43,9 @@ final class Unfinished implements AutoCloseable {
   }
 
   /**
-   * From here on it stays.
+   * Keeps all steps, so that they are never undone.
    *
-   * @throws CliFailure INTERRUPTED if it is undone already
+   * @throws CliFailure INTERRUPTED if they are already undone
    */
   synchronized void keep() {
     if (settled) {
@@ -65,7 +67,7 @@ final class Unfinished implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process is ending, and the hook has found nothing to do.
+      // The process is shutting down, and the hook has nothing left to undo.
     }
   }
 

@@ -23,39 +23,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit of one leadership term. Planned operations queue up here and leave in entries that
- * carry whatever has queued up meanwhile: never a timer when idle, a few entries in flight,
- * everything bounded. Operations of one call order stay in that order.
+ * Group commit for one leadership term. Planned operations wait in a bounded queue, and each entry
+ * carries the operations that have accumulated. An idle writer sends immediately, without a timer.
+ * Only a few entries are in flight. Operations keep the order in which they were submitted.
  *
- * <p>An entry costs each replica far more than an operation in it does. So the first one leaves at
- * once, and another one beside it only if it is large; what is less waits for the one that is on
- * its way, and leaves together with what the callers of that one ask next ({@link Gathering}).
+ * <p>An entry costs each replica far more than one operation in it. So while an entry is in flight,
+ * the writer sends another one only if that is large. A small batch waits for the entry in flight,
+ * and is sent together with the next operations of that entry's callers ({@link Gathering}).
  *
- * <p>The term was captured before the operation took its first lock; each entry carries it, and is
- * without effect if the log puts it into another term (the term fence, see DESIGN section 3).
- * Thread-safe; packing happens on a thread of its own.
+ * <p>An operation captures the term before it takes its first lock, and each entry carries that
+ * term. An entry that the log places in another term has no effect (the term fence).
+ *
+ * <p>Thread-safe. A dedicated thread packs the entries, and the master halts if that thread dies.
  */
 public final class JournalWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalWriter.class);
 
-  /**
-   * What share of a full entry has to be queued for an entry to leave while others are on their
-   * way.
-   */
+  /** While entries are in flight, another is sent only if it is at least 1/N of a full entry. */
   private static final int WORTH_AN_ENTRY = 4;
 
-  /** An entry takes milliseconds; on a disk that stalls, a second or two. */
+  /** An entry normally takes milliseconds, and a second or two on a stalling disk. */
   private static final Duration STUCK = Duration.ofSeconds(10);
 
-  /** No operation's records may be larger: a larger entry would make Ratis depose the leader. */
+  /** The maximum size of one operation. A larger entry would make Ratis depose the leader. */
   public static final int MAX_OPERATION_BYTES = 1 << 20;
 
   /**
-   * @param batchBytes an entry is closed when it has this many bytes
-   * @param batchOperations or this many operations
-   * @param entriesInFlight entries on their way through the log at once
-   * @param queueBytes bytes that may wait; beyond it callers are answered BUSY
-   * @param queueOperations operations that may wait
+   * @param batchBytes an entry is full at this many bytes
+   * @param batchOperations an entry is full at this many operations
+   * @param entriesInFlight the maximum number of entries in flight
+   * @param queueBytes the maximum number of queued bytes; further callers get BUSY
+   * @param queueOperations the maximum number of queued operations
    */
   public record Settings(
       long batchBytes,
@@ -65,19 +63,19 @@ public final class JournalWriter implements AutoCloseable {
       int queueOperations) {}
 
   /**
-   * One operation on its way. Exactly one of the three outcomes is called, on any thread; must be
-   * quick.
+   * One submitted operation. Exactly one of the three outcome methods is called, on any thread, and
+   * it must return quickly.
    */
   public interface Submission {
     PlannedOperation operation();
 
-    /** In the store of a majority's logs and visible to readers here. */
+    /** The operation is in the logs of a majority, and visible to readers on this master. */
     void applied(long stateIndex, long term);
 
-    /** Certainly without effect, now and later. */
+    /** The operation has no effect, and never will. */
     void refused(MetadataException reason);
 
-    /** It may take effect at any time, or never. */
+    /** The operation may take effect at any time, or never. */
     void unknown();
   }
 
@@ -109,7 +107,7 @@ public final class JournalWriter implements AutoCloseable {
     this(journal, term, clock, settings, metrics, fatal, STUCK);
   }
 
-  /** As above, giving up leadership if an entry takes longer than this. */
+  /** Like the public constructor, with the time after which an entry is considered stuck. */
   JournalWriter(
       Journal journal,
       long term,
@@ -129,16 +127,16 @@ public final class JournalWriter implements AutoCloseable {
     this.thread.start();
   }
 
-  /** The term whose operations this writer takes. */
+  /** The term whose operations this writer accepts. */
   public long term() {
     return term;
   }
 
   /**
-   * Takes a planned operation of this writer's term.
+   * Queues a planned operation of this writer's term.
    *
-   * @throws MetadataException TOO_LARGE, BUSY or NOT_LEADER; then nothing was taken and no outcome
-   *     is called
+   * @throws MetadataException TOO_LARGE, BUSY or NOT_LEADER; the operation is then not queued, and
+   *     no outcome method is called
    */
   public void submit(Submission submission) {
     int bytes = submission.operation().getSerializedSize();
@@ -184,7 +182,7 @@ public final class JournalWriter implements AutoCloseable {
     return locked(() -> queuedBytes);
   }
 
-  /** Entries on their way. */
+  /** The number of entries in flight. */
   public int entriesInFlight() {
     return locked(inFlight::size);
   }
@@ -212,7 +210,7 @@ public final class JournalWriter implements AutoCloseable {
     }
   }
 
-  // Under the lock.
+  // The caller holds the lock.
   private boolean maySend() {
     if (queue.isEmpty() || inFlight.size() >= settings.entriesInFlight()) {
       return false;
@@ -233,7 +231,7 @@ public final class JournalWriter implements AutoCloseable {
 
   private Batch awaitBatch() throws InterruptedException {
     while (!closed && !maySend()) {
-      // Whoever queues an operation meanwhile does not know when the gathering ends.
+      // The wait needs a timeout: submit() does not signal the end of the gathering period.
       long left = inFlight.isEmpty() ? gathering.nanosLeft(queue.size(), System.nanoTime()) : 0;
       if (left > 0) {
         changed.awaitNanos(left);
@@ -283,8 +281,8 @@ public final class JournalWriter implements AutoCloseable {
     boolean stuck = inFlight.stream().anyMatch(batch -> now - batch.startNanos > stuckNanos);
     if (stuck && !closed && now - gaveUpNanos >= stuckNanos) {
       gaveUpNanos = now;
-      // Without the lock: Ratis tells of entries that fail while it holds its own, which stepping
-      // down wants too.
+      // Release the lock to avoid a deadlock: Ratis reports failed entries while it holds its own
+      // lock, and stepping down needs that lock too.
       lock.unlock();
       try {
         String overdue = "an entry was not applied within " + stuckNanos / 1_000_000 + " ms";
@@ -325,8 +323,8 @@ public final class JournalWriter implements AutoCloseable {
           if (failure instanceof Journal.SubmitException submit && submit.certainlyNotInLog()) {
             batch.finish(submission -> submission.refused(notLeader()));
           } else if (batch.finish(Submission::unknown) && !isClosed()) {
-            // As long as this term runs nobody can tell whether the entry will be applied, and its
-            // locks are held. (A batch that was applied has finished before this is called.)
+            // Until this term ends, it is unknown whether the entry will be applied, and its locks
+            // stay held. (An applied batch has finished before this callback runs.)
             journal.stepDown(
                 "the outcome of an append is unknown"
                     + (failure == null ? "" : ": " + failure.getMessage()));
@@ -352,7 +350,7 @@ public final class JournalWriter implements AutoCloseable {
     }
   }
 
-  /** Term over: what waits is refused, what is on its way becomes unknown. */
+  /** Ends the term: queued operations are refused, and those in flight get an unknown outcome. */
   @Override
   public void close() {
     List<Queued> waiting;
@@ -388,7 +386,7 @@ public final class JournalWriter implements AutoCloseable {
       this.checksState = checksState;
     }
 
-    /** Builds the entry; outside of the writer's lock. */
+    /** Builds the entry. Called without the writer's lock. */
     void sealed() {
       JournalEntry.Builder builder =
           JournalEntry.newBuilder()

@@ -20,9 +20,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * What members tell each other beside Raft ({@link PeerState}), and what this member concludes from
- * it: that its storage was rolled back ({@link RollbackGuard}), that its history conflicts with the
- * leader's ({@link HistoryGuard}), or that it is stalled ({@link ProgressWatch}).
+ * Exchanges {@link PeerState} with the other members, attached to Raft's messages. From it, this
+ * member detects that its storage was rolled back ({@link RollbackGuard}), that its history
+ * conflicts with the leader's ({@link HistoryGuard}), or that it is stalled ({@link
+ * ProgressWatch}).
  *
  * <p>Each member judges only itself. Positions also travel with vote requests and their replies, so
  * a rolled-back member finds out from the first peer that knows, even while no master leads.
@@ -103,7 +104,7 @@ final class PeerExchange implements AutoCloseable {
             });
   }
 
-  /** Takes in a vote request or its reply, and returns whether the vote may go on. */
+  /** Processes a vote request or its reply, and returns whether the vote may proceed. */
   boolean mayVote(String peer, PeerState state, RaftServer.Division division) throws IOException {
     history.requireNoConflict();
     learn(peer, state, division);
@@ -111,7 +112,7 @@ final class PeerExchange implements AutoCloseable {
   }
 
   /**
-   * Takes in an append, before Ratis does.
+   * Processes an append, before Ratis does.
    *
    * @throws IOException if the append must be refused
    */
@@ -135,7 +136,7 @@ final class PeerExchange implements AutoCloseable {
     }
   }
 
-  /** What the leader has applied. One of an older release only reports its commit index. */
+  /** The leader's applied position. A leader of an older release reports only its commit index. */
   private static TermIndex leaderPosition(
       AppendEntriesRequestProto request, PeerState state, RaftLog log) {
     var leader = request.getServerRequest().getRequestorId();
@@ -149,7 +150,7 @@ final class PeerExchange implements AutoCloseable {
     return entry != null ? entry : TermIndex.valueOf(0, commit);
   }
 
-  /** On the leader: takes in a follower's reply to an append. */
+  /** On the leader: processes a follower's reply to an append. */
   void heardFollower(String follower, PeerState state) {
     // The sender adds its current position last.
     MemberPosition own = null;
@@ -197,7 +198,7 @@ final class PeerExchange implements AutoCloseable {
     return TermIndex.valueOf(now.term(), now.index());
   }
 
-  /** Of this member. */
+  /** This member's condition. */
   MemberCondition condition() {
     if (rollback.isRolledBack()) {
       return MemberCondition.ROLLED_BACK;
@@ -212,7 +213,7 @@ final class PeerExchange implements AutoCloseable {
     return followers.getOrDefault(raftId, MemberCondition.HEALTHY);
   }
 
-  /** On the leader: how far a follower is. */
+  /** On the leader: a follower's progress. */
   FollowerProgress progressOf(LeaseClock.Contact contact) {
     Report report = reports.get(contact.raftId());
     return new FollowerProgress(
@@ -231,7 +232,7 @@ final class PeerExchange implements AutoCloseable {
     return rollback.warning();
   }
 
-  /** After Raft has closed. */
+  /** Call this after Raft has closed. */
   @Override
   public void close() {
     saver.shutdown();

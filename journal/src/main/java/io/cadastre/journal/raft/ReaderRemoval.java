@@ -86,7 +86,7 @@ final class ReaderRemoval implements AutoCloseable {
     return false;
   }
 
-  /** While the members change: before or after the change. */
+  /** During a membership change, either the old or the new configuration is enough. */
   private static boolean isReader(RaftConfiguration configuration, RaftPeerId id) {
     return configuration.getPeer(id, RaftPeerRole.LISTENER) != null;
   }

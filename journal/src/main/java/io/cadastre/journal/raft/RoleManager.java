@@ -7,9 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Turns Ratis' callbacks, which come under its locks and from many threads, into a clean sequence
- * of events on one thread. The volatile flag falls at once when leadership is lost, so that nothing
- * is started meanwhile.
+ * Turns Ratis' callbacks into an ordered sequence of events on one thread. Ratis makes them from
+ * many threads, while it holds its locks. {@link #leadingTerm()} is reset immediately when
+ * leadership is lost, so that no work starts before the event is handled.
  */
 final class RoleManager implements AutoCloseable {
   private final ExecutorService thread;
@@ -17,7 +17,7 @@ final class RoleManager implements AutoCloseable {
   private final LeadershipListener listener;
   private final FatalHandler fatal;
   private volatile long leadingTerm;
-  // Leadership of this and of all earlier terms is lost for good. Guarded by this.
+  // Leadership of this term and all earlier terms is permanently lost. Guarded by this.
   private long lostTerm;
   private boolean told;
 
@@ -34,8 +34,8 @@ final class RoleManager implements AutoCloseable {
   }
 
   /**
-   * This node has applied everything that was acknowledged before its term. Comes through the
-   * applier's queue, so leadership of the term may be lost already: then it is too late.
+   * Reports that this node has applied everything that was acknowledged before its term. The call
+   * comes through the applier's queue, so the term may already be lost; the call is then ignored.
    */
   void leaderReady(long term) {
     synchronized (this) {
@@ -58,9 +58,9 @@ final class RoleManager implements AutoCloseable {
   }
 
   /**
-   * This node does not lead.
+   * Reports that this node does not lead.
    *
-   * @param currentTerm its term at this moment; if it leads again, it will be in a later one
+   * @param currentTerm the node's current term; it can lead again only in a later one
    */
   void notLeader(long currentTerm) {
     synchronized (this) {
@@ -98,12 +98,12 @@ final class RoleManager implements AutoCloseable {
             }
           });
     } catch (RejectedExecutionException e) {
-      // Closing: nobody cares about roles any more.
+      // The manager is closing, so role changes no longer matter.
       leadingTerm = 0;
     }
   }
 
-  /** Ends a leadership that is still on, and waits until the listener has been told. */
+  /** Ends the current leadership, if any, and waits until the listener has been notified. */
   @Override
   public void close() {
     notLeader(Long.MAX_VALUE);

@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot when enough entries or bytes were applied, or enough time has passed, since the
- * last one, or when the log has outgrown what is kept for members that are away. Ratis counts
- * entries only, so that a quiet cluster would never purge its log.
+ * Takes a snapshot when enough entries, bytes or time have accumulated since the last one, or when
+ * the log has outgrown the size that is kept for unreachable members. Ratis' own trigger counts
+ * only entries, so a quiet cluster would never purge its log.
  */
 final class SnapshotTrigger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTrigger.class);

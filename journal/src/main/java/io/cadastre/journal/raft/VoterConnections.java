@@ -18,13 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects this member to the other voters before it needs their votes. Who has joined a running
- * cluster has heard from its leader only, and Ratis connects followers when they stand for
- * election: on a busy machine that, and loading the code for it, takes longer than an election may,
- * so that the first leader's loss was followed by many elections without a result.
+ * Connects this member to the other voters before it needs their votes. A member that joins a
+ * running cluster talks only to the leader, and Ratis connects a follower to the others only when
+ * it stands for election. On a busy machine, connecting and loading the necessary classes takes
+ * longer than the election timeout. The loss of the first leader would then cause many failed
+ * elections.
  *
- * <p>It asks each voter once for its vote in term 0, which was over before the cluster began: that
- * is refused, and changes nothing.
+ * <p>To connect, it requests each voter's vote once for term 0, which ended before the cluster's
+ * first election. The voter refuses, and nothing changes.
  */
 final class VoterConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VoterConnections.class);
@@ -70,7 +71,7 @@ final class VoterConnections implements AutoCloseable {
 
   private void connect(String raftId) {
     try {
-      // While nobody leads, term 0 may not be over, and who stands for election connects itself.
+      // Without a leader, term 0 may not be over. A candidate opens its own connections anyway.
       if (server.getDivision(group).getInfo().getLeaderId() != null) {
         RequestVoteRequestProto request =
             voteInTermZero(
@@ -98,7 +99,7 @@ final class VoterConnections implements AutoCloseable {
         .build();
   }
 
-  /** Raft ids of the voters that have answered. */
+  /** The Raft ids of the voters that have responded. */
   Set<String> connected() {
     return Set.copyOf(connected);
   }

@@ -28,10 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes checkpoints of this member's store, by hard links, and lends them to members that are
- * behind the log. They are made one after the other on a thread of its own: RocksDB may wait long
- * for a flush. A loan ends when it is given back or not read from for some time; each keeps files
- * alive that the store has deleted, so there are few. Thread-safe.
+ * Creates checkpoints of this member's inode store with hard links, and serves them to members that
+ * are too far behind to catch up from the log. A dedicated thread creates one checkpoint at a time,
+ * because RocksDB may wait long for a flush.
+ *
+ * <p>A member holds a checkpoint as a loan, which ends when the member returns it or stops reading.
+ * A checkpoint retains files that the store has deleted, so the number of loans is limited.
+ * Thread-safe.
  */
 public final class CheckpointSource implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointSource.class);
@@ -39,7 +42,7 @@ public final class CheckpointSource implements AutoCloseable {
   private static final int ATTEMPTS = 3;
   private static final long SWEEP_SECONDS = 5;
 
-  /** Who waits asks again within a second or so. */
+  /** A member that is still waiting repeats its request about once a second. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long STOP_SECONDS = 60;
@@ -47,24 +50,24 @@ public final class CheckpointSource implements AutoCloseable {
   /** The longest part of a file that is read at a time. */
   public static final int MAX_PART_BYTES = 1 << 20;
 
-  /** What the log adds to a store. */
+  /** The parts of the Raft log that a checkpoint needs. */
   public interface Log {
-    /** The first entry that it still has. */
+    /** The index of the first entry that the log still has. */
     long startIndex();
 
     /**
-     * Writes a file with one entry, as a log begins with it.
+     * Writes a log file that begins with this entry and contains no other.
      *
-     * @return false if the log does not have that entry any more
+     * @return false if the log no longer has the entry
      */
     boolean copyEntry(long index, Path file) throws IOException;
   }
 
   /**
-   * Limits.
+   * The limits of loans.
    *
-   * @param life a loan ends when nothing was read for so long
-   * @param borrowers members that are served at the same time
+   * @param life a loan expires after this time without a read
+   * @param borrowers the maximum number of members that are served concurrently
    */
   public record Settings(Duration life, int borrowers) {}
 
@@ -88,17 +91,17 @@ public final class CheckpointSource implements AutoCloseable {
   private final Settings settings;
   private final ScheduledExecutorService maker;
   private final Map<String, Lent> lent = new HashMap<>();
-  // When each of those who wait for a checkpoint has asked last.
+  // The time of the last request of each member that waits for a checkpoint.
   private final Map<String, Long> waiting = new HashMap<>();
   private final FileHashes hashes = new FileHashes();
   private boolean making;
   private MetadataException failure;
 
   /**
-   * Deletes what an earlier life has left.
+   * Deletes the checkpoints that an earlier run has left.
    *
-   * @param directory of its own, in the file system of the store
-   * @param node name of this member
+   * @param directory used only for checkpoints, and in the same file system as the store
+   * @param node the name of this member
    */
   public CheckpointSource(
       Path directory, String node, RocksInodeStore store, Log log, Settings settings) {
@@ -120,11 +123,12 @@ public final class CheckpointSource implements AutoCloseable {
   }
 
   /**
-   * Lends a checkpoint that holds an entry of the log; one that is lent already if it will do.
+   * Starts a loan of a checkpoint that includes the entry `leastIndex`. Reuses an existing
+   * checkpoint if possible.
    *
-   * @return empty while one is being made: ask again
-   * @throws MetadataException BUSY if as many members as may borrow, UNAVAILABLE if this member has
-   *     not got that far or could not make one
+   * @return empty while a checkpoint is being created; the caller must repeat the request
+   * @throws MetadataException BUSY if the maximum number of members is being served; UNAVAILABLE if
+   *     this member has not applied that entry, or could not create a checkpoint
    */
   public synchronized Optional<CheckpointManifest> borrow(String borrower, long leastIndex) {
     long now = System.nanoTime();
@@ -138,7 +142,8 @@ public final class CheckpointSource implements AutoCloseable {
           .with("borrowers", settings.borrowers());
     }
     for (Lent candidate : lent.values()) {
-      // Behind it the borrower goes on with the log, which must not have moved on.
+      // The borrower continues from the log, which must still have the entries after the
+      // checkpoint.
       if (candidate.manifest.index() >= Math.max(leastIndex, log.startIndex())) {
         waiting.remove(borrower);
         candidate.borrowers.add(borrower);
@@ -161,7 +166,7 @@ public final class CheckpointSource implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** How much of the checkpoint that is being made has been hashed; 0 if none is. */
+  /** The percentage of the new checkpoint that has been hashed; 0 if none is being created. */
   public int preparedPercent() {
     return hashes.percent();
   }
@@ -211,7 +216,7 @@ public final class CheckpointSource implements AutoCloseable {
           position = StorePosition.of(copy);
         }
         requireUsable(position, leastIndex);
-        // The log may have been purged up to where the store has got meanwhile.
+        // Meanwhile, the log may have been purged up to the store's newer position.
         if (log.copyEntry(position.index(), target.resolve(CheckpointManifest.LAST_ENTRY))) {
           CheckpointManifest manifest = manifest(id, position, target);
           LOG.info(
@@ -268,8 +273,8 @@ public final class CheckpointSource implements AutoCloseable {
   /**
    * Reads a part of a file.
    *
-   * @return fewer bytes than asked for at its end
-   * @throws MetadataException NOT_FOUND if the checkpoint is not lent any more, INVALID_ARGUMENT
+   * @return fewer bytes than requested at the end of the file
+   * @throws MetadataException NOT_FOUND if the checkpoint is no longer served; INVALID_ARGUMENT
    */
   public byte[] read(String checkpoint, String name, long offset, int length) {
     Lent one = lent(checkpoint);
@@ -318,7 +323,7 @@ public final class CheckpointSource implements AutoCloseable {
     }
   }
 
-  /** Members that borrow at the moment. */
+  /** The number of members that are being served. */
   public synchronized int lentTo() {
     return borrowers().size();
   }
@@ -329,7 +334,7 @@ public final class CheckpointSource implements AutoCloseable {
       long now = System.nanoTime();
       for (Lent one : List.copyOf(lent.values())) {
         long idle = now - one.usedNanos;
-        // One that was just made waits for who asked for it.
+        // A new checkpoint is kept until the member that requested it has had time to return.
         boolean returned = one.borrowers.isEmpty() && idle > (one.wasLent ? 0 : PATIENCE_NANOS);
         if (returned || idle > settings.life().toNanos()) {
           lent.remove(one.manifest.id());
@@ -348,8 +353,8 @@ public final class CheckpointSource implements AutoCloseable {
   }
 
   /**
-   * Lends no more, and waits for a checkpoint that is being made: the store must not be closed
-   * under it.
+   * Stops serving. Waits for a checkpoint that is being created, because the store must stay open
+   * until then.
    */
   @Override
   public void close() {

@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what the leader has applied into the log archive, so that any moment can be restored. What
- * it knows comes from the repository, so a new leader goes on. The other masters look there now and
- * then how far it is: their logs wait for it, too.
+ * Copies the entries that the leader has applied to the log archive, so that any point in time can
+ * be restored. The archiver reads its position from the repository, so a new leader resumes the
+ * work. The other masters read that position periodically, because they too keep their log entries
+ * until those are archived.
  */
 public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogArchiver.class);
@@ -39,10 +40,10 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final long WATCH_SECONDS = 30;
   private static final long OFF_MILLIS = 60_000;
 
-  /** A quiet cluster says so this often. */
+  /** An idle cluster records this often that the archive is still complete. */
   private static final long QUIET_MILLIS = 60_000;
 
-  /** An entry is applied by then, or its leader steps down. */
+  /** Within this time, an entry is applied or its leader steps down. */
   private static final long SETTLED_MILLIS = 15_000;
 
   private static final long LATE_SECONDS = 60;
@@ -61,7 +62,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private final JournalMember journal;
   private final long intervalMillis;
   private final ScheduledExecutorService watch;
-  // Used by the leader's thread, one at a time.
+  // Used by the leader task's thread; only one runs at a time.
   private Leadership term;
   private long next;
   private long lastMillis;
@@ -105,7 +106,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     }
   }
 
-  /** Whether there is to be an archive. */
+  /** Whether archiving is enabled. */
   public boolean isOn() {
     return intervalMillis > 0;
   }
@@ -223,7 +224,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     }
   }
 
-  /** Goes on where the archive ends, and sees whether the newest backup leads there. */
+  /** Resumes at the end of the archive, and checks that the newest backup connects to that end. */
   private void begin(Leadership leadership) {
     if (completeMillis == 0) {
       completeMillis = System.currentTimeMillis();
@@ -296,7 +297,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return stateIndex - now.stateIndex() + now.raftIndex();
   }
 
-  /** Writes one or several files; false if there is nothing more. */
+  /** Writes one or several files; returns false if no entries remain. */
   private boolean write(LogArchive archive) throws IOException {
     // A leader of an older release would resume after a hole instead of filling it.
     boolean parallel = steady && journal.engine().formatLevel() >= FormatVersion.PARALLEL_ARCHIVE;
@@ -340,7 +341,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       if (entries.isEmpty()) {
         break;
       }
-      // Cluster time never goes back.
+      // Cluster time never decreases.
       millis = Math.max(millis, newestMillis(entries));
       batches.add(new Batch(entries, first, millis));
       first += entries.size();
@@ -357,7 +358,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return millis;
   }
 
-  /** The log does not have what comes next any more. */
+  /** Skips entries that the log no longer has. */
   private void skipTo(long start) {
     if (next > 0) {
       gaps++;
@@ -381,9 +382,9 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   }
 
   /**
-   * Whether no backup leads to the end of the archive.
+   * Whether a backup is needed, because none connects to the end of the archive.
    *
-   * @param stateIndex of the newest one
+   * @param stateIndex the state index of the newest backup
    */
   public boolean wantsBackup(long stateIndex) {
     long behind = gap.get();
@@ -394,12 +395,12 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return wanted;
   }
 
-  /** Gaps that this master has left. */
+  /** The number of gaps that this master has left in the archive. */
   public long gaps() {
     return gaps;
   }
 
-  /** Seconds since all that was applied was archived; 0 if this master does not lead. */
+  /** Seconds since the archive last had all applied entries; 0 if this master does not lead. */
   public long lagSeconds() {
     long complete = completeMillis;
     return complete == 0 || journal.leadingTerm() == 0
@@ -412,7 +413,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     return lagSeconds > intervalMillis / 1_000 + LATE_SECONDS;
   }
 
-  /** What an operator should know. */
+  /** Warnings for operators. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (isLate(lagSeconds())) {

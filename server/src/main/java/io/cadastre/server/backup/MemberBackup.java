@@ -34,14 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Backs this master's state up while it runs, one backup at a time. It takes the view behind the
- * next CheckState record, whose state all other members hash, and waits in the end for what a
- * majority says. It reads and compresses on half of the cores. Thread-safe.
+ * Backs up the state of this running master, one backup at a time. A backup uses the view
+ * immediately after the next CheckState record. All other members hash that state, and the backup
+ * finally waits for the majority's verdict. It reads and compresses on half of the cores.
+ * Thread-safe.
  */
 public final class MemberBackup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberBackup.class);
 
-  /** A record that has not come by then will not: whoever was to have it journaled is gone. */
+  /** If the record has not arrived by then, the caller that was to request it is gone. */
   private static final long RECORD_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /** The wait for the verdict ends when no member has hashed anything for this long. */
@@ -51,10 +52,10 @@ public final class MemberBackup implements AutoCloseable {
   private static final long STOP_SECONDS = 30;
 
   /**
-   * Who makes the backup.
+   * The master that makes the backup.
    *
-   * @param release of this program
-   * @param groupId the Raft group, which names its folder
+   * @param release the release of this program
+   * @param groupId the Raft group, which names the backup's folder
    */
   public record Maker(String node, String release, String groupId) {}
 
@@ -74,8 +75,8 @@ public final class MemberBackup implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param expectedRows of the whole state, about
-   * @param appliedTerm of the newest entry that this master has applied
+   * @param expectedRows the estimated number of rows in the whole state
+   * @param appliedTerm the term of the newest entry that this master has applied
    * @param hashProgress for a state index, a number that changes while any member hashes that state
    */
   public MemberBackup(
@@ -93,11 +94,12 @@ public final class MemberBackup implements AutoCloseable {
   }
 
   /**
-   * Backs up the state behind the next CheckState record, for which the caller sees.
+   * Backs up the state after the next CheckState record. The caller must have that record
+   * journaled.
    *
    * @param mayCreate whether a missing directory is created if its parent exists
-   * @throws MetadataException BUSY if a backup is under way; INVALID_ARGUMENT, or what the store
-   *     says, if the repository cannot be opened
+   * @throws MetadataException BUSY if a backup is running; INVALID_ARGUMENT or the store's error if
+   *     the repository cannot be opened
    */
   public BackupStatus start(Repositories.Place repository, boolean mayCreate) {
     RepositoryFiles opened = repositories.open(repository);
@@ -165,12 +167,12 @@ public final class MemberBackup implements AutoCloseable {
     return true;
   }
 
-  /** How the last one stands. */
+  /** The status of the last backup. */
   public synchronized BackupStatus status() {
     return status;
   }
 
-  /** Sees the state behind each CheckState record; called on the apply thread. */
+  /** Receives the view after each CheckState record. Called on the apply thread. */
   public synchronized void checked(AppliedView view) {
     if (!status.getState().equals("WAITING") || closed || !view.retain()) {
       return;
@@ -188,7 +190,7 @@ public final class MemberBackup implements AutoCloseable {
     thread.start();
   }
 
-  /** Hears what a majority says of a state; called on the apply thread. */
+  /** Receives the majority's verdict on a state. Called on the apply thread. */
   public synchronized void judged(StateVerdict said) {
     if (said.getIndex() == verdictIndex) {
       verdict.complete(said);
@@ -226,7 +228,7 @@ public final class MemberBackup implements AutoCloseable {
     }
   }
 
-  /** A repository inside a mount would be synced, listed, and deleted with what is around it. */
+  /** A repository inside a mount would be synced, listed and deleted with the mount's files. */
   private void requireApart(AppliedView view) {
     UfsLocation repository = repositories.canonical(status().getRepository());
     for (MountPoint mount : view.mounts().all()) {
@@ -272,9 +274,9 @@ public final class MemberBackup implements AutoCloseable {
   }
 
   /**
-   * Members that have the same state; none if no majority says so.
+   * Returns the members that have the same state; empty if no majority confirms it.
    *
-   * @throws MetadataException CORRUPT if a majority has another one
+   * @throws MetadataException CORRUPT if a majority has a different state
    */
   private List<String> confirmation(StateHash hash, Manifest.Source source) {
     try {
@@ -304,8 +306,8 @@ public final class MemberBackup implements AutoCloseable {
   }
 
   /**
-   * Waits for it for a while, but not beyond the term: the next leader knows nothing of the
-   * question.
+   * Waits for the verdict, but not beyond the term, because the next leader does not know of the
+   * check.
    */
   private Optional<StateVerdict> verdict(long term) throws InterruptedException {
     CompletableFuture<StateVerdict> awaited;
@@ -349,7 +351,7 @@ public final class MemberBackup implements AutoCloseable {
     return status().toBuilder().setState("FAILED").setError(ErrorInfos.toProto(failure)).build();
   }
 
-  /** Before the store is closed: the view is given back. */
+  /** Releases the view. Call this before the store is closed. */
   @Override
   public void close() {
     Thread running;

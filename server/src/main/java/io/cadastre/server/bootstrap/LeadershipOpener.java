@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes what belongs to one term of leading; the very first leader of a cluster also writes its
- * first record.
+ * Creates the components of one leadership term. The first leader of a cluster also writes the
+ * cluster's first record.
  */
 final class LeadershipOpener {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipOpener.class);
@@ -183,9 +183,9 @@ final class LeadershipOpener {
   }
 
   /**
-   * Takes the locks of changes that earlier leaders began in stores and did not settle, before any
-   * other operation can. Their last request was sent before their lease ended, which was before
-   * this term began; so it is over once lease and deadline have passed.
+   * Takes the locks of the store changes that earlier leaders left unsettled, before any other
+   * operation can. Such a leader sent its last request before its lease ended, which was before
+   * this term began. So the request is over once the lease time and the store deadline have passed.
    */
   private void inheritIntents(Leadership leadership) {
     long patientUntil =
@@ -236,8 +236,7 @@ final class LeadershipOpener {
     try {
       leadership.append(List.of(init)).get(INIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      // Leadership was lost again, or will be: the next leader finds the cluster without a root and
-      // does the same.
+      // Leadership is lost, or soon will be. The next leader finds no root, and writes the record.
       journal.stepDown(
           "the cluster's first record was not committed: "
               + MetadataExceptions.unwrap(e).getMessage());

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The master's thread pools: each of a fixed size, each with a bounded queue, daemon threads with
- * names.
+ * The master's thread pools. All but `syncs` and `timer` have a fixed size and a bounded queue.
+ * Their threads are named daemon threads.
  */
 final class MasterExecutors implements AutoCloseable {
   private static final int PLANNER_QUEUE = 20_000;
@@ -25,28 +25,28 @@ final class MasterExecutors implements AutoCloseable {
   private final ThreadPoolExecutor plannerPool;
   private final ThreadPoolExecutor scanPool;
 
-  /** Plans operations and answers reads. */
+  /** Plans operations and serves reads. */
   final FairExecutor planner;
 
-  /** Builds answers and hands them to the network. */
+  /** Builds responses and passes them to the network. */
   final ThreadPoolExecutor responders;
 
-  /** Listings, counts: what reads many rows. */
+  /** Runs calls that read many rows, such as listings and counts. */
   final FairExecutor scans;
 
-  /** Admin calls that wait for the disk or the quorum. */
+  /** Runs admin calls that wait for the disk or the quorum. */
   final ThreadPoolExecutor admin;
 
-  /** Whatever asks a store. */
+  /** Runs tasks that send requests to a store. */
   final ThreadPoolExecutor stores;
 
-  /** Syncs and their helpers; what bounds them is `SyncPool`. */
+  /** Runs syncs and their helpers. `SyncPool` bounds their number. */
   final ExecutorService syncs;
 
-  /** Listings asked for ahead, bounded by `ListingsAhead`; null if that is turned off. */
+  /** Prefetches listings, bounded by `ListingsAhead`; null if prefetching is off. */
   final ThreadPoolExecutor prefetch;
 
-  /** Short tasks by time. */
+  /** Runs short scheduled tasks. */
   final ScheduledExecutorService timer;
 
   MasterExecutors(String node, int plannerThreads, int storeThreads, int prefetchThreads) {

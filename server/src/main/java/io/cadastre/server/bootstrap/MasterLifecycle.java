@@ -43,7 +43,7 @@ final class MasterLifecycle implements AutoCloseable {
     return master;
   }
 
-  /** The master that runs now. */
+  /** The current master. */
   MasterServer current() {
     return current;
   }

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts one master: `ServerMain --conf FILE [-Dkey=value ...]`. Exit codes: 0 stopped on request,
- * 1 cannot start, or did not stop as it should, 2 wrong arguments, 70 halted because it could not
- * keep its promises.
+ * Starts one master: `ServerMain --conf FILE [-Dkey=value ...]`. The exit code is 0 after a
+ * requested stop, 1 after a failed start or an unclean stop, 2 for invalid arguments, and 70 if the
+ * master halted because it could not continue safely.
  */
 public final class ServerMain {
   private static final int STOPPED = 0;
@@ -36,9 +36,9 @@ public final class ServerMain {
   private static final int HALTED = 70;
 
   /**
-   * Threads of the common pool; with less than two of them the JVM starts a new thread for each
-   * asynchronous step of a CompletableFuture. Ratis takes such a step for every entry it appends:
-   * on two processors that was a twelfth of a follower's time.
+   * The size of the common pool. With fewer than two threads, the JVM starts a new thread for each
+   * asynchronous step of a CompletableFuture. Ratis takes such a step for every entry that it
+   * appends, which on two processors costs a twelfth of a follower's time.
    */
   private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.parallelism";
 
@@ -78,7 +78,7 @@ public final class ServerMain {
     try {
       Map<String, String> parsed = ConfigurationLoader.overrides(overrides);
       Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, file, parsed);
-      // The logging configuration names its files after the node: before the first logger is made.
+      // The log files are named after the node, so set this before the first logger is created.
       System.setProperty("cadastre.node", configuration.get(ConfigKeys.MASTER_NAME));
       long auditFiles = configuration.get(ConfigKeys.AUDIT_LOG_MAX) / AUDIT_FILE_BYTES;
       System.setProperty("cadastre.logs.audit.files", Long.toString(auditFiles));
@@ -123,7 +123,7 @@ public final class ServerMain {
   }
 
   /**
-   * A member whose host is not known counts all the same: it is looked up again until it is found.
+   * A member whose host does not resolve is still a member. The lookup is retried until it works.
    */
   private static void warnOfUnknownHosts(Configuration configuration) {
     for (ClusterMember member : configuration.get(ConfigKeys.CLUSTER_MEMBERS).all()) {
@@ -142,7 +142,7 @@ public final class ServerMain {
     }
   }
 
-  /** What is wrong, and of the context what that does not say already. */
+  /** The failure's message, with the context values that the message does not already contain. */
   private static String text(MetadataException failure) {
     Map<String, String> more = new TreeMap<>(failure.context());
     more.values().removeIf(failure.getMessage()::contains);
@@ -150,8 +150,8 @@ public final class ServerMain {
   }
 
   /**
-   * Ends the process here: left to itself a JVM that was asked by a signal to stop ends with 128
-   * and the signal's number, which looks like a failure to whoever restarts masters.
+   * Stops the master and exits. After a signal, the JVM would otherwise exit with 128 plus the
+   * signal's number, which a service manager treats as a failure.
    */
   private static void stop(MasterLifecycle lifecycle) {
     int code = STOPPED;

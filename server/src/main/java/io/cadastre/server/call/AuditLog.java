@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Every protocol reports its calls here, so this is also where they reach {@link CallActivity}.
  */
 public final class AuditLog implements AutoCloseable {
-  /** The logger's name, for the logging configuration. Its messages hold one line or many. */
+  /** The logger's name, for the logging configuration. A message holds one or more lines. */
   public static final String NAME = "io.cadastre.audit";
 
   private static final Logger LOG = LoggerFactory.getLogger(NAME);
@@ -42,16 +42,16 @@ public final class AuditLog implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * For the logger of this name.
+   * Writes to the logger {@link #NAME}.
    *
-   * @param node who writes
+   * @param node the name of this master
    */
   public AuditLog(String node, CallActivity activity) {
     this(node, LOG.isInfoEnabled() ? lines -> LOG.info("{}", lines) : null, activity);
   }
 
   /**
-   * @param sink takes complete lines, without the last line's end; null if nobody wants them
+   * @param sink receives complete lines, without the final line break; null disables the log
    */
   public AuditLog(String node, Consumer<CharSequence> sink) {
     this(node, sink, new CallActivity(node, CallActivity.Settings.DEFAULT));
@@ -70,7 +70,7 @@ public final class AuditLog implements AutoCloseable {
     return activity;
   }
 
-  /** Who is there: of a request that was refused before that was known, or does not say so. */
+  /** The caller of a request that was refused before its user was known, or that names no user. */
   public static Caller somebody(Principal principal) {
     Principal.Proof proof = principal.proof();
     return proof == null
@@ -78,20 +78,22 @@ public final class AuditLog implements AutoCloseable {
         : new Caller(proof.user(), List.of(), false, principal.address(), proof.text(), "");
   }
 
-  /** As below, for a call about one path. */
+  /** Logs a call on one path that changed nothing. */
   public void write(Caller caller, String what, String path, String result, long nanos) {
     write(caller, what, path, null, result, nanos);
   }
 
-  /** As below, for a call that changed nothing. */
+  /** Logs a call that changed nothing. */
   public void write(Caller caller, String what, String path, String to, String result, long nanos) {
     write(caller, what, path, to, result, nanos, 0);
   }
 
   /**
-   * @param to where a rename leads; null of other calls
+   * Logs a call.
+   *
+   * @param to the destination of a rename; null for other calls
    * @param result OK or the name of an error code
-   * @param stateIndex at which the call changed the state; 0 if it changed nothing
+   * @param stateIndex the index at which the call changed the state; 0 if it changed nothing
    */
   public void write(
       Caller caller,
@@ -127,9 +129,9 @@ public final class AuditLog implements AutoCloseable {
   private void run() {
     while (!closed) {
       while (writeSome()) {
-        // Until nothing waits.
+        // Drain the queue.
       }
-      // Under load the next lines come together while this thread rests, and need not wake it.
+      // Under load, lines accumulate during this pause, and their callers need not wake the thread.
       LockSupport.parkNanos(REST_NANOS);
       if (waiting.isEmpty()) {
         asleep = true;
@@ -141,7 +143,7 @@ public final class AuditLog implements AutoCloseable {
     }
   }
 
-  /** Whether there was anything. */
+  /** Writes one batch, and returns whether any line was queued. */
   private boolean writeSome() {
     StringBuilder text =
         new StringBuilder(LINE_CHARACTERS * Math.min(LINES_AT_ONCE, Math.max(0, count.get())));
@@ -157,13 +159,13 @@ public final class AuditLog implements AutoCloseable {
     return true;
   }
 
-  /** Writes what waits. Lines that come later are written by their callers. */
+  /** Writes the queued lines. Later lines are written by their callers. */
   @Override
   public void close() {
     closed = true;
     LockSupport.unpark(thread);
     while (writeSome()) {
-      // Until nothing waits.
+      // Drain the queue.
     }
   }
 }

@@ -31,11 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of an OpenID Connect issuer, in memory. Callers are checked on the threads that
- * read all connections, so nobody who looks for a key waits: only a thread of this class asks the
- * issuer, first at the start, then every few minutes, and soon after a token has named a key that
- * is not known. (The sources of keys that Nimbus has ask on the thread of whoever looks for one.)
- * While the issuer does not answer, the last keys go on counting for a day. Thread-safe.
+ * Caches the public keys of an OpenID Connect issuer. Callers are authenticated on the network
+ * event loops, so a key lookup must never block. (The key sources of Nimbus fetch on the calling
+ * thread.) A dedicated thread fetches the keys at the start, every few minutes, and soon after a
+ * token has named an unknown key. While the issuer is unreachable, the cached keys stay valid for a
+ * day. Thread-safe.
  */
 final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
@@ -43,10 +43,13 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   private static final int PATIENCE_MILLIS = 3_000;
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Bounds what callers can make this remember. Those beyond it are looked for later. */
+  /**
+   * Bounds the unknown key ids that callers can make this class store. Further ids are fetched
+   * later.
+   */
   private static final int MAX_MISSED = 100;
 
-  /** The issuer has no key that fits a token, and was asked because of that. */
+  /** The issuer has no key that matches a token, even after a fetch for that key. */
   static final class AbsentKeyException extends KeySourceException {
     private static final long serialVersionUID = 1;
 
@@ -56,12 +59,12 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   }
 
   /**
-   * How often the issuer is asked.
+   * How often the keys are fetched.
    *
-   * @param refresh while nobody misses a key
-   * @param pause at least, between two questions
-   * @param absence for how long it is believed that the issuer does not have a key
-   * @param outage for how long keys count that cannot be fetched anew
+   * @param refresh the interval while no key is missing
+   * @param pause the minimum time between two fetches
+   * @param absence how long the absence of a key is cached
+   * @param outage how long cached keys stay valid if they cannot be fetched again
    */
   record Pace(Duration refresh, Duration pause, Duration absence, Duration outage) {
     static final Pace USUAL =
@@ -73,10 +76,10 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   }
 
   /**
-   * What the issuer said last.
+   * The issuer's last response.
    *
-   * @param absent ids of keys that were missed before it was asked; looked at only for those that
-   *     it does not have
+   * @param absent the key ids that were missing before the fetch; consulted only for ids that
+   *     `keys` lacks
    */
   private record Known(JWKSet keys, Set<String> absent, long nanos) {
     Duration age() {
@@ -94,11 +97,11 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   private final Thread thread;
   private volatile Known known;
 
-  /** Why the keys could not be fetched the last time; null if they were, or that is not over. */
+  /** Why the last fetch failed; null if it succeeded, or the first fetch is still running. */
   private volatile String failure;
 
   /**
-   * @param tls connects to the issuer; null: as Java does by itself
+   * @param tls connects to the issuer; null for the JVM's default
    */
   IssuerKeys(String issuer, Pace pace, SSLSocketFactory tls, String threadName) {
     this.issuer = issuer;
@@ -110,10 +113,10 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   }
 
   /**
-   * The keys that fit, from memory; at least one.
+   * Returns the matching keys from the cache; at least one.
    *
-   * @throws AbsentKeyException if there is none
-   * @throws KeySourceException if there may be some once the issuer has answered
+   * @throws AbsentKeyException if no key matches
+   * @throws KeySourceException if a key may match after the next fetch
    */
   @Override
   public List<JWK> get(JWKSelector selector, SecurityContext context) throws KeySourceException {
@@ -124,7 +127,7 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
     Set<String> ids = selector.getMatcher().getKeyIDs();
     String id = ids == null ? "" : String.join(" ", ids);
     checkAbsent(id);
-    // The answer may have come in between.
+    // A fetch may have completed in between.
     fitting = selector.select(usable().keys());
     if (fitting.isEmpty()) {
       throw new AbsentKeyException(
@@ -134,10 +137,10 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
   }
 
   /**
-   * Returns if the issuer was asked because of this key: what is known now is all that there is.
+   * Returns normally if a recent fetch was made for this key, so that the cache is authoritative.
    *
-   * @param id empty for a token that names none
-   * @throws KeySourceException if it has yet to be asked
+   * @param id empty for a token that names no key
+   * @throws KeySourceException if that fetch is still to come
    */
   void checkAbsent(String id) throws KeySourceException {
     Known last = usable();
@@ -190,7 +193,7 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
     }
   }
 
-  /** Why the keys could not be fetched; null if they were. */
+  /** Fetches the keys. Returns the reason of a failure, or null. */
   private String ask(Set<String> before) {
     try {
       JWKSet keys = JWKSet.parse(text(place()));
@@ -207,7 +210,7 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
     }
   }
 
-  /** Where the issuer says that its keys are. */
+  /** The URL of the key set, from the issuer's discovery document. */
   private String place() throws IOException, ParseException {
     String page = issuer.replaceFirst("/$", "") + DISCOVERY;
     Map<String, Object> said = JSONObjectUtils.parse(text(page));
@@ -246,13 +249,13 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
     };
   }
 
-  /** Since the keys were fetched; if they never were, since the start. */
+  /** The time since the keys were fetched, or since the start if they never were. */
   Duration age() {
     Known last = known;
     return last == null ? Duration.ofNanos(System.nanoTime() - startNanos) : last.age();
   }
 
-  /** What an operator should know; empty while the issuer answers. */
+  /** A warning for operators; empty while the issuer responds. */
   Optional<String> warning() {
     String why = failure;
     if (why == null) {
@@ -272,7 +275,7 @@ final class IssuerKeys implements JWKSource<SecurityContext>, AutoCloseable {
                     + Instant.now().plus(left).truncatedTo(ChronoUnit.SECONDS)));
   }
 
-  /** Stops asking. */
+  /** Stops fetching. */
   @Override
   public void close() {
     thread.interrupt();

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a checkpoint when the leader's log does not reach back to this master's any more. The
- * master goes on running meanwhile, and tells the others how far it is, so that their logs wait.
- * When the checkpoint is there, the master has to be opened anew. Thread-safe.
+ * Fetches a checkpoint when the leader has purged log entries that this master lacks. Meanwhile the
+ * master keeps running, and reports its progress to the other members, so that they keep their
+ * logs. When the checkpoint is complete, the master must be reopened. Thread-safe.
  */
 public final class CheckpointFetch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFetch.class);
@@ -59,7 +59,7 @@ public final class CheckpointFetch implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param fetched called once, on the fetching thread, when a checkpoint waits to become the
+   * @param fetched called once, on the fetching thread, when a checkpoint is ready to replace the
    *     store; must not wait for this master to close
    */
   public CheckpointFetch(
@@ -82,9 +82,10 @@ public final class CheckpointFetch implements AutoCloseable {
   }
 
   /**
-   * The log of the leader begins behind this master's; said again and again. Does not wait.
+   * Reports that the leader's log begins after the end of this master's log. Called repeatedly;
+   * does not block.
    *
-   * @param index what a checkpoint must hold to help
+   * @param index the entry that the checkpoint must include
    */
   public synchronized void behind(long index) {
     leastIndex = index;
@@ -129,7 +130,9 @@ public final class CheckpointFetch implements AutoCloseable {
     thread = null;
   }
 
-  /** Another leader's log may reach further back, and this master catch up by that. */
+  /**
+   * Another leader's log may reach further back, so this master may catch up without a transfer.
+   */
   private void look() {
     try {
       boolean served = journal.appliedRaftIndex() > Math.max(firstApplied, leastIndex - 1);
@@ -149,7 +152,7 @@ public final class CheckpointFetch implements AutoCloseable {
     }
   }
 
-  /** Followers first: the leader has enough to do. */
+  /** Followers come first, to spare the leader. */
   private synchronized List<CheckpointLender> lenders() {
     String leader = journal.leader();
     List<CheckpointLender> found = new ArrayList<>();
@@ -186,7 +189,7 @@ public final class CheckpointFetch implements AutoCloseable {
     }
   }
 
-  /** How far it is, in words: "fetching 43 %"; empty if this master fetches nothing. */
+  /** The progress as text, such as "fetching 43 %"; empty if no transfer is running. */
   public String state() {
     CheckpointFetcher running = fetcher;
     if (running == null) {
@@ -201,7 +204,7 @@ public final class CheckpointFetch implements AutoCloseable {
         + (progress.problem().isEmpty() ? "" : ": " + progress.problem());
   }
 
-  /** Why no member lends a checkpoint, and what to do; empty if one does, or none is needed. */
+  /** Why no member serves a checkpoint, and what to do; empty if one does, or none is needed. */
   public String problem() {
     CheckpointFetcher running = fetcher;
     Map<String, String> refusals = running == null ? Map.of() : running.refusals();
@@ -223,20 +226,20 @@ public final class CheckpointFetch implements AutoCloseable {
             : "");
   }
 
-  /** This member is adding this master to the cluster. Does not wait. */
+  /** Reports that this member is adding this master to the cluster. Does not block. */
   public void invitedBy(String member) {
     lenders.values().stream()
         .filter(lender -> lender.node().equals(member))
         .forEach(MemberLender::invited);
   }
 
-  /** Bytes that came from others for this checkpoint. */
+  /** The bytes of this checkpoint that were received from other members. */
   public long receivedBytes() {
     CheckpointFetcher running = fetcher;
     return running == null ? 0 : running.progress().come();
   }
 
-  /** Stops; what has come stays for the next start. */
+  /** Stops the transfer, and keeps the received data for the next start. */
   @Override
   public void close() {
     Thread running;

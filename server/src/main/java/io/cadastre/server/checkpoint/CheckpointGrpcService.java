@@ -29,9 +29,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.CRC32C;
 
 /**
- * Lends this master's checkpoints to other members. Calls never run on the event loop. Parts wait
- * for their turn within the rate of all transfers, so they have their own pool and delay no other
- * call.
+ * Serves this master's checkpoints to other members. Calls never run on the event loop. Requests
+ * for file parts wait for the rate limit that all transfers share, so they have their own pool and
+ * delay no other call.
  */
 public final class CheckpointGrpcService extends CheckpointServiceGrpc.CheckpointServiceImplBase
     implements AutoCloseable {
@@ -143,7 +143,7 @@ public final class CheckpointGrpcService extends CheckpointServiceGrpc.Checkpoin
         });
   }
 
-  /** Who is to join is no member yet: it needs the copy for that. */
+  /** Does not require membership: a joining master needs the checkpoint to become a member. */
   private void requireSameGroup(String group) {
     if (!group.equals(groupId)) {
       throw new MetadataException(

@@ -12,7 +12,9 @@ import java.util.function.Supplier;
  * until `quorum add` names it, and writes an audit line each time. Thread-safe.
  */
 final class DeniedPause {
-  /** A leader of an older release does not announce its invitation, which is then this late. */
+  /**
+   * A leader of an older release does not announce its invitation, so the maximum delays a join.
+   */
   private static final Backoff PAUSES = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(1));
 
   private final LongSupplier nanoTime;
@@ -39,7 +41,7 @@ final class DeniedPause {
     }
   }
 
-  /** The next request is sent. */
+  /** Ends the pause, so that the next request is sent. */
   synchronized void end() {
     denial = null;
     denials = 0;

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
- * Sees to it that each cluster that has mounted the same as this one is followed, each on a thread
- * of its own, and says which mounts lack news because one of them is out of contact.
+ * Runs a {@link PeerFollower}, on its own thread, for each cluster that shares a store location
+ * with this one. Reports a mount as stale while such a cluster is out of contact.
  */
 public final class Following implements LeaderTask {
   private static final long PERIOD_MILLIS = 200;
@@ -38,7 +38,8 @@ public final class Following implements LeaderTask {
   private record Followed(String name, PeerFollower follower, Thread thread) {}
 
   /**
-   * @param silenceMillis a cluster whose changes are not all known for so long is out of contact
+   * @param silenceMillis a cluster is out of contact if this cluster has not caught up with its
+   *     changes for this long
    */
   public Following(
       ClusterCalls calls, StaleMounts staleMounts, long silenceMillis, Metrics metrics) {
@@ -57,7 +58,7 @@ public final class Following implements LeaderTask {
     return silenceNanos;
   }
 
-  /** How a cluster stands that is followed by this leader. */
+  /** The state of a cluster that this leader follows. */
   Optional<PeerState> state(Leadership leadership, String clusterId) {
     return leadership == current
         ? Optional.ofNullable(followed.get(clusterId)).map(found -> found.follower().state())
@@ -161,7 +162,7 @@ public final class Following implements LeaderTask {
         : who + "is unreachable";
   }
 
-  /** Names of those that are followed and have this place mounted. */
+  /** The names of the followed clusters that have mounted this place. */
   static List<String> sharing(ClusterRegistry registry, StorePlace place) {
     List<String> names = new ArrayList<>();
     for (Peer peer : registry.others()) {

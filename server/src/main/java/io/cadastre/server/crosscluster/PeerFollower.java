@@ -26,13 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the changes of one other cluster while this master leads: asks any of its masters for
- * what is behind the position known here, journals that these places have changed together with the
- * new position, and asks for more. So a restart, another leader on either side, or a lost contact
- * costs nothing but time; whatever comes twice costs a lookup. If the changes behind the position
- * are gone there, all that both have mounted is held for changed.
+ * Follows the changes of one peer cluster while this master leads. In a loop, it requests the
+ * changes after the known position from any master of the peer, and journals them together with the
+ * new position. So a restart, a failover on either side or a lost connection only causes a delay,
+ * and a duplicate change costs one lookup. If the peer no longer has the changes after the
+ * position, everything that both clusters have mounted is invalidated.
  *
- * <p>One thread; {@link #state} is for all.
+ * <p>Runs on one thread. Any thread may call {@link #state}.
  */
 final class PeerFollower implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFollower.class);
@@ -48,18 +48,18 @@ final class PeerFollower implements Runnable {
   private final PeerState state = new PeerState();
   private volatile boolean stopped;
 
-  // Of the thread.
+  // Used only by the follower's thread.
   private PutPosition known;
   private long journaledNanos;
 
-  /** Where it was before the mounts were last looked at. */
+  /** The position before the mounts were last read. */
   private PutPosition earlier;
 
   private int address;
   private int retries;
 
   /**
-   * @param silenceNanos after which the cluster is out of contact; a quiet one must be heard
+   * @param silenceNanos the time after which the peer is out of contact; an idle peer must respond
    *     several times within it
    */
   PeerFollower(Leadership leadership, ClusterCalls calls, String peerId, long silenceNanos) {
@@ -118,10 +118,10 @@ final class PeerFollower implements Runnable {
   }
 
   /**
-   * Asks once, and takes what is new.
+   * Sends one request, and journals the new changes.
    *
-   * @return false if that cluster is not to be followed any more
-   * @throws MetadataException if it does not answer, or the journal takes nothing
+   * @return false if the peer is no longer to be followed
+   * @throws MetadataException if the peer does not respond, or the journal refuses the changes
    */
   boolean once() throws InterruptedException {
     PutPeer peer;
@@ -156,7 +156,7 @@ final class PeerFollower implements Runnable {
     return true;
   }
 
-  /** Old masters that run again after a recovery know nothing of what their cluster changes now. */
+  /** Old masters that run again after a recovery do not know their cluster's current changes. */
   private void requireNoLowerEpoch(ChangeBatch batch) {
     long epoch = batch.getThrough().getEpoch();
     if (known != null && epoch < known.getEpoch()) {
@@ -172,8 +172,9 @@ final class PeerFollower implements Runnable {
   }
 
   /**
-   * From where to ask for these places. One that was mounted since the last look may have been
-   * loaded, and changed, since then: what had been taken before that look is asked for again.
+   * Returns the position from which to request changes. A place that was mounted since the last
+   * request may already have been loaded and then changed, so the previous batch is requested
+   * again.
    */
   private PutPosition widened(PutPeer peer, List<StorePlace> places, List<StorePlace> unknown) {
     List<StorePlace> followed = known.getPlacesList().stream().map(Places::of).toList();

@@ -195,7 +195,7 @@ final class LogLevels {
     }
   }
 
-  /** Resets the levels whose time is up, and schedules itself for the next one. */
+  /** Resets the expired levels, and schedules itself for the next expiry. */
   synchronized void expire() {
     configuration();
     long next = Long.MAX_VALUE;

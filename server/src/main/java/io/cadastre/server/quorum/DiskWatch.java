@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the free space of the storage directory's disk every few seconds. While it is below
- * `cadastre.master.disk.free.min` this master refuses writes before anything of them is journaled,
- * and hands leadership to others, one after the other with growing pauses, since they may be no
- * better off. Reads go on. Thread-safe; looks on a thread of its own, as a sick disk may not
- * answer.
+ * Checks the free space of the storage directory's disk every few seconds. While it is below
+ * `cadastre.master.disk.free.min`, this master serves reads, refuses writes before they are
+ * journaled, and transfers leadership. It tries the other members in turn, with growing pauses,
+ * because their disks may be full too.
+ *
+ * <p>Thread-safe. The checks run on a dedicated thread, because a failing disk may hang.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -30,21 +31,21 @@ public final class DiskWatch implements AutoCloseable {
   private static final Backoff HANDOVER_BACKOFF =
       Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
-  /** It is well again with a little more than the minimum, or it would change all the time. */
+  /** Hysteresis: writes resume only when the free space exceeds the minimum by 1/N. */
   private static final int MARGIN = 20;
 
-  /** Who may lead instead. */
+  /** The members that could lead instead. */
   public interface Quorum {
     /** Whether this master leads. */
     boolean leads();
 
-    /** Names of the others that could take over now, the most suitable first. */
+    /** The names of the members that could take over now, the most suitable first. */
     List<String> successors();
 
     /**
-     * Hands leadership over and waits for it.
+     * Transfers leadership, and waits for the result.
      *
-     * @throws MetadataException if the other one did not take over
+     * @throws MetadataException if the member did not take over
      */
     void handOver(String node);
   }
@@ -94,7 +95,7 @@ public final class DiskWatch implements AutoCloseable {
       try {
         return Files.getFileStore(directory).getUsableSpace();
       } catch (IOException e) {
-        // A disk that does not say this will fail the next write, which halts the master.
+        // A disk that cannot report this will fail the next write, which halts the master.
         LOG.warn("Cannot determine the free space of {}", directory, e);
         return Long.MAX_VALUE;
       }
@@ -127,7 +128,7 @@ public final class DiskWatch implements AutoCloseable {
     }
   }
 
-  /** A look that fails, whatever the reason, must not be the last one. */
+  /** A failed check must not stop the later ones. */
   private void lookAgain() {
     try {
       look(System.nanoTime());
@@ -136,7 +137,7 @@ public final class DiskWatch implements AutoCloseable {
     }
   }
 
-  /** Looks once; called by its own thread, and by tests before it is started. */
+  /** Checks once. Called by the watch's thread, and by tests before the thread is started. */
   void look(long nowNanos) {
     min = minimum.getAsLong();
     free = space.getAsLong();
@@ -178,17 +179,17 @@ public final class DiskWatch implements AutoCloseable {
     return low;
   }
 
-  /** Usable bytes when it last looked. */
+  /** The usable bytes at the last check. */
   public long free() {
     return free;
   }
 
-  /** Bytes of the disk that are taken, by whomever, when it last looked. */
+  /** The bytes that all programs used on the disk at the last check. */
   public long used() {
     return used;
   }
 
-  /** Usable bytes at this moment; asks the disk. */
+  /** Reads the current usable bytes from the disk. */
   public long freeNow() {
     return space.getAsLong();
   }
@@ -197,7 +198,7 @@ public final class DiskWatch implements AutoCloseable {
     return min;
   }
 
-  /** What is wrong, for people; only while it is low. */
+  /** Describes the shortage; valid only while {@link #isLow}. */
   public String reason() {
     return "The disk of this master's storage directory "
         + directory
@@ -209,10 +210,10 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /**
-   * Lets a write pass.
+   * Admits a write.
    *
-   * @throws MetadataException BUSY while the disk is nearly full: not UNAVAILABLE, since another
-   *     master is no better to ask while this one leads
+   * @throws MetadataException BUSY while the disk is nearly full. It is not UNAVAILABLE, because no
+   *     other master can accept the write while this one leads
    */
   public void checkWrite() {
     if (low) {

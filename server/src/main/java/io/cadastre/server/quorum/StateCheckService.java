@@ -42,10 +42,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of the members while they run. A journaled CheckState record makes every
- * member take a view right behind it and hash that in the background, two of them at most; the
- * leader asks all members for their hashes and journals the verdict. It does so on a thread of its
- * own, so a check outlives the call that started it. Thread-safe.
+ * Compares the states of the running members. When a member applies a CheckState record, it takes a
+ * view immediately after the record and hashes it in the background. A member holds at most two
+ * such views. The leader collects the hashes and journals the verdict. It does so on a dedicated
+ * thread, so a check outlives the call that started it. Thread-safe.
  */
 public final class StateCheckService implements StateChecks, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateCheckService.class);
@@ -70,7 +70,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param openedAtIndex state index of the store when this master opened it
+   * @param openedAtIndex the state index of the store when this master opened it
    */
   public StateCheckService(
       String node,
@@ -84,7 +84,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     this.dialer = dialer;
     this.leaderships = leaderships;
     this.hasher =
-        // A view holds back what RocksDB may throw away: beside the one at work only one waits.
+        // A view keeps RocksDB from discarding old data, so only one view may wait for the thread.
         new ThreadPoolExecutor(
             1,
             1,
@@ -108,17 +108,17 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
   }
 
   /**
-   * Takes the view right behind a CheckState record; called on the apply thread. One too many is
-   * not hashed: its result is FAILED.
+   * Hashes the view after a CheckState record. Called on the apply thread. If too many views are
+   * held, this one is not hashed, and its result is FAILED.
    */
   public void hash(AppliedView view) {
     hash(view, () -> 0);
   }
 
   /**
-   * As above.
+   * Like {@link #hash(AppliedView)}, with progress reports.
    *
-   * @param estimate of the rows of the whole state, for the progress
+   * @param estimate the estimated number of rows in the whole state
    */
   public void hash(AppliedView view, LongSupplier estimate) {
     long index = view.stateIndex();
@@ -241,7 +241,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
                     .build());
   }
 
-  /** Empty if the time is up. */
+  /** Returns empty if the deadline passes. */
   private static <T> Optional<T> await(CompletableFuture<T> future, long deadline) {
     try {
       long left = deadline - System.nanoTime();
@@ -317,7 +317,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     }
   }
 
-  /** Journals what a majority says; without one nobody can be blamed. */
+  /** Journals the majority's hash. Without a majority, no member can be declared wrong. */
   private CheckStateResult verdict(
       Leadership leadership, long index, List<StateHashResult> collected)
       throws InterruptedException, ExecutionException {
@@ -373,7 +373,7 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
     closed = true;
     hasher.shutdown();
     try {
-      // Views must be given back before the store is closed.
+      // Views must be released before the store is closed.
       hasher.awaitTermination(30, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Journals the ends of intents. The store has changed by then, so a journal that is too busy, or
- * that takes nothing while leadership is being handed over, is asked again until it takes the
- * record or the term is over. Thread-safe; never blocks.
+ * Journals the results of intents. The store has already changed by then, so a result must not be
+ * dropped. If the journal is busy, or refuses entries during a leadership transfer, the submission
+ * is retried until it succeeds or the term ends. Thread-safe; never blocks.
  */
 public final class IntentJournal {
   private static final Logger LOG = LoggerFactory.getLogger(IntentJournal.class);
@@ -36,7 +36,7 @@ public final class IntentJournal {
   /**
    * Settles an intent whose change the store has made.
    *
-   * @param records the effect as it came out; the answer is the one that was planned
+   * @param records the actual effect; the response is still the planned one
    */
   public void done(Leadership leadership, UnsettledIntent settled, List<JournalRecord> records) {
     OpenIntent intent = settled.intent();
@@ -57,15 +57,15 @@ public final class IntentJournal {
                             StoredAnswers.done(effect.getAnswer()), index, leadership.term()),
                         null);
               }
-              // Otherwise the term is over: its locks and callers went with it.
+              // Otherwise the term has ended, which has released its locks and failed its callers.
             });
   }
 
   /**
    * Settles an intent without its effect.
    *
-   * @param records what is known of the store's state, if part of the change was made
-   * @param answer for who waits
+   * @param records the known state of the store, if a part of the change was made
+   * @param answer the error for the waiting caller
    */
   public void notDone(
       Leadership leadership,
@@ -78,7 +78,8 @@ public final class IntentJournal {
             .addAllRecords(records)
             .addRecords(Records.closeIntent(intent.getClient(), intent.getSequence()));
     if (answer.code() == ErrorCode.OUTCOME_UNKNOWN) {
-      // Planned again, a retry would be refused because of what the call itself has done.
+      // Store the error: a replanned retry would be refused because of the call's own partial
+      // change.
       closing.setAnswer(StoredAnswers.failed(intent.getEffect().getAnswer(), answer));
     }
     PlannedOperation close = closing.build();
@@ -92,10 +93,10 @@ public final class IntentJournal {
   }
 
   /**
-   * Journals the end of an intent.
+   * Journals the result of an intent.
    *
-   * @param planned what was planned for it, journaled instead if `operation` has become too large
-   * @return the state index; fails with OUTCOME_UNKNOWN once the term is over
+   * @param planned the planned result, which is journaled instead if `operation` is too large
+   * @return the state index; fails with OUTCOME_UNKNOWN once the term has ended
    */
   CompletableFuture<Long> end(
       Leadership leadership, PlannedOperation operation, PlannedOperation planned) {
@@ -105,7 +106,7 @@ public final class IntentJournal {
     return applied;
   }
 
-  /** Journals the progress of an intent; otherwise as {@link #end}. */
+  /** Like {@link #end}, but journals the progress of an intent. */
   CompletableFuture<Long> append(Leadership leadership, PlannedOperation operation) {
     CompletableFuture<Long> applied = new CompletableFuture<>();
     submit(leadership, operation, operation, 0, applied);
@@ -161,7 +162,7 @@ public final class IntentJournal {
   }
 
   /**
-   * @param again submits it once more, after a pause
+   * @param again resubmits the operation after a pause
    */
   private record End(PlannedOperation operation, CompletableFuture<Long> outcome, Runnable again)
       implements JournalWriter.Submission {
@@ -172,7 +173,8 @@ public final class IntentJournal {
 
     @Override
     public void refused(MetadataException reason) {
-      // Not in the log; the term may go on all the same. If it does not, the next try says so.
+      // The entry is not in the log, but the term may continue. If it has ended, the retry finds
+      // out.
       again.run();
     }
 

@@ -7,10 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the leader's tasks during one term, each on a thread of its own. Close it when the term is
- * over.
- */
+/** Runs the leader's tasks during one term, each on its own thread. Close it when the term ends. */
 public final class LeaderTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderTasks.class);
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 1_000;
@@ -36,8 +33,8 @@ public final class LeaderTasks implements AutoCloseable {
         if (leadership.isClosed()) {
           return;
         }
-        // Also of NOT_LEADER: while a hand-over is tried the log takes nothing, and if that fails
-        // this term goes on.
+        // This includes NOT_LEADER: the log refuses entries during a leadership transfer, and the
+        // term continues if the transfer fails.
         LOG.info("The leader task {} is delayed: {}", task.name(), e.getMessage());
         pause = PAUSE_AFTER_FAILURE_MILLIS;
       } catch (RuntimeException e) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A store change of which it is not known whether the store made it, with the locks that keep its
- * paths closed until somebody has found out. Thread-safe.
+ * A store change whose outcome is unknown. It holds the locks on its paths until the outcome is
+ * determined. Thread-safe.
  */
 public final class UnsettledIntent {
   private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(50), 7);
@@ -24,14 +24,14 @@ public final class UnsettledIntent {
   private boolean busy;
 
   /**
-   * @param patientUntilNanos {@link System#nanoTime()} before which a request that was sent may
-   *     still be on its way, so that "not done" cannot be believed
+   * @param patientUntilNanos the {@link System#nanoTime()} until which a request may still be in
+   *     flight, so that a finding of "not done" is not final
    */
   UnsettledIntent(OpenIntent intent, LockedOutcome outcome, long patientUntilNanos, String reason) {
     this(intent, null, outcome, patientUntilNanos, reason);
   }
 
-  /** Of a change that runs in steps, and whose outcome is unknown until its last step. */
+  /** For a change that runs in steps, whose outcome is unknown until its last step. */
   UnsettledIntent(SteppedIntent stepped, LockedOutcome outcome) {
     this(stepped.intent(), stepped, outcome, stepped.quietNanos(), stepped.text());
   }
@@ -53,17 +53,17 @@ public final class UnsettledIntent {
     return intent;
   }
 
-  /** Whether a request of this intent may still reach the store, as far as time says. */
+  /** Whether it is still early enough for a request of this intent to reach the store. */
   public boolean mayStillArrive(long nowNanos) {
     return nowNanos - patientUntilNanos < 0;
   }
 
-  /** Why it is not settled, for operators. */
+  /** Why the intent is not settled, for operators. */
   public synchronized String reason() {
     return reason;
   }
 
-  /** Takes it for one attempt; false if another one runs or it is not time yet. */
+  /** Claims the intent for one attempt; false if another attempt is running or none is due yet. */
   synchronized boolean begin(long nowNanos) {
     if (busy || nowNanos - nextTryNanos < 0) {
       return false;
@@ -72,14 +72,14 @@ public final class UnsettledIntent {
     return true;
   }
 
-  /** The attempt found nothing out: another one follows, after a pause that doubles. */
+  /** Ends an inconclusive attempt. The next one follows after a pause that doubles each time. */
   public synchronized void again(String why) {
     reason = why;
     busy = false;
     nextTryNanos = System.nanoTime() + BACKOFF.nanos(tries++);
   }
 
-  /** A step has succeeded, and the attempt continues. The next pause is a short one again. */
+  /** Records a successful step, and resets the backoff. The attempt continues. */
   synchronized void advanced(String progress) {
     reason = progress;
     tries = 0;

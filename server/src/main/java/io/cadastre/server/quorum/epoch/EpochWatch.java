@@ -48,7 +48,7 @@ public final class EpochWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EpochWatch.class);
   private static final long PERIOD_MILLIS = 1_000;
 
-  /** A silent master delays a start by this long; its response still counts when it comes. */
+  /** A silent master delays a start by this long. A later response is still processed. */
   private static final long START_WAIT_MILLIS = 2_000;
 
   private static final int MAX_ANNOUNCED = 16;
@@ -112,7 +112,7 @@ public final class EpochWatch implements AutoCloseable {
     announced.put(address, true);
   }
 
-  /** The masters of other histories that run now, a sentence for each. */
+  /** Describes each running master of another history in one sentence. */
   public List<String> conflicts() {
     return conflicts.values().stream().sorted().toList();
   }

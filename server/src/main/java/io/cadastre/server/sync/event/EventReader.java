@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one source of events during one term. A batch is journaled before the source may forget it.
- * Where something may be missing, all that is mounted from there is held for changed: once, and
- * soon after another time only when a while has passed.
+ * Reads one event source during one term. Each batch is journaled before it is acknowledged to the
+ * source. If events may be missing, all mounts of the source are invalidated. After such a gap, the
+ * next one is handled only when a minimum interval has passed.
  */
 final class EventReader implements LeaderTask, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventReader.class);
@@ -37,7 +37,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   private static final long WAIT_MILLIS = 10_000;
 
-  /** A position is journaled at least so often, however quiet it is. */
+  /** The position is journaled at least this often, even without events. */
   private static final long POSITION_MILLIS = 60_000;
 
   private static final long FIRST_RETRY_MILLIS = 500;
@@ -57,12 +57,12 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private volatile StoreEvents events;
   private PutEventSource known;
   private String position;
-  // Whether the source could not be told last time that it may forget: it is not well yet.
+  // Whether the last acknowledgment failed, so that the source's problem is not over yet.
   private boolean untaken;
   private int failed;
 
   /**
-   * @param mounts that name this source
+   * @param mounts the mounts that name this source
    */
   EventReader(
       MountedFileSystems stores,
@@ -122,7 +122,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
     }
   }
 
-  /** How far the events were read by whoever led before. */
+  /** The position up to which earlier leaders have read the events. */
   private PutEventSource stored(Leadership leadership) {
     try (AppliedView view = leadership.view()) {
       byte[] row = view.get(Family.EVENTS, KeyLayout.eventSource(source));
@@ -136,7 +136,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   private long failed(Leadership leadership, UfsException failure) throws InterruptedException {
     failures.inc();
-    // What was wrong may be mended, a secret in a file among it.
+    // The cause may have been fixed by the next attempt, for example a secret in a file.
     events.close();
     stores.openEvents(mounts.get(0)).ifPresent(opened -> events = opened);
     String problem = failure.getMessage();
@@ -153,7 +153,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
     return BACKOFF.millis(failed++);
   }
 
-  /** Whether these mounts name the source, with the options by which it is read. */
+  /** Whether these mounts name the source with the options that this reader uses. */
   boolean isOf(List<MountPoint> others) {
     return ways(mounts).equals(ways(others));
   }
@@ -166,14 +166,14 @@ final class EventReader implements LeaderTask, AutoCloseable {
         .toList();
   }
 
-  /** What is known, with the mounts of now. */
+  /** The known state of the source, with the current mounts. */
   private PutEventSource.Builder named() {
     return known.toBuilder()
         .clearMountIds()
         .addAllMountIds(mounts.stream().map(MountPoint::mountId).toList());
   }
 
-  /** Journals a batch; false if it has to come again. */
+  /** Journals a batch; returns false if the batch must be read again. */
   private boolean take(Leadership leadership, StoreEvents.Batch batch) throws InterruptedException {
     try (AppliedView view = leadership.view()) {
       if (!places.look(view)) {

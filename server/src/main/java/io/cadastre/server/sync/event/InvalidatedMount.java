@@ -151,8 +151,8 @@ final class InvalidatedMount {
   }
 
   /**
-   * A failure that is worth another attempt. What the store refuses, and deletes that a guard
-   * holds, are left to the next access, which reports them.
+   * Returns a failure that is worth a retry. A refusal by the store, and deletes that a guard
+   * blocks, are left to the next access, which reports them.
    */
   private static Optional<String> failureOf(InvalidationRuns.Run ended) {
     try {

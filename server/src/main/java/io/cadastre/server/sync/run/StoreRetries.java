@@ -181,7 +181,7 @@ public final class StoreRetries {
       return !stopped && !progress.isCancelled() && isStillOpen();
     }
 
-    /** The run's store is closed for good when its mount is removed or gets other options. */
+    /** The run's store is closed permanently when its mount is removed or gets other options. */
     private boolean isStillOpen() {
       MountPoint mount = target.mount();
       try (AppliedView view = leadership.view()) {

@@ -7,25 +7,26 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * When each path with a schedule is compared next. Pure: what time it is, and when a path was last
- * compared, comes in; all times are cluster time in milliseconds.
+ * Decides when each scheduled path is compared next. It reads no clock and no marks: the caller
+ * passes in the current time and the time of the last comparison, as cluster time in milliseconds.
  *
- * <p>A path is due before its interval is over: by the time that the last run took, so that it is
- * not older at the end of the next one, and by a part of the interval that its name tells, so that
- * paths which were compared together do not stay together. A path that a run did not get compared
- * is tried again sooner than an interval later, but less and less often. Not thread-safe.
+ * <p>A path is due before its interval ends, by the sum of two amounts. One is the duration of the
+ * last run, so that the next run ends within the interval. The other is a share of the interval
+ * that is derived from the path's name, so that paths which were compared together spread out.
+ * After a run that did not compare the path, the retry comes before the interval ends, with
+ * exponential backoff. Not thread-safe.
  */
 final class ScheduleBook {
-  /** At most this part of an interval is given away to spread paths, and as much to a run. */
+  /** The spread and the allowance for a run each take at most 1/N of the interval. */
   private static final int SPREAD = 4;
 
   private static final long MAX_FIRST_SPREAD_MILLIS = 60_000;
   private static final long FIRST_RETRY_MILLIS = 5_000;
 
   /**
-   * A path that is to be kept no older than this.
+   * A path whose metadata must not become older than the interval.
    *
-   * @param origin where that is said, for people
+   * @param origin where the schedule is defined, for display
    */
   record Target(NamespacePath path, long intervalMillis, String origin) {}
 
@@ -47,7 +48,7 @@ final class ScheduleBook {
 
   private final Map<NamespacePath, Page> pages = new HashMap<>();
 
-  /** Takes the schedules of now; what is known of those that stay is kept. */
+  /** Replaces the schedules. Paths that remain keep their history. */
   void targets(Collection<Target> targets, long nowMillis) {
     Map<NamespacePath, Page> old = new HashMap<>(pages);
     pages.clear();
@@ -59,9 +60,9 @@ final class ScheduleBook {
   }
 
   /**
-   * When a path is compared next.
+   * Returns when a path is compared next.
    *
-   * @param comparedMillis when all of it was last compared; 0: never
+   * @param comparedMillis when the whole path was last compared; 0 for never
    */
   long next(NamespacePath path, long comparedMillis) {
     Page page = pages.get(path);
@@ -74,7 +75,7 @@ final class ScheduleBook {
     if (page.endedMillis == 0 || comparedMillis >= page.begunMillis) {
       return due;
     }
-    // The last run did not get through, or left no mark, or its mark was broken again.
+    // The last run failed or left no mark, or its mark has been invalidated.
     Backoff backoff = Backoff.ofMillis(FIRST_RETRY_MILLIS, Math.max(1, interval / 2));
     return Math.max(due, page.endedMillis + backoff.millis(page.inVain));
   }
@@ -83,12 +84,12 @@ final class ScheduleBook {
     return pages.get(path).running;
   }
 
-  /** Whether it may begin now: due, and not at work already. */
+  /** Whether a run may begin now: the path is due, and no run is in progress. */
   boolean isDue(NamespacePath path, long comparedMillis, long nowMillis) {
     return !isRunning(path) && next(path, comparedMillis) <= nowMillis;
   }
 
-  /** By how much a path is older than it may be; 0 or less if it is not. */
+  /** The time by which a path exceeds its maximum age; 0 or less if it does not. */
   long late(NamespacePath path, long comparedMillis, long nowMillis) {
     Page page = pages.get(path);
     long since = comparedMillis > 0 ? comparedMillis : page.firstSeenMillis;
@@ -96,10 +97,10 @@ final class ScheduleBook {
   }
 
   /**
-   * A run begins.
+   * Records the start of a run.
    *
-   * @param comparedMillis when all of the path was last compared; 0: never. If that was before the
-   *     last run began, that one was in vain, whatever it said.
+   * @param comparedMillis when the whole path was last compared; 0 for never. If that was before
+   *     the previous run began, that run was ineffective, whatever it reported.
    */
   void begun(NamespacePath path, long comparedMillis, long nowMillis) {
     Page page = pages.get(path);
@@ -109,9 +110,9 @@ final class ScheduleBook {
   }
 
   /**
-   * A run has ended; its path may have lost its schedule meanwhile.
+   * Records the end of a run. The path may have lost its schedule meanwhile.
    *
-   * @param result in a word
+   * @param result one word
    */
   void ended(NamespacePath path, String result, long nowMillis) {
     Page page = pages.get(path);
@@ -127,7 +128,7 @@ final class ScheduleBook {
     return pages.get(path).result;
   }
 
-  /** A number from 0 up to 1 that belongs to the path, evenly spread. */
+  /** A uniformly distributed number in [0, 1) that is derived from the path. */
   private static double share(NamespacePath path) {
     int mixed = path.toString().hashCode() * 0x9E3779B9;
     return ((mixed ^ (mixed >>> 15)) & 0xFFFF) / 65536.0;

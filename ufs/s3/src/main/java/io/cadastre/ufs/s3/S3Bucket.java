@@ -27,9 +27,9 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * One bucket, and the prefix that is the root: turns paths into keys and sends requests, each with
- * the time that its caller has left. Failures come as {@link UfsException}; one of a change is
- * UNKNOWN if any attempt of it may have been carried out. Thread-safe; blocks.
+ * One bucket, and the prefix that is the store's root. Converts paths to keys, and sends each
+ * request with its caller's remaining time. Failures are thrown as {@link UfsException}. A failed
+ * change is UNKNOWN if any attempt may have been executed. Thread-safe; blocks.
  */
 final class S3Bucket implements AutoCloseable {
   /** The deadline and `s3.retries.max` end the retries; the latter is at most 20. */
@@ -60,24 +60,24 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * What to list.
+   * The parameters of a listing request.
    *
-   * @param prefix of the keys wanted
+   * @param prefix the prefix of the keys to list
    * @param delimited whether keys with a further slash are folded into common prefixes
-   * @param startAfter key after which to begin; null for the first
-   * @param token of the page before; null for the first page
-   * @param maxKeys most keys and common prefixes
+   * @param startAfter the key after which to begin; null to begin with the first key
+   * @param token the previous page's continuation token; null for the first page
+   * @param maxKeys the maximum number of keys and common prefixes
    */
   record Query(String prefix, boolean delimited, String startAfter, String token, int maxKeys) {
-    /** The first few keys that begin like this. */
+    /** A query for the first few keys with this prefix. */
     static Query first(String prefix, int maxKeys) {
       return new Query(prefix, false, null, null, maxKeys);
     }
 
     /**
-     * What follows a page that was truncated.
+     * The query for the page after a truncated one.
      *
-     * @throws UfsException UNKNOWN if the store does not say how to get it
+     * @throws UfsException UNKNOWN if the response does not say how to continue
      */
     Query next(ListPage page) {
       if (page.nextToken() == null) {
@@ -116,7 +116,7 @@ final class S3Bucket implements AutoCloseable {
     return prefix + path;
   }
 
-  /** What the keys of all that is in a directory begin with; the key of its marker. */
+  /** The prefix of all keys in a directory, which is also the key of its marker. */
   String directoryKey(String path) {
     return path.isEmpty() ? prefix : prefix + path + "/";
   }
@@ -131,7 +131,7 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * To be called before anything is asked.
+   * Call this before sending a request.
    *
    * @throws UfsException UNAVAILABLE if the deadline has passed or the store is closed
    */
@@ -143,8 +143,8 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * By a listing: policies for a prefix do not cover questions about the whole bucket, and their
-   * answers do not say why they are refused.
+   * Uses a listing: a policy for a prefix does not allow requests on the whole bucket, and their
+   * responses do not give the reason for a refusal.
    */
   void checkExists(StoreDeadline deadline) {
     list(Query.first(prefix, 1), deadline);
@@ -165,7 +165,7 @@ final class S3Bucket implements AutoCloseable {
                 .startAfter(query.token() == null ? query.startAfter() : null)
                 .continuationToken(query.token())
                 .maxKeys(query.maxKeys())
-                // A key may have characters that XML cannot say.
+                // A key may contain characters that XML cannot represent.
                 .encodingType(EncodingType.URL)
                 .overrideConfiguration(
                     limits.toBuilder().putExecutionAttribute(ListPages.TAKEN, taken).build()));
@@ -175,7 +175,7 @@ final class S3Bucket implements AutoCloseable {
     return taken.page();
   }
 
-  /** A request about more than one key: if something is absent, then it is the bucket. */
+  /** Sends a request that covers several keys, so "not found" refers to the bucket. */
   private <T> T read(
       String action,
       String key,
@@ -188,7 +188,7 @@ final class S3Bucket implements AutoCloseable {
     }
   }
 
-  /** Empty if there is no such key, or no such bucket: the store does not say which. */
+  /** Empty if the key or the bucket does not exist; the store does not say which. */
   Optional<HeadObjectResponse> head(String key, StoreDeadline deadline) {
     try {
       return retrying(
@@ -226,9 +226,9 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * All bytes of an object; one more than `most` if it is longer.
+   * Reads an object. If it is longer than `most` bytes, returns the first `most + 1`.
    *
-   * @throws UfsException ABSENT if there is no such key, or no such bucket; as {@link #send}
+   * @throws UfsException ABSENT if the key or the bucket does not exist; otherwise as {@link #send}
    */
   byte[] get(String key, int most, StoreDeadline deadline) {
     return send(
@@ -246,7 +246,7 @@ final class S3Bucket implements AutoCloseable {
     try {
       byte[] bytes = body.readNBytes(most);
       if (bytes.length == most) {
-        // Else what is left would be read, so that the connection can be used again.
+        // Otherwise the client would read the remaining bytes in order to reuse the connection.
         body.abort();
       }
       return bytes;
@@ -334,9 +334,9 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Deletes one key, whether it is there or not.
+   * Deletes one key, whether or not it exists.
    *
-   * @param etag it must have, in quotes, where the store looks at that; null for any
+   * @param etag the required ETag, in quotes, if the store enforces conditions; null for any
    * @throws UfsException PRECONDITION, ABSENT, and as {@link #change}
    */
   void delete(String key, String etag, StoreDeadline deadline) {

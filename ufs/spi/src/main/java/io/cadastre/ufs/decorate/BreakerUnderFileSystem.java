@@ -10,14 +10,14 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.function.Supplier;
 
 /**
- * Leaves a store alone that has not answered several times in a row, so that callers are told at
- * once and do not each wait for a deadline. One request tries it now and then; while it does not
- * answer either, the pauses between such tries double.
+ * A circuit breaker. After several consecutive failures it stops sending requests to the store, so
+ * that callers fail immediately instead of each waiting for a deadline. It then sends occasional
+ * probes, and doubles the pause after each failed one.
  *
- * <p>A store has not answered if a request ended UNAVAILABLE before its deadline, or ended
- * UNAVAILABLE or UNKNOWN after having been waited for. Anything that the store itself says, a
- * refusal too, is an answer. What a caller in a hurry gave up, a mount's own limit, an error at
- * once and a listing that was only opened are neither.
+ * <p>A request is a failure if it ends UNAVAILABLE before its deadline, or ends UNAVAILABLE or
+ * UNKNOWN after at least {@link BreakerSettings#patience}. Any response of the store is a success,
+ * even a refusal. These are neither: the expiry of a short deadline, a refusal by the mount's own
+ * limit, an immediate UNKNOWN, and the opening of a listing.
  */
 public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
   private final CircuitBreaker breaker;

@@ -10,21 +10,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether a store is asked at all. Closed: every request is sent, and failures in a row are
- * counted. Open: none is sent until the pause is over; then one, the probe, while the others still
- * fail. If that is answered the circuit closes; if not, the pause doubles. Thread-safe; never
- * waits.
+ * Decides whether requests are sent to a store. While the circuit is closed, all requests are sent,
+ * and consecutive failures are counted. While it is open, requests fail without being sent. After a
+ * pause, one request is sent as a probe. If the store responds, the circuit closes; otherwise the
+ * pause doubles. Thread-safe; never waits.
  */
 final class CircuitBreaker {
   private static final Logger LOG = LoggerFactory.getLogger(CircuitBreaker.class);
 
-  /** How a request ended, for this purpose. */
+  /** What a request has shown about the store. */
   enum Outcome {
-    /** The store said something, though it be a refusal. */
+    /** The store responded, possibly with a refusal. */
     ANSWERED,
-    /** The store did not answer. */
+    /** The store did not respond. */
     FAILED,
-    /** It tells nothing of the store. */
+    /** The request shows nothing about the store. */
     NEITHER
   }
 
@@ -58,10 +58,10 @@ final class CircuitBreaker {
   }
 
   /**
-   * To be called before a request; {@link #ended} must follow.
+   * Call this before a request, and {@link #ended} after it.
    *
-   * @return whether it is the probe
-   * @throws UfsException UNAVAILABLE if it is not to be sent
+   * @return whether the request is the probe
+   * @throws UfsException UNAVAILABLE if the request must not be sent
    */
   boolean admit() {
     UfsException refusal;
@@ -97,9 +97,9 @@ final class CircuitBreaker {
   }
 
   /**
-   * To be called when an admitted request has ended, however it ended.
+   * Call this when an admitted request has ended, whatever its outcome.
    *
-   * @param failure its message if it failed
+   * @param failure the error message, if the request failed
    */
   void ended(boolean probe, Outcome outcome, String failure) {
     boolean opens = false;

@@ -8,8 +8,8 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.function.Supplier;
 
 /**
- * Shows the store's own class loader as the thread's during each call: libraries look for their
- * parts, and start their threads, by that. Adds no lock and no wait.
+ * Sets the thread's context class loader to the store's during each call. Libraries use that loader
+ * to find their components, and the threads that they start inherit it. Adds no lock and no wait.
  */
 public final class ContextLoaderUnderFileSystem extends ForwardingUnderFileSystem {
   private final ClassLoader loader;
@@ -17,7 +17,7 @@ public final class ContextLoaderUnderFileSystem extends ForwardingUnderFileSyste
   /**
    * Wraps a store.
    *
-   * @param loader of the store's classes
+   * @param loader the loader of the store's classes
    */
   public ContextLoaderUnderFileSystem(UnderFileSystem store, ClassLoader loader) {
     super(store);

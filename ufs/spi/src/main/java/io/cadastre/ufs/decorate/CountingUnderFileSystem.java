@@ -5,7 +5,7 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Counts what is asked of a store, failed requests included. Adds no lock and no wait. */
+/** Counts the requests to a store, including failed ones. Adds no lock and no wait. */
 public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
   private final LongAdder lookups = new LongAdder();
   private final LongAdder listings = new LongAdder();
@@ -23,14 +23,14 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
   /**
    * Requests since the store was opened.
    *
-   * @param lookups calls of status
+   * @param lookups calls of `status` and `isHalfRenamed`
    * @param listings listings opened
    * @param flatListings flat listings opened
-   * @param splits questions for split points
-   * @param pages pages read, of listings of either kind
-   * @param entries entries in those pages, unreadable ones included
-   * @param mutations calls that were to change something
-   * @param identities questions for the root's identity
+   * @param splits requests for split points
+   * @param pages pages requested, of both kinds of listing
+   * @param entries entries in those pages, including unreadable ones
+   * @param mutations attempted changes
+   * @param identities requests for the root's identity
    */
   public record Counts(
       long lookups,
@@ -42,7 +42,7 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
       long mutations,
       long identities) {
 
-    /** What was asked since an earlier snapshot. */
+    /** The requests since an earlier snapshot. */
     public Counts since(Counts earlier) {
       return new Counts(
           lookups - earlier.lookups,
@@ -56,7 +56,7 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
     }
   }
 
-  /** The counts now; each is exact by itself, they are not read at one instant. */
+  /** The current counts. Each is exact, but they are not read atomically. */
   public Counts counts() {
     return new Counts(
         lookups.sum(),

@@ -8,13 +8,13 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.function.Supplier;
 
 /**
- * Cuts callers loose from a store that hangs: every request runs on a thread of this wrapper, and
- * its caller waits no longer than its deadline. The thread stays with the store until that answers;
- * at most `threads` of them exist, and when all are stuck in requests that nobody waits for any
- * more, every call fails at once as UNAVAILABLE until one comes back.
+ * Protects callers from a store that hangs. Each request runs on a thread of this wrapper, and its
+ * caller waits only until its deadline. The thread stays occupied until the store responds. If all
+ * `threads` are stuck in abandoned requests, every call fails immediately with UNAVAILABLE until
+ * one of them returns.
  *
- * <p>A mutation that is cut off is UNKNOWN: the store may do it at any later time. The abandoned
- * thread is interrupted, which stops what can be stopped.
+ * <p>An abandoned mutation is UNKNOWN, because the store may still execute it at any time. Its
+ * thread is interrupted, which stops the request if it is interruptible.
  */
 public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
   private final RequestPool pool;
@@ -22,15 +22,15 @@ public final class DeadlineUnderFileSystem extends ForwardingUnderFileSystem {
   /**
    * Wraps a store.
    *
-   * @param threads most requests at once; at least 1. More callers wait for a thread, up to their
-   *     deadlines.
+   * @param threads the maximum number of concurrent requests; at least 1. Further callers wait for
+   *     a thread until their deadlines.
    */
   public DeadlineUnderFileSystem(UnderFileSystem store, int threads) {
     super(store);
     this.pool = new RequestPool(store.uriOf(""), threads);
   }
 
-  /** Requests that nobody waits for any more and that the store has not answered. */
+  /** The number of abandoned requests to which the store has not responded. */
   public int stuckRequests() {
     return pool.stuck();
   }

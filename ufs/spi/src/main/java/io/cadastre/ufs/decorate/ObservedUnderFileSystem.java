@@ -5,7 +5,7 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.function.Supplier;
 
-/** Tells somebody how long each request took, and whether it failed. Adds no lock and no wait. */
+/** Reports each request's duration and outcome to an observer. Adds no lock and no wait. */
 public final class ObservedUnderFileSystem extends ForwardingUnderFileSystem {
   private final RequestObserver observer;
 

@@ -10,10 +10,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Sends no more requests to a store than a rate allows: each waits, in its caller's thread, for its
- * turn. One whose turn would come after its deadline fails at once and was not sent. A lookup, a
- * page, a change counts as one request, whatever it costs the store; the look at the root that
- * comes with each does not count.
+ * Limits the rate of requests to a store. Each request waits for its turn on the caller's thread.
+ * If its turn would come after its deadline, it fails immediately without being sent. A lookup, a
+ * page or a change counts as one request, whatever it costs the store. The accompanying check of
+ * the root's identity does not count.
  */
 public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
   /** How a thread waits. */
@@ -29,13 +29,13 @@ public final class RatedUnderFileSystem extends ForwardingUnderFileSystem {
   /**
    * Wraps a store.
    *
-   * @param waited told of each wait, in nanoseconds
+   * @param waited receives the duration of each wait, in nanoseconds
    */
   public RatedUnderFileSystem(UnderFileSystem store, int perSecond, LongConsumer waited) {
     this(store, perSecond, waited, TimeSource.system(), TimeUnit.NANOSECONDS::sleep);
   }
 
-  /** As above, on this clock. */
+  /** Like the first constructor, with this clock and this way of waiting. */
   public RatedUnderFileSystem(
       UnderFileSystem store, int perSecond, LongConsumer waited, TimeSource time, Waiter waiter) {
     super(store);

@@ -9,11 +9,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Believes a store only while its root is the one that was mounted. Asks for the root's identity
- * after each answer "absent" or "present", before each listing and after its last page, and before
- * each mutation: so an unmounted NFS is neither mirrored as deletions nor written to. Between that
- * question and a mutation the root can still be swapped; nothing in a file system's interface
- * prevents that.
+ * Trusts a store only while its root is the one that was mounted. It checks the root's identity
+ * after each lookup that reports "absent" or "present", before each listing and after its last
+ * page, and before each mutation. So an unmounted NFS share is neither mirrored as deletions nor
+ * written to. The root can still be swapped between the check and a mutation; a file system's
+ * interface offers no way to prevent that.
  */
 public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   private final String expectedIdentity;
@@ -21,7 +21,7 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
   /**
    * Wraps a store.
    *
-   * @param expectedIdentity what {@link #rootIdentity} said when the mount was made
+   * @param expectedIdentity the result of {@link #rootIdentity} when the mount was created
    */
   public RootGuardUnderFileSystem(UnderFileSystem store, String expectedIdentity) {
     super(store);
@@ -75,7 +75,7 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
     try {
       checkRoot(deadline);
     } catch (UfsException e) {
-      // The change itself was not sent, however little is known of the root.
+      // The change itself was not sent, so its outcome is known even if the root's identity is not.
       throw e.kind() == Kind.UNKNOWN
           ? new UfsException(Kind.UNAVAILABLE, e.getMessage(), e.retryable(), e)
           : e;

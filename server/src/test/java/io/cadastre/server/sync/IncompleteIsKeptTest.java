@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file that is being written keeps itself and the directories above it, whatever a sync sees. */
 class IncompleteIsKeptTest {
@@ -70,22 +72,36 @@ class IncompleteIsKeptTest {
 
   @Test
   void inADirectoryThatTheStoreLost() {
-    assertThat(sync.load("/m", ALL_AGAIN.withDryRun(true)).getDeleted()).isZero();
-    assertThat(sync.differences).isEmpty();
+    assertThat(sync.load("/m", ALL_AGAIN.withDryRun(true)).getDeleted()).isEqualTo(1);
+    assertThat(sync.differences).singleElement().asString().contains("/m/d/s/old");
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getDeleted()).isZero();
+    assertThat(progress.getDeleted()).isEqualTo(1);
     assertThat(progress.getFailuresList()).isEmpty();
     everythingIsThere();
     sync.client.exists("/m/d", AT_ONCE);
     sync.client.exists("/m/d/s", AT_ONCE);
     sync.names("/m/d", AT_ONCE);
     everythingIsThere();
-    // The bytes come, then the file is completed, as if nothing had happened.
+    // The writer finishes as if nothing had happened.
     sync.store.write("d/s/new", 7);
     sync.client.completeFile("/m/d/s/new", CompleteOptions.DEFAULT);
-    assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isEqualTo(1);
+    assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isZero();
     everythingIsThere();
     assertThat(sync.names("/m/d/s", KNOWN)).containsExactly("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/m/d", "/m/d/s"})
+  void butNotTheOtherEntriesOfALostDirectory(String listed) {
+    sync.store.write("d/s/old", 1);
+    sync.store.write("d/s/sub/deep", 1);
+    sync.load("/m", ALL_AGAIN);
+    sync.store.remove("d");
+
+    sync.names(listed, AT_ONCE);
+
+    assertThat(sync.names("/m/d/s", KNOWN)).containsExactly("new");
+    everythingIsThere();
   }
 
   @Test

@@ -78,9 +78,8 @@ public final class EntryCounter {
   }
 
   /**
-   * Whether a directory that would be taken away stays, with all it holds, for a file in it that is
-   * still being written: the bytes may be on their way. Asked under the directory's lock, so that
-   * no such file comes meanwhile.
+   * Whether a directory that the decision removes must stay, because a file below it is still being
+   * written. Call it under the directory's lock, so that no such file is created meanwhile.
    */
   public static boolean staysForIncomplete(AppliedView view, SyncDecision decision, byte[] row) {
     return decision.removes()

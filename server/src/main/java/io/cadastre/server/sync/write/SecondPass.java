@@ -45,6 +45,7 @@ final class SecondPass {
   private final List<JournalRecord> records = new ArrayList<>();
   private final List<LockedPaths> held = new ArrayList<>();
   private final Set<Long> directories = new HashSet<>();
+  private final List<Pending> kept = new ArrayList<>();
   private long heldSinceNanos;
 
   SecondPass(
@@ -103,6 +104,13 @@ final class SecondPass {
       records.clear();
       directories.clear();
     }
+  }
+
+  /** Returns the removals of directories that were kept for an incomplete file, each once. */
+  List<Pending> takeKept() {
+    List<Pending> taken = List.copyOf(kept);
+    kept.clear();
+    return taken;
   }
 
   private boolean isFull() {
@@ -201,15 +209,17 @@ final class SecondPass {
   private List<JournalRecord> plan(
       AppliedView view, Pending pending, SyncDecision decision, long index, byte[] row) {
     Pending revised = pending.revised(decision, index);
-    if (EntryCounter.staysForIncomplete(view, decision, row)) {
-      leave(pending);
-      return List.of();
-    }
+
     if (decision.removes() && !pending.decision().removes()) {
       // The mass-delete guard has not seen this removal. It is written after the directory's mark
       // would be.
       context.unsettled().add(pending.directoryId());
       deletes.accept(revised);
+      return List.of();
+    }
+    if (EntryCounter.staysForIncomplete(view, decision, row)) {
+      leave(pending);
+      kept.add(revised);
       return List.of();
     }
     return decisions.of(view, revised, row);

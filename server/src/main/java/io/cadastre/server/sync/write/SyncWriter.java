@@ -8,6 +8,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.AbsentRange;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
@@ -171,6 +172,11 @@ public final class SyncWriter {
       context.progress().skipped.increment();
       return;
     }
+    if (isKept(pending)) {
+      context.progress().skipped.increment();
+      removeEntries(pending);
+      return;
+    }
     context.progress().difference(Differences.of(context, pending));
     records.count(decision);
   }
@@ -184,8 +190,19 @@ public final class SyncWriter {
       // A directory's row changes with its entries too.
       return row == null
           || InodeRow.id(row) != decision.inodeId()
-          || (hasChanged(row, pending) && !(InodeRow.isDirectory(row) && decision.isUpdate()))
-          || EntryCounter.staysForIncomplete(view, decision, row);
+          || (hasChanged(row, pending) && !(InodeRow.isDirectory(row) && decision.isUpdate()));
+    }
+  }
+
+  private boolean isKept(Pending pending) {
+    SyncDecision decision = pending.decision();
+    if (!decision.removes()) {
+      return false;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      byte[] row =
+          view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
+      return row != null && EntryCounter.staysForIncomplete(view, decision, row);
     }
   }
 
@@ -195,9 +212,36 @@ public final class SyncWriter {
 
   /** Journals the batch, runs the second pass, and waits until everything is applied. */
   public void finish() throws InterruptedException {
-    flushBatch();
-    secondPasses();
+    List<Pending> kept = List.of();
+    do {
+      for (Pending directory : kept) {
+        removeEntries(directory);
+      }
+      flushBatch();
+      secondPasses();
+      kept = secondPass.takeKept();
+    } while (!kept.isEmpty());
     inFlight.drain();
+  }
+
+  /**
+   * Removes the entries of a directory that the store lacks, but that is kept for an incomplete
+   * file. The mass-delete guard has counted them with the directory.
+   */
+  private void removeEntries(Pending removal) throws InterruptedException {
+    SyncTarget directory = removal.directory().at(removal.path());
+    long id = removal.decision().inodeId();
+    try (AppliedView view = context.leadership().view();
+        RowCursor rows = view.children(id)) {
+      for (; rows.valid(); rows.next()) {
+        String name = KeyLayout.nameOf(rows.key());
+        // A directory above a mount point is never removed, so no entry here holds a mount.
+        Optional<SyncDecision> delete = Decider.onlyInNamespace(name, rows.value(), false);
+        if (delete.isPresent() && SyncTarget.fits(directory.path(), name)) {
+          write(new Pending(directory, id, delete.get(), removal.listingIndex()));
+        }
+      }
+    }
   }
 
   /** Waits for the entries in flight first, because they hold locks. */

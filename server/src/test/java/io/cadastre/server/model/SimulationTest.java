@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Fixed seeds of the simulation. {@code scripts/simulate} runs any number of others. */
 class SimulationTest {
   private static final int SEEDS = 10;
+  private static final int FRESHNESS_SEEDS = 3;
 
   /** The search stops at the first seed that finds the bug. */
   private static final int MAX_SEEDS_PER_BUG = 500;
@@ -91,6 +92,16 @@ class SimulationTest {
   }
 
   @Test
+  void noReadBesideOtherWritersIsStale() throws IOException {
+    for (long seed = 1; seed <= FRESHNESS_SEEDS; seed++) {
+      Job job =
+          new Job(
+              seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, Kind.FRESHNESS, false);
+      assertThat(simulation.run(job).failure()).as("Repeat with: %s", job.command()).isEmpty();
+    }
+  }
+
+  @Test
   void aSeedHasTheSameTraceInAnotherJvmAndAfterOtherSeeds() throws IOException {
     String other = simulation.run(job(SEEDS + 1, PlantedBug.NONE)).traceHash();
     Job job = job(SEEDS + 2, PlantedBug.NONE);
@@ -100,6 +111,7 @@ class SimulationTest {
     }
   }
 
+  /** The bugs in sync take many seeds to find, so the check {@code freshness} plants them. */
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,

@@ -12,7 +12,8 @@ public interface NamespaceKeys {
           .defaultValue("24h")
           .doc(
               "How long a file may remain created but not completed before it expires. The"
-                  + " leader checks the store before it expires a file.");
+                  + " leader checks the store before it expires a file. The write lease of an upload ends"
+                  + " after the same time.");
 
   ConfigKey<Duration> FILE_INCOMPLETE_SCAN_INTERVAL =
       key("cadastre.master.file.incomplete.scan.interval", DurationType.between("1s", "7d"))

@@ -38,16 +38,16 @@
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <!-- The newest grpc-java whose protoc plugin executable is on Maven Central too. -->
+    <!-- Take only a version whose protoc plugin executable is on Maven Central too. -->
     <grpc.version>1.83.0</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
     <gson.version>2.14.0</gson.version>
     <!-- For the HTTP port. gRPC and Ratis bring copies under other package names. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <caffeine.version>3.3.1</caffeine.version>
     <nimbus.version>10.10</nimbus.version>
-    <lz4.version>1.14.0</lz4.version>
+    <lz4.version>1.14.1</lz4.version>
     <metrics.version>4.2.40</metrics.version>
     <picocli.version>4.7.7</picocli.version>
     <log4j.version>2.26.1</log4j.version>
@@ -61,7 +61,7 @@
     <test.check.version>1.1.3</test.check.version>
     <awssdk.version>2.57.8</awssdk.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <asm.version>9.10.1</asm.version>
@@ -71,6 +71,7 @@
     <s3proxy.version>4.1.0</s3proxy.version>
     <elasticmq.version>1.7.1</elasticmq.version>
 
+    <!-- Later versions of these two do not run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
 
@@ -86,8 +87,14 @@
     <enforcer.plugin.version>3.7.0</enforcer.plugin.version>
     <exec.plugin.version>3.6.4</exec.plugin.version>
     <clojure.plugin.version>1.9.3</clojure.plugin.version>
-    <protobuf.plugin.version>0.6.1</protobuf.plugin.version>
-    <os.plugin.version>1.7.1</os.plugin.version>
+    <!-- Later versions need Maven 3.9. -->
+    <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
+    <source.plugin.version>3.4.0</source.plugin.version>
+    <javadoc.plugin.version>3.12.0</javadoc.plugin.version>
+    <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
+
+    <!-- The modules that contain API set this to false. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Only the checks that can fail the build. The profile `warnings` runs the others, too. -->
     <errorprone.checks>-XepDisableAllWarnings</errorprone.checks>
@@ -180,18 +187,27 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>${install.plugin.version}</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>${dependency.plugin.version}</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>${assembly.plugin.version}</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${javadoc.plugin.version}</version>
+          <configuration>
+            <doclint>none</doclint>
+            <quiet>true</quiet>
+            <detectOfflineLinks>false</detectOfflineLinks>
+          </configuration>
+        </plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>${exec.plugin.version}</version></plugin>
         <plugin><groupId>com.theoryinpractise</groupId><artifactId>clojure-maven-plugin</artifactId><version>${clojure.plugin.version}</version></plugin>
         <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId>
+          <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf.plugin.version}</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
-            <pluginId>grpc-java</pluginId>
-            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
-            <pluginParameter>@generated=omit</pluginParameter>
-            <checkStaleness>${protobuf.incremental}</checkStaleness>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <outputDirectory>${project.build.directory}/generated-sources/protoc</outputDirectory>
+            <incrementalCompilation>${protobuf.incremental}</incrementalCompilation>
+            <cleanOutputDirectories>true</cleanOutputDirectories>
           </configuration>
         </plugin>
         <plugin>
@@ -269,6 +285,64 @@
       <properties>
         <errorprone.checks>-XepDisableWarningsInGeneratedCode -XepAllSuggestionsAsWarnings -Xep:FutureReturnValueIgnored:OFF</errorprone.checks>
       </properties>
+    </profile>
+    <!--
+      For scripts/quickstart: builds the installation without static analysis, tests or tarball. It has its own build directory,
+      so that a later build does not take these unchecked classes for up to date.
+    -->
+    <profile>
+      <id>quickstart</id>
+      <build>
+        <directory>${project.basedir}/target/quickstart</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc>none</proc>
+                <compilerArgs combine.self="override"/>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+              <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+            </plugin>
+            <plugin>
+              <groupId>com.diffplug.spotless</groupId>
+              <artifactId>spotless-maven-plugin</artifactId>
+              <executions><execution><id>format-is-right</id><phase>none</phase></execution></executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- For scripts/release: source jars, and Javadoc jars of the API. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>${source.plugin.version}</version>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -14,9 +14,4 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <resources>
-      <resource><directory>src/main/resources-filtered</directory><filtering>true</filtering></resource>
-    </resources>
-  </build>
 </project>

@@ -8,6 +8,9 @@
   </parent>
   <artifactId>cadastre-client-hadoop</artifactId>
   <description>cadastre:// for Hadoop, Spark and Hive: one jar that brings no library and needs none of ours</description>
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
   <dependencies>
     <!-- Provided: the engine has its own. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.oldest.version}</version><scope>provided</scope></dependency>

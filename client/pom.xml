@@ -7,6 +7,9 @@
     <version>0.2.0</version>
   </parent>
   <artifactId>cadastre-client</artifactId>
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

@@ -7,6 +7,9 @@
     <version>0.2.0</version>
   </parent>
   <artifactId>cadastre-core</artifactId>
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+  </properties>
   <dependencies>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
@@ -17,16 +20,46 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <extensions>
-      <extension><groupId>kr.motd.maven</groupId><artifactId>os-maven-plugin</artifactId><version>${os.plugin.version}</version></extension>
-    </extensions>
+    <resources>
+      <resource><directory>src/main/resources-filtered</directory><filtering>true</filtering></resource>
+    </resources>
     <plugins>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <binaryMavenPlugins>
+            <binaryMavenPlugin>
+              <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${grpc.version}</version>
+              <options>@generated=omit</options>
+            </binaryMavenPlugin>
+          </binaryMavenPlugins>
+        </configuration>
         <executions>
-          <execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution>
+          <execution><goals><goal>generate</goal></goals></execution>
         </executions>
+      </plugin>
+      <!-- Only the API; see docs/reference/compatibility.md. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <include>io/cadastre/core/api/proto/*.java</include>
+            <include>io/cadastre/core/inode/proto/*.java</include>
+            <include>io/cadastre/core/error/MetadataException.java</include>
+            <include>io/cadastre/core/error/ErrorCode.java</include>
+            <include>io/cadastre/core/error/RetryAdvice.java</include>
+            <include>io/cadastre/core/tls/TlsFiles.java</include>
+            <include>io/cadastre/core/token/AccessToken.java</include>
+            <include>io/cadastre/core/config/SecretReference.java</include>
+            <include>io/cadastre/core/config/Configuration.java</include>
+            <include>io/cadastre/core/config/ConfigKey.java</include>
+            <include>io/cadastre/core/config/ConfigScope.java</include>
+            <include>io/cadastre/core/config/ReadFrom.java</include>
+            <include>io/cadastre/core/mount/MountOption.java</include>
+          </sourceFileIncludes>
+        </configuration>
       </plugin>
       <!-- The JUnit settings and extensions that the tests of other modules share. -->
       <plugin>

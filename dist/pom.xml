@@ -8,6 +8,11 @@
   </parent>
   <artifactId>cadastre-dist</artifactId>
   <packaging>pom</packaging>
+  <properties>
+    <tarball.phase>package</tarball.phase>
+    <!-- Jobs and scripts name the clients' files of this version, so the current clients are installed under those names, too. -->
+    <former.version>0.1.0</former.version>
+  </properties>
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId></dependency>
@@ -34,7 +39,18 @@
                 <argument>..</argument>
                 <argument>${project.version}</argument>
                 <argument>${project.build.directory}/python</argument>
+                <argument>${former.version}</argument>
               </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>commit-id</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments><argument>src/build/commit-id</argument></arguments>
+              <outputFile>${project.build.directory}/commit.txt</outputFile>
             </configuration>
           </execution>
         </executions>
@@ -56,12 +72,13 @@
             <goals><goal>single</goal></goals>
             <configuration>
               <formats><format>dir</format></formats>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
               <finalName>installation</finalName>
             </configuration>
           </execution>
           <execution>
             <id>tarball</id>
-            <phase>package</phase>
+            <phase>${tarball.phase}</phase>
             <goals><goal>single</goal></goals>
             <configuration>
               <formats><format>tar.gz</format></formats>
@@ -72,4 +89,33 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>quickstart</id>
+      <properties>
+        <tarball.phase>none</tarball.phase>
+      </properties>
+    </profile>
+    <!-- The software bill of materials: the libraries in the tarball. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx.plugin.version}</version>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <outputFormat>json</outputFormat>
+              <outputName>cadastre-${project.version}.cdx</outputName>
+              <skipNotDeployed>false</skipNotDeployed>
+            </configuration>
+            <executions><execution><goals><goal>makeBom</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

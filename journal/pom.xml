@@ -27,15 +27,12 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <extensions>
-      <extension><groupId>kr.motd.maven</groupId><artifactId>os-maven-plugin</artifactId><version>${os.plugin.version}</version></extension>
-    </extensions>
     <plugins>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <executions>
-          <execution><goals><goal>compile</goal></goals></execution>
+          <execution><goals><goal>generate</goal></goals></execution>
         </executions>
       </plugin>
       <!-- For the tests of other modules: the hooks into Ratis, random journals, and their helpers. -->

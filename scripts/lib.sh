@@ -3,27 +3,33 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 VERSION=$(sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$ROOT/pom.xml" | head -n 1)
 INSTALLATION=$ROOT/dist/target/installation/cadastre-$VERSION
+# The installed Maven, or else the wrapper, which downloads one.
+MAVEN=$(command -v mvn || echo "$ROOT/mvnw")
 export LC_ALL=C.UTF-8
 
 say() { printf '\n== %s\n' "$*"; }
 die() { printf '%s\n' "$*" >&2; exit 1; }
 
-# JDK 17 or later and Maven 3.8 or later, or the words for what to install.
+# Fails without a JDK 17 or later, and says what to install.
 check_tools() {
   command -v javac >/dev/null || die "A JDK 17 is needed (javac was not found). On Debian: apt-get install openjdk-17-jdk-headless"
   local java_version
   java_version=$(javac -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
   [ "${java_version:-0}" -ge 17 ] || die "A JDK 17 is needed; javac is version ${java_version:-unknown}. On Debian: apt-get install openjdk-17-jdk-headless"
-  command -v mvn >/dev/null || die "Maven is needed (mvn was not found). On Debian: apt-get install maven"
 }
 
-# Builds the installation if it is missing or older than a source.
-build_if_needed() {
+# Builds the installation if it is missing or older than a source. With --quickstart it leaves out static analysis, tests and the tarball.
+build_if_needed() { # [--quickstart]
   check_tools
   if [ ! -x "$INSTALLATION/bin/cadastre" ] || [ -n "$(find "$ROOT" -path "$ROOT/*/target" -prune -o \
       \( -name '*.java' -o -name '*.proto' -o -name 'pom.xml' \) -newer "$INSTALLATION/bin/cadastre" -print -quit)" ]; then
-    say "Building (the first build takes a few minutes)"
-    maven -q -DskipTests -pl dist -am package
+    if [ "${1:-}" = --quickstart ]; then
+      say "Building (the first build also downloads libraries)"
+      maven_with_progress -Pquickstart -T 1C -pl dist -am package
+    else
+      say "Building (the first build takes a few minutes)"
+      maven -q -DskipTests -pl dist -am package
+    fi
     touch "$INSTALLATION/bin/cadastre"
   fi
 }
@@ -42,7 +48,21 @@ is_outdated() {
 maven() {
   local lock=()
   if command -v flock >/dev/null; then lock=(flock --close "$ROOT/scripts"); fi
-  (cd "$ROOT" && "${lock[@]}" mvn "$@")
+  (cd "$ROOT" && "${lock[@]}" "$MAVEN" "$@")
+}
+
+# Runs Maven and prints a line as each module starts. After a failure, it prints the errors and keeps the whole log.
+maven_with_progress() {
+  local log line start=$SECONDS module='Building ([^ ]+) .* \[([0-9]+/[0-9]+)]'
+  log=$(mktemp "${TMPDIR:-/tmp}/cadastre-build.XXXXXX")
+  if ! maven -B "$@" 2>&1 </dev/null | tee "$log" | while read -r line; do
+    if [[ $line =~ $module ]]; then printf '%4d s  %5s  %s\n' $((SECONDS - start)) "${BASH_REMATCH[2]}" "${BASH_REMATCH[1]}"; fi
+  done; then
+    grep -m 30 -F '[ERROR]' "$log" >&2 || tail -n 30 "$log" >&2
+    die "The build failed. Maven's output is in $log"
+  fi
+  rm "$log"
+  echo "Built in $((SECONDS - start)) s"
 }
 
 # With the test JVMs of each module (surefire.forks), this keeps two processors busy.

@@ -33,6 +33,11 @@
   </fileSets>
   <files>
     <file>
+      <source>${project.build.directory}/commit.txt</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../scripts/roll</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
@@ -84,6 +89,14 @@
     <!-- Not for the program itself: what engines put on their own class path. -->
     <dependencySet>
       <outputDirectory>clients</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.cadastre:cadastre-client-hadoop</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>clients</outputDirectory>
+      <outputFileNameMapping>cadastre-client-hadoop-${former.version}.jar</outputFileNameMapping>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.cadastre:cadastre-client-hadoop</include>

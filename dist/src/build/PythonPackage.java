@@ -21,7 +21,10 @@ import java.util.zip.ZipOutputStream;
  * (PEP 427) and the same modules as one file. python/tests/test_distribution.py compares the wheel
  * with the one that setuptools builds.
  *
- * <p>Usage: java PythonPackage.java CHECKOUT VERSION OUTPUT_DIRECTORY
+ * <p>Usage: java PythonPackage.java CHECKOUT VERSION OUTPUT_DIRECTORY [FORMER_VERSION...]
+ *
+ * <p>Each former version gets a wheel of the current code. A link would not work, because pip
+ * refuses a wheel whose name and metadata have different versions.
  */
 public final class PythonPackage {
   private static final String PACKAGE = "cadastre_fsspec";
@@ -73,7 +76,10 @@ public final class PythonPackage {
               + version);
     }
     Path output = Files.createDirectories(Path.of(arguments[2]));
-    built.writeWheel(output);
+    built.writeWheel(output, version);
+    for (int i = 3; i < arguments.length; i++) {
+      built.writeWheel(output, arguments[i]);
+    }
     String template = Files.readString(checkout.resolve("dist/src/build/single_file.py"));
     Files.writeString(output.resolve(PACKAGE + ".py"), built.singleFile(template));
   }
@@ -82,12 +88,13 @@ public final class PythonPackage {
     return tables.get("project").get(key).get(0);
   }
 
-  private void writeWheel(Path directory) throws IOException, NoSuchAlgorithmException {
-    String release = project("name").replace('-', '_') + "-" + project("version");
+  private void writeWheel(Path directory, String version)
+      throws IOException, NoSuchAlgorithmException {
+    String release = project("name").replace('-', '_') + "-" + version;
     String info = release + ".dist-info/";
     Map<String, String> files = new LinkedHashMap<>();
     sources.forEach((name, text) -> files.put(PACKAGE + "/" + name, text));
-    files.put(info + "METADATA", metadata());
+    files.put(info + "METADATA", metadata(version));
     files.put(
         info + "WHEEL",
         "Wheel-Version: 1.0\nGenerator: cadastre\nRoot-Is-Purelib: true\nTag: py3-none-any\n");
@@ -104,10 +111,10 @@ public final class PythonPackage {
     }
   }
 
-  private String metadata() {
+  private String metadata(String version) {
     StringBuilder text = new StringBuilder("Metadata-Version: 2.4\n");
     text.append("Name: " + project("name") + "\n");
-    text.append("Version: " + project("version") + "\n");
+    text.append("Version: " + version + "\n");
     text.append("Summary: " + project("description") + "\n");
     text.append("License-Expression: " + project("license") + "\n");
     text.append("Requires-Python: " + project("requires-python") + "\n");

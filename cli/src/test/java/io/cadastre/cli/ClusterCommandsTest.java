@@ -655,11 +655,11 @@ final class ClusterCommandsTest {
             "Leader  m1 in term 3",
             "",
             "NAME  ROLE      RAFT ADDRESS  CLIENT ADDRESS  MATCH  COMMIT  HEARD      STATE        "
-                + "  BEHIND                    VERSION  DISK",
+                + "  BEHIND                    VERSION  BUILD     DISK",
             "m1    LEADER    h:1           h:2             41     40      -          serving      "
-                + "  0                         0.1.0    3 G free, 1 G used",
+                + "  0                         1.2.3    0123abcd  3 G free, 1 G used",
             "m2    FOLLOWER  h:1           h:2             41     40      1.5 s ago  fetching 43 %"
-                + "  1,234 entries, 1 min 1 s  -        -");
+                + "  1,234 entries, 1 min 1 s  -        -         -");
     assertThat(cli.run("journal", "checkpoint").out())
         .isEqualTo("m1: snapshot at index 12 (term 3) in 250 ms\n");
     assertThat(cli.run("report").lines())

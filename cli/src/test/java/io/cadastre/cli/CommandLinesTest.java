@@ -156,7 +156,8 @@ final class CommandLinesTest {
 
   @Test
   void version() {
-    assertThat(run("version").out()).matches("cadastre \\d+\\.\\d+\\.\\d+.* \\(Java .*\\)\n");
+    assertThat(run("version").out())
+        .matches("cadastre \\d+\\.\\d+\\.\\d+\\S* commit unknown \\(Java .*\\)\n");
     assertThat(run("--version").out()).isEqualTo(run("version").out());
     assertThat(run("version", "--json").out()).startsWith("{\"version\":\"");
     assertThat(run("version", "-o", "json").out()).isEqualTo(run("version", "--json").out());

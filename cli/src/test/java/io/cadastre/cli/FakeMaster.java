@@ -222,7 +222,8 @@ public final class FakeMaster implements AutoCloseable {
     private QuorumMember member(String node, String role, long heardMillis) {
       QuorumMember.Builder member = QuorumMember.newBuilder();
       if (heardMillis == 0) {
-        member.setVersion("0.1.0").setBehindEntries(0).setDiskFreeBytes(3L << 30);
+        member.setVersion("1.2.3").setCommit("0123abcd");
+        member.setBehindEntries(0).setDiskFreeBytes(3L << 30);
       } else {
         member.setBehindEntries(1_234).setBehindMillis(61_000);
       }

@@ -56,6 +56,8 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule SHELL = onlyImports("io.cadastre.core.shell", "io.cadastre.core.json");
 
+  @ArchTest static final ArchRule VERSION = onlyImports("io.cadastre.core.version");
+
   @ArchTest static final ArchRule TOKEN = onlyImports("io.cadastre.core.token");
 
   @ArchTest

@@ -46,6 +46,7 @@ final class QuorumInfoCommand extends ClusterCommand {
             "STATE",
             "BEHIND",
             "VERSION",
+            "BUILD",
             "DISK");
     for (QuorumMember member : quorum.getMembersList()) {
       table.row(
@@ -61,6 +62,7 @@ final class QuorumInfoCommand extends ClusterCommand {
           member.getState(),
           behind(member),
           member.getVersion(),
+          member.getCommit(),
           disk(member));
     }
     table.lines().forEach(output()::line);

@@ -3,7 +3,6 @@ package io.cadastre.cli.tools;
 import io.cadastre.cli.base.BackupTools;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.PastSubtree;
-import io.cadastre.cli.base.Version;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.core.error.MetadataException;
@@ -11,6 +10,7 @@ import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.core.shell.ShellWords;
+import io.cadastre.core.version.Build;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.DirectoryFiles;
@@ -63,8 +63,7 @@ final class RepositoryTools implements BackupTools {
               "back up",
               storageDir,
               () ->
-                  JournalBackup.make(
-                      storageDir, files, Version.text(), new ProgressText(progress)));
+                  JournalBackup.make(storageDir, files, Build.VERSION, new ProgressText(progress)));
     }
     BackupWriter.Result result = made.backup();
     Manifest manifest = result.manifest();

@@ -29,7 +29,8 @@ public final class QuorumJson {
       json.put("diskFreeBytes", member.getDiskFreeBytes())
           .put("diskUsedBytes", member.getDiskUsedBytes());
     }
-    return json.putIfPresent("version", member.getVersion());
+    return json.putIfPresent("version", member.getVersion())
+        .putIfPresent("commit", member.getCommit());
   }
 
   private static Json known(QuorumMember member) {

@@ -4,6 +4,7 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.version.Build;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.backup.BackupScheduler;
 import io.cadastre.server.backup.BackupShelf;
@@ -56,7 +57,7 @@ record BackupParts(
         new RepositoryClaim(repositories, storage.identity().clusterId(), storage.groupId());
     MemberBackup backup =
         new MemberBackup(
-            new MemberBackup.Maker(name, Version.TEXT, storage.groupId()),
+            new MemberBackup.Maker(name, Build.VERSION, storage.groupId()),
             repositories,
             () -> storage.store().rows(),
             () -> journal.engine().applied().term(),

@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.MemberAddress;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountOption;
+import io.cadastre.core.version.Build;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.Membership;
@@ -30,7 +31,7 @@ final class DiagnosticsParts {
       AuditLog audit) {
     Diagnostics.Sources sources =
         new Diagnostics.Sources(
-            Version.TEXT,
+            Build.VERSION,
             () -> members(status.node(), storage.groupId(), journal.membership()),
             status::report,
             status::quorum,

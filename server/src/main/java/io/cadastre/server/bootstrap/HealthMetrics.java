@@ -2,6 +2,7 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.version.Build;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.http.HealthSource;
 import io.cadastre.server.quorum.WarningCode;
@@ -23,7 +24,7 @@ final class HealthMetrics {
 
   static void register(Metrics metrics, String member, HealthSource source) {
     HealthMetrics cached = new HealthMetrics(source);
-    metrics.gauge(MetricNames.MASTER_INFO, () -> 1, member, Version.TEXT);
+    metrics.gauge(MetricNames.MASTER_INFO, () -> 1, member, Build.VERSION);
     metrics.gauge(MetricNames.HEALTH_READY, () -> cached.health().ready() ? 1 : 0);
     for (WarningCode code : WarningCode.values()) {
       metrics.gauge(

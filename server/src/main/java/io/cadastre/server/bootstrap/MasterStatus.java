@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
+import io.cadastre.core.version.Build;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.raft.JournalMember;
@@ -165,7 +166,8 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .setAppliedIndex(stateIndex())
         .setLeader(leads ? ownAddress() : role.leaderAddress())
         .setLeaderNode(leads ? node : role.leaderName())
-        .setVersion(Version.TEXT)
+        .setVersion(Build.VERSION)
+        .setCommit(Build.COMMIT)
         .setStartedMillis(startedMillis)
         .setSnapshotIndex(Math.max(0, journal.snapshotIndex()))
         .setPid(ProcessHandle.current().pid())
@@ -244,7 +246,8 @@ final class MasterStatus implements NodeStatus, HealthSource {
   public Report report() {
     Report.Builder report = Report.newBuilder();
     add(report, "master", "name", node);
-    add(report, "master", "version", Version.TEXT);
+    add(report, "master", "version", Build.VERSION);
+    add(report, "master", "commit", Build.COMMIT);
     add(report, "master", "role", roleName());
     add(report, "master", "state", state());
     add(report, "master", "term", journal.currentTerm());
@@ -343,7 +346,8 @@ final class MasterStatus implements NodeStatus, HealthSource {
     return new Health(
         node,
         clusterId,
-        Version.TEXT,
+        Build.VERSION,
+        Build.COMMIT,
         true,
         leads || state().equals(QuorumStatus.SERVING),
         leads,

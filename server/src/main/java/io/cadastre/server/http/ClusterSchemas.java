@@ -41,7 +41,11 @@ final class ClusterSchemas {
               "diskUsedBytes",
               INTEGER,
               "The used space on its disk. Absent if the member did not respond.")
-          .optional("version", STRING, "Its version. Absent if the member did not respond.");
+          .optional("version", STRING, "Its version. Absent if the member did not respond.")
+          .optional(
+              "commit",
+              STRING,
+              "The commit that it was built from. Absent if the member did not respond, or runs 0.1.0.");
 
   static final Schema QUORUM =
       Schema.object("Quorum", "The members of the cluster.")
@@ -92,6 +96,7 @@ final class ClusterSchemas {
           .has("node", STRING, "Its name.")
           .has("clusterId", STRING, "The UUID of its cluster; empty until it is known.")
           .has("version", STRING, "Its version.")
+          .has("commit", STRING, "The commit that it was built from, or `unknown`.")
           .has("live", BOOLEAN, "False if it must be restarted.")
           .has("ready", BOOLEAN, "True if it serves as the leader or follows one.")
           .has("leader", BOOLEAN, "True if it is the leader and accepts writes.")

@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param node its name
  * @param clusterId UUID of its cluster; empty before it is known
- * @param version of the program
+ * @param version the version of the program
+ * @param commit the commit that the program was built from
  * @param live it works; when false, restart it
  * @param ready it takes part in the cluster: it is the leader and serves, or it follows one
  * @param leader it is the leader and its write gate is open
@@ -26,6 +27,7 @@ public record Health(
     String node,
     String clusterId,
     String version,
+    String commit,
     boolean live,
     boolean ready,
     boolean leader,
@@ -39,38 +41,6 @@ public record Health(
     long epoch) {
   public Health {
     codedWarnings = List.copyOf(codedWarnings);
-  }
-
-  /** Of a master that does not know its epoch. */
-  public Health(
-      String node,
-      String clusterId,
-      String version,
-      boolean live,
-      boolean ready,
-      boolean leader,
-      String role,
-      String state,
-      long term,
-      long appliedIndex,
-      String leaderAddress,
-      long backupAgeSeconds,
-      List<HealthWarning> codedWarnings) {
-    this(
-        node,
-        clusterId,
-        version,
-        live,
-        ready,
-        leader,
-        role,
-        state,
-        term,
-        appliedIndex,
-        leaderAddress,
-        backupAgeSeconds,
-        codedWarnings,
-        0);
   }
 
   /** The text of each warning. */
@@ -89,6 +59,7 @@ public record Health(
     member(json, "node", quoted(node));
     member(json, "clusterId", quoted(clusterId));
     member(json, "version", quoted(version));
+    member(json, "commit", quoted(commit));
     member(json, "live", String.valueOf(live));
     member(json, "ready", String.valueOf(ready));
     member(json, "leader", String.valueOf(leader));

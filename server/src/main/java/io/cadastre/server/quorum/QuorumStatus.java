@@ -189,7 +189,7 @@ public final class QuorumStatus {
     if (!answer.getState().isEmpty()) {
       member.setState(behind ? CATCHING_UP : answer.getState());
     }
-    member.setVersion(answer.getVersion());
+    member.setVersion(answer.getVersion()).setCommit(answer.getCommit());
     if (answer.getDiskFreeBytes() > 0) {
       member
           .setDiskFreeBytes(answer.getDiskFreeBytes())

@@ -33,7 +33,8 @@ class HttpEndpointTest {
       new Health(
           "m2",
           "c-1",
-          "0.1.0",
+          "1.2.3",
+          "0123abcd",
           true,
           true,
           false,
@@ -43,7 +44,8 @@ class HttpEndpointTest {
           42,
           "127.0.0.1:19871",
           0,
-          List.of());
+          List.of(),
+          0);
 
   private final HttpClient client =
       HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
@@ -82,7 +84,8 @@ class HttpEndpointTest {
     return new Health(
         "m1",
         "c-1",
-        "0.1.0",
+        "1.2.3",
+        "0123abcd",
         live,
         ready,
         leader,
@@ -92,7 +95,8 @@ class HttpEndpointTest {
         42,
         "h:1",
         30,
-        WarningCode.UNSAFE_SETTING.warnings(List.of(warnings)));
+        WarningCode.UNSAFE_SETTING.warnings(List.of(warnings)),
+        0);
   }
 
   @Test
@@ -116,7 +120,8 @@ class HttpEndpointTest {
             {
               "node": "m1",
               "clusterId": "c-1",
-              "version": "0.1.0",
+              "version": "1.2.3",
+              "commit": "0123abcd",
               "live": true,
               "ready": true,
               "leader": true,

@@ -121,6 +121,7 @@ class MemberChangesTest {
                 assertThat(back.getVoter()).isTrue();
                 assertThat(back.getBehindEntries()).isZero();
                 assertThat(back.getVersion()).isNotEmpty();
+                assertThat(back.getCommit()).isEqualTo("unknown");
                 assertThat(back.getDiskFreeBytes()).isPositive();
                 assertThat(back.getDiskUsedBytes()).isPositive();
               });

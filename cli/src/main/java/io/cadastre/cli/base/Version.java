@@ -1,6 +1,7 @@
 package io.cadastre.cli.base;
 
 import io.cadastre.core.version.Build;
+import java.util.Locale;
 import picocli.CommandLine.IVersionProvider;
 
 /** The output of {@code cadastre version} and {@code cadastre --version}. */
@@ -11,7 +12,11 @@ public final class Version implements IVersionProvider {
   }
 
   public static String line() {
-    return "cadastre %s commit %s (Java %s)"
-        .formatted(Build.VERSION, Build.COMMIT, System.getProperty("java.version"));
+    return String.format(
+        Locale.ROOT,
+        "cadastre %s commit %s (Java %s)",
+        Build.VERSION,
+        Build.COMMIT,
+        System.getProperty("java.version"));
   }
 }

@@ -111,6 +111,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
   private static NodeInfo forDiscovery(NodeInfo info) {
     return info.toBuilder()
         .clearVersion()
+        .clearCommit()
         .clearPid()
         .clearFetchProblem()
         .clearFormatLevel()

@@ -58,6 +58,9 @@
             <include>io/cadastre/core/config/ConfigScope.java</include>
             <include>io/cadastre/core/config/ReadFrom.java</include>
             <include>io/cadastre/core/mount/MountOption.java</include>
+            <!-- Not API. The Javadoc tool of JDK 17 crashes on a type nested in an excluded record of these packages. -->
+            <include>io/cadastre/core/config/EffectiveSetting.java</include>
+            <include>io/cadastre/core/config/MetadataReadLevel.java</include>
           </sourceFileIncludes>
         </configuration>
       </plugin>

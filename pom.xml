@@ -39,7 +39,7 @@
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- Take only a version whose protoc plugin executable is on Maven Central too. -->
-    <grpc.version>1.83.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The version that gRPC depends on, so that users of the client get no further jar. -->
     <gson.version>2.14.0</gson.version>
@@ -60,7 +60,7 @@
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
     <clojure.version>1.12.7</clojure.version>
     <test.check.version>1.1.3</test.check.version>
-    <awssdk.version>2.57.8</awssdk.version>
+    <awssdk.version>2.59.7</awssdk.version>
 
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>

@@ -12,7 +12,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.proc>none</maven.compiler.proc>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <awssdk.version>2.57.8</awssdk.version>
+    <awssdk.version>2.59.7</awssdk.version>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_${scala.version}</artifactId><version>${spark.version}</version></dependency>

@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.Identity;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
+import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.ReadLevel;
@@ -107,6 +108,11 @@ public final class MetadataClient implements AutoCloseable {
   /** Returns the same calls as futures. */
   public AsyncMetadata async() {
     return new AsyncMetadata(this);
+  }
+
+  /** Returns the calls on the keys of an object store, for an entry of {@link #listMounts}. */
+  public BucketKeys keys(MountEntry mount) {
+    return new BucketKeys(this, mount);
   }
 
   /** Returns the calls for operators: membership, the journal and reports. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.CancelTask;
+import io.cadastre.core.api.proto.CheckKey;
 import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
@@ -19,6 +20,9 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.GetReadOnly;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.Identity;
+import io.cadastre.core.api.proto.KeyPage;
+import io.cadastre.core.api.proto.KeyStatus;
+import io.cadastre.core.api.proto.ListKeys;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.ListPolicies;
 import io.cadastre.core.api.proto.ListTasks;
@@ -43,6 +47,7 @@ import io.cadastre.core.api.proto.Unmount;
 import io.cadastre.core.api.proto.UnsetPolicy;
 import io.cadastre.core.api.proto.UpdateMount;
 import io.cadastre.core.api.proto.WhoAmI;
+import io.cadastre.core.api.proto.WriteKeys;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.token.AccessToken;
 import java.time.Duration;
@@ -115,6 +120,26 @@ public final class Operation<T> {
         reading(options).setList(list),
         CallResponse.ResultCase.PAGE,
         CallResponse::getPage);
+  }
+
+  static Operation<KeyPage> listKeys(ListKeys.Builder list, ReadOptions options) {
+    return read(
+        Answerer.ANY_LEADER_SOONEST,
+        reading(options).setListKeys(list.setSync(options.toProto())),
+        CallResponse.ResultCase.KEYS,
+        CallResponse::getKeys);
+  }
+
+  static Operation<KeyStatus> checkKey(CheckKey check, ReadOptions options) {
+    return read(
+        Answerer.ANY_LEADER_SOONEST,
+        reading(options).setCheckKey(check),
+        CallResponse.ResultCase.KEY,
+        CallResponse::getKey);
+  }
+
+  static Operation<Done> writeKeys(WriteKeys write) {
+    return mutation(CallRequest.newBuilder().setWriteKeys(write));
   }
 
   public static Operation<CountResult> count(String path, ReadOptions options) {

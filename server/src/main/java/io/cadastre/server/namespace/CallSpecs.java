@@ -67,7 +67,11 @@ public final class CallSpecs {
             tasks(),
             security(),
             readOnlySwitch(),
-            List.of(unknown()))
+            List.of(
+                unknown(OpCase.OP_NOT_SET),
+                unknown(OpCase.LIST_KEYS),
+                unknown(OpCase.CHECK_KEY),
+                unknown(OpCase.WRITE_KEYS)))
         .flatMap(List::stream)
         .toList();
   }
@@ -253,9 +257,9 @@ public final class CallSpecs {
   }
 
   /** Protobuf parses an operation of a later release as no operation. */
-  private static CallSpec unknown() {
+  private static CallSpec unknown(OpCase op) {
     return read(
-        OpCase.OP_NOT_SET,
+        op,
         NO_SUBJECT,
         (services, call) -> {
           throw new MetadataException(

@@ -1,0 +1,108 @@
+package io.cadastre.client;
+
+import io.cadastre.core.api.KeyLimits;
+import io.cadastre.core.api.proto.CheckKey;
+import io.cadastre.core.api.proto.KeyEntry;
+import io.cadastre.core.api.proto.KeyMount;
+import io.cadastre.core.api.proto.KeyPage;
+import io.cadastre.core.api.proto.KeyStatus;
+import io.cadastre.core.api.proto.ListKeys;
+import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.api.proto.WriteKeys;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls on the keys of one mounted object store, for a program that accesses the store itself,
+ * such as the S3 gateway: {@code client.keys(mount)}. Cheap to create, and thread-safe.
+ *
+ * <p>Keys and prefixes are relative to the mounted prefix and its slash. They are never normalized,
+ * and need not be valid paths. Futures complete as in {@link AsyncMetadata}; the cause of a failure
+ * is a {@link io.cadastre.core.error.MetadataException}. NOT_FOUND always means that the mount no
+ * longer exists, and never that a key is absent.
+ */
+public final class BucketKeys {
+  /** The maximum number of keys in a page or a write lease. */
+  public static final int MAX_KEYS = KeyLimits.MAX_KEYS;
+
+  private static final SecureRandom LEASE_IDS = new SecureRandom();
+
+  private final MetadataClient client;
+  private final KeyMount mount;
+
+  BucketKeys(MetadataClient client, MountEntry mount) {
+    this.client = client;
+    this.mount =
+        KeyMount.newBuilder().setPath(mount.getPath()).setMountId(mount.getMountId()).build();
+  }
+
+  /**
+   * Returns one page in key order, with the client's read options. Unless its outcome is SERVED,
+   * the page is empty, and the caller may and must request it from the store. Fails with
+   * PERMISSION_DENIED if the page reaches a directory that the caller may not list.
+   */
+  public CompletableFuture<KeyPage> list(KeyQuery query) {
+    ListKeys.Builder list =
+        ListKeys.newBuilder()
+            .setMount(mount)
+            .setPrefix(query.prefix())
+            .setDelimiter(query.delimiter())
+            .setLimit(query.limit())
+            .setCheckOnly(query.checkOnly());
+    query.after().ifPresent(list::setAfter);
+    return client.submit(Operation.listKeys(list, client.reads())).thenApply(Answer::value);
+  }
+
+  /**
+   * Fails with PERMISSION_DENIED unless the caller may read the key, which need not exist. Sends no
+   * request to the store.
+   *
+   * @return the file that a listing may have shown; empty if none is known, or if the key has a
+   *     write lease or is invalidated
+   */
+  public CompletableFuture<Optional<KeyEntry>> checkRead(String key) {
+    return check(key, false)
+        .thenApply(status -> status.hasEntry() ? Optional.of(status.getEntry()) : Optional.empty());
+  }
+
+  /**
+   * Checks the permissions of {@link #beginWrite} without a lease, for a request that changes no
+   * listing, such as the upload of a part.
+   */
+  public CompletableFuture<Void> checkWrite(String key) {
+    return check(key, true).thenAccept(status -> {});
+  }
+
+  private CompletableFuture<KeyStatus> check(String key, boolean write) {
+    CheckKey check = CheckKey.newBuilder().setMount(mount).setKey(key).setWrite(write).build();
+    return client.submit(Operation.checkKey(check, client.reads())).thenApply(Answer::value);
+  }
+
+  /**
+   * Takes one lease on 1 to {@link #MAX_KEYS} keys that the caller is about to write or delete.
+   * Until it ends, every read of those keys checks the store. Sends no request to the store.
+   *
+   * <p>Fails as a whole if the caller may not write one of the keys, if the mount or the cluster is
+   * read-only, or with UNSUPPORTED below format level 9.
+   */
+  public CompletableFuture<KeyLease> beginWrite(Collection<String> keys) {
+    KeyLease lease = new KeyLease(client, write(keys).setLeaseId(LEASE_IDS.nextLong()).build());
+    return lease.send(WriteKeys.Step.BEGIN).thenApply(begun -> lease);
+  }
+
+  /**
+   * Invalidates a key whose object differs from the result of {@link #checkRead}, so that the next
+   * listing checks the store. The caller must be allowed to read the key.
+   */
+  public CompletableFuture<Void> refresh(String key) {
+    WriteKeys refresh = write(List.of(key)).setStep(WriteKeys.Step.REFRESH).build();
+    return client.submit(Operation.writeKeys(refresh)).thenAccept(done -> {});
+  }
+
+  private WriteKeys.Builder write(Collection<String> keys) {
+    return WriteKeys.newBuilder().setMount(mount).addAllKeys(keys);
+  }
+}

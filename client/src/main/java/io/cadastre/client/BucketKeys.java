@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.KeyMount;
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.api.proto.KeyStatus;
 import io.cadastre.core.api.proto.ListKeys;
+import io.cadastre.core.api.proto.ListedRange;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.WriteKeys;
 import java.security.SecureRandom;
@@ -42,9 +43,26 @@ public final class BucketKeys {
   /**
    * Returns one page in key order, with the client's read options. Unless its outcome is SERVED,
    * the page is empty, and the caller may and must request it from the store. Fails with
-   * PERMISSION_DENIED if the page reaches a directory that the caller may not list.
+   * PERMISSION_DENIED if the page reaches a directory that the caller may not list. If the result
+   * has {@code check_range}, that check needs {@link #checkListed}.
    */
   public CompletableFuture<KeyPage> list(KeyQuery query) {
+    return send(request(query));
+  }
+
+  /**
+   * Fails with PERMISSION_DENIED if a page of the store reaches a directory that the caller may not
+   * list.
+   *
+   * @param last the page's last key or common prefix; empty if the page is not truncated
+   */
+  public CompletableFuture<Void> checkListed(KeyQuery query, Optional<String> last) {
+    ListedRange.Builder range = ListedRange.newBuilder();
+    last.ifPresent(range::setLast);
+    return send(request(query).setListed(range)).thenAccept(page -> {});
+  }
+
+  private ListKeys.Builder request(KeyQuery query) {
     ListKeys.Builder list =
         ListKeys.newBuilder()
             .setMount(mount)
@@ -53,6 +71,10 @@ public final class BucketKeys {
             .setLimit(query.limit())
             .setCheckOnly(query.checkOnly());
     query.after().ifPresent(list::setAfter);
+    return list;
+  }
+
+  private CompletableFuture<KeyPage> send(ListKeys.Builder list) {
     return client.submit(Operation.listKeys(list, client.reads())).thenApply(Answer::value);
   }
 
@@ -82,15 +104,26 @@ public final class BucketKeys {
   }
 
   /**
-   * Takes one lease on 1 to {@link #MAX_KEYS} keys that the caller is about to write or delete.
-   * Until it ends, every read of those keys checks the store. Sends no request to the store.
+   * Takes one lease on 1 to {@link #MAX_KEYS} keys that the caller is about to write. Until it
+   * ends, every read of those keys checks the store. The master sends a request to the store only
+   * if the caller's rights depend on the owner of an entry that is not loaded.
    *
    * <p>Fails as a whole if the caller may not write one of the keys, if the mount or the cluster is
    * read-only, or with UNSUPPORTED below format level 9.
    */
   public CompletableFuture<KeyLease> beginWrite(Collection<String> keys) {
-    KeyLease lease = new KeyLease(client, write(keys).setLeaseId(LEASE_IDS.nextLong()).build());
-    return lease.send(WriteKeys.Step.BEGIN).thenApply(begun -> lease);
+    return begin(write(keys));
+  }
+
+  /** As {@link #beginWrite}, for deletes. Directories that lose their last key disappear. */
+  public CompletableFuture<KeyLease> beginDelete(Collection<String> keys) {
+    return begin(write(keys).setDeletes(true));
+  }
+
+  private CompletableFuture<KeyLease> begin(WriteKeys.Builder write) {
+    WriteKeys begin = write.setStep(WriteKeys.Step.BEGIN).setLeaseId(LEASE_IDS.nextLong()).build();
+    KeyLease lease = new KeyLease(client, write.clearKeys().build());
+    return client.submit(Operation.writeKeys(begin)).thenApply(begun -> lease);
   }
 
   /**

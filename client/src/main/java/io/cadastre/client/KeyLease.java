@@ -39,7 +39,7 @@ public final class KeyLease {
     return send(WriteKeys.Step.END);
   }
 
-  CompletableFuture<Void> send(WriteKeys.Step step) {
+  private CompletableFuture<Void> send(WriteKeys.Step step) {
     return client
         .submit(Operation.writeKeys(request.toBuilder().setStep(step).build()))
         .thenAccept(done -> {});

@@ -124,7 +124,7 @@ public final class Operation<T> {
 
   static Operation<KeyPage> listKeys(ListKeys.Builder list, ReadOptions options) {
     return read(
-        Answerer.ANY_LEADER_SOONEST,
+        Answerer.LEADER,
         reading(options).setListKeys(list.setSync(options.toProto())),
         CallResponse.ResultCase.KEYS,
         CallResponse::getKeys);

@@ -42,7 +42,7 @@ class ImportRulesTest {
 
   private static final List<List<String>> SYNC_LAYERS =
       List.of(
-          List.of("task", "event"),
+          List.of("task", "event", "keys"),
           List.of("flat", "ahead"),
           List.of("traversal"),
           List.of("write"),

@@ -40,6 +40,11 @@ public record MountPoint(
     return !guardReason.isEmpty();
   }
 
+  /** Whether the store is an S3 bucket. The journal's format depends on this rule. */
+  public boolean isBucket() {
+    return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
+  }
+
   /** The value of an option; the last one, if it was given twice. */
   public Optional<String> option(String name) {
     return options.stream()

@@ -201,6 +201,12 @@ public final class NamespacePath implements Comparable<NamespacePath> {
             || other.text.charAt(text.length()) == '/');
   }
 
+  /** The deepest path that is at or above both paths. */
+  public NamespacePath commonAncestor(NamespacePath other) {
+    int differs = Arrays.mismatch(components, other.components);
+    return differs < 0 ? this : ancestor(differs);
+  }
+
   /** Returns the part below an ancestor, without a leading slash; empty if the paths are equal. */
   public String relativeTo(NamespacePath ancestor) {
     if (!ancestor.isPrefixOf(this)) {

@@ -18,12 +18,7 @@ final class IntentRows {
     if (row == null) {
       return;
     }
-    OpenIntent.Builder intent;
-    try {
-      intent = OpenIntent.parseFrom(row).toBuilder();
-    } catch (InvalidProtocolBufferException e) {
-      throw new ApplyException("A stored intent cannot be parsed: " + e.getMessage());
-    }
+    OpenIntent.Builder intent = parse(row).toBuilder();
     if (update.hasProgress()) {
       intent.setProgress(update.getProgress());
     }
@@ -31,5 +26,13 @@ final class IntentRows {
       intent.setCancelledBy(update.getCancelledBy());
     }
     batch.put(Family.INTENTS, key, intent.build().toByteArray());
+  }
+
+  static OpenIntent parse(byte[] row) {
+    try {
+      return OpenIntent.parseFrom(row);
+    } catch (InvalidProtocolBufferException e) {
+      throw new ApplyException("A stored intent cannot be parsed: " + e.getMessage());
+    }
   }
 }

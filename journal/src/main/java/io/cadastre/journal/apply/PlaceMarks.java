@@ -28,6 +28,7 @@ final class PlaceMarks {
   private final StoreBatch batch;
   private final ClusterState state;
   private final SyncMarks marks;
+  private final KeyRows keys;
   private final Map<String, List<Root>> roots = new HashMap<>();
   private MountTable known;
 
@@ -38,12 +39,15 @@ final class PlaceMarks {
     this.batch = batch;
     this.state = state;
     this.marks = marks;
+    this.keys = new KeyRows(batch, state);
   }
 
   void changed(StoreChanged change, MountTable mounts) {
     for (Root root : roots(mounts).getOrDefault(change.getRealm(), List.of())) {
       if (root.mount().mountId() != change.getMountId()) {
         changed(change, root, mounts);
+      } else if (isBelow(change.getPath(), root.place())) {
+        keys.changed(root.mount(), change.getPath().substring(root.place().length()));
       }
     }
   }

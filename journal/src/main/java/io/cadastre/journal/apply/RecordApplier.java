@@ -42,6 +42,7 @@ final class RecordApplier {
   private final AnswerWindows answers;
   private final ReplicatedTables tables;
   private final SyncMarks marks;
+  private final KeyRows keys;
   private final ChangeLog storeChanges;
   private final PeerRows peers;
   private final PlaceMarks placeMarks;
@@ -67,6 +68,7 @@ final class RecordApplier {
     this.tables = tables;
     this.mounts = mounts;
     this.marks = new SyncMarks(batch, state, id -> changes.directory(id));
+    this.keys = new KeyRows(batch, state);
     this.storeChanges = new ChangeLog(batch, state);
     this.peers = new PeerRows(batch, state);
     this.placeMarks = new PlaceMarks(batch, state, marks);
@@ -134,12 +136,7 @@ final class RecordApplier {
         batch.put(Family.INTENTS, key, intent.toByteArray());
       }
       case UPDATE_INTENT -> IntentRows.update(batch, record.getUpdateIntent());
-      case CLOSE_INTENT -> {
-        CloseIntent intent = record.getCloseIntent();
-        byte[] key = KeyLayout.operation(intent.getClient(), intent.getSequence());
-        require(batch.get(Family.INTENTS, key) != null, "CloseIntent of an unknown intent");
-        batch.delete(Family.INTENTS, key);
-      }
+      case CLOSE_INTENT -> closeIntent(record.getCloseIntent());
       case EXPIRE_OPERATIONS -> expire(record.getExpireOperations());
       case CHECK_STATE -> {
         require(mayCheckState, "CheckState in an entry that is not marked as a state check");
@@ -171,12 +168,22 @@ final class RecordApplier {
               Family.EVENTS, KeyLayout.eventSource(record.getRemoveEventSource().getName()));
       case COUNT_ROWS -> countRows(record.getCountRows());
       case WRITE_LEASE -> LeaseRows.apply(batch, state, record.getWriteLease());
+      case PUT_KEY_LEASE -> LeaseRows.apply(batch, state, record.getPutKeyLease());
+      case REMOVE_KEY_LEASE -> LeaseRows.apply(batch, state, record.getRemoveKeyLease());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
                   + " master with the release that the leader runs");
       default -> tables.apply(record);
     }
+  }
+
+  private void closeIntent(CloseIntent intent) {
+    byte[] key = KeyLayout.operation(intent.getClient(), intent.getSequence());
+    byte[] row = batch.get(Family.INTENTS, key);
+    require(row != null, "CloseIntent of an unknown intent");
+    batch.delete(Family.INTENTS, key);
+    keys.closed(row, mounts);
   }
 
   private void putMount(PutMount mount) {

@@ -30,6 +30,7 @@ final class SyncMarks {
   private final StoreBatch batch;
   private final ClusterState state;
   private final LongConsumer changed;
+  private final KeyRows keys;
 
   /**
    * @param changed receives the ids for {@link AppliedChanges#directories}
@@ -38,6 +39,7 @@ final class SyncMarks {
     this.changed = changed;
     this.batch = batch;
     this.state = state;
+    this.keys = new KeyRows(batch, state);
   }
 
   void apply(PutSyncMark mark) {
@@ -63,6 +65,7 @@ final class SyncMarks {
       }
       case OUTDATED_LISTING, OUTDATED_SUBTREE -> outdated(mark);
       case LEAVING -> leaving(mark);
+      case KEYS -> keys.mark(mark.getId(), mark.getKeys());
       case CHILDREN, ALL, INVALIDATED, SUBTREE -> directory(mark);
       default -> throw new ApplyException("A sync mark has an unknown depth");
     }
@@ -73,6 +76,7 @@ final class SyncMarks {
       case ENTRY, SUBTREE -> FormatVersion.ENTRY_INVALIDATIONS;
       case PATH, INHERIT -> FormatVersion.NAME_INVALIDATIONS;
       case ARRIVED, OUTDATED_LISTING, OUTDATED_SUBTREE, LEAVING -> FormatVersion.SYNC_EVIDENCE;
+      case KEYS -> FormatVersion.KEYS;
       default -> 0;
     };
   }
@@ -204,6 +208,7 @@ final class SyncMarks {
           row.withNames(Math.max(row.namesIndex(), index), row.names() + (known == null ? 1 : 0)));
     }
     noteAbove(parent, index);
+    keys.changed(parent, mark.getName().toByteArray());
   }
 
   private void comparedName(PutSyncMark mark) {
@@ -250,6 +255,7 @@ final class SyncMarks {
 
   /** Removes the marks and invalidations of a deleted directory. */
   void forget(long id) {
+    keys.forget(id);
     byte[] key = KeyLayout.id(id);
     byte[] row = batch.get(Family.SYNC, key);
     if (row != null) {

@@ -11,8 +11,10 @@ import io.cadastre.journal.record.proto.CreateInodes;
 import io.cadastre.journal.record.proto.DeleteInode;
 import io.cadastre.journal.record.proto.DetachSubtree;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPolicy;
@@ -20,6 +22,7 @@ import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.RemoveEventSource;
+import io.cadastre.journal.record.proto.RemoveKeyLease;
 import io.cadastre.journal.record.proto.RemoveMount;
 import io.cadastre.journal.record.proto.RemovePolicy;
 import io.cadastre.journal.record.proto.RemoveTask;
@@ -275,6 +278,31 @@ public final class Records {
                 .setStep(step)
                 .setPath(path.toString())
                 .setExpiredMillis(expiredMillis))
+        .build();
+  }
+
+  /** Begins or renews a key lease. */
+  public static JournalRecord keyLease(PutKeyLease lease) {
+    return JournalRecord.newBuilder().setPutKeyLease(lease).build();
+  }
+
+  /** Ends a key lease, unless it was renewed since this state of it. */
+  public static JournalRecord endOfKeyLease(PutKeyLease lease) {
+    return JournalRecord.newBuilder()
+        .setRemoveKeyLease(
+            RemoveKeyLease.newBuilder()
+                .setId(lease.getId())
+                .setRenewedMillis(lease.getRenewedMillis()))
+        .build();
+  }
+
+  public static JournalRecord keyMark(long directoryId, KeyMark mark) {
+    return JournalRecord.newBuilder()
+        .setPutSyncMark(
+            PutSyncMark.newBuilder()
+                .setDepth(PutSyncMark.Depth.KEYS)
+                .setId(directoryId)
+                .setKeys(mark))
         .build();
   }
 

@@ -19,6 +19,8 @@ public enum Family {
   TOTALS("totals", 5),
   INCOMPLETE("incomplete", 5),
   LEASES("leases", 7),
+  KEYS("keys", 9),
+  KEY_LEASES("key-leases", 9),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

@@ -7,10 +7,12 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.ReplicatedTable;
 import io.cadastre.journal.apply.ReplicatedTables;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.proto.DirectoryKeys;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
@@ -103,6 +105,8 @@ final class StoreVerify {
     verifyAll(Family.CHANGES, StoreChanged.parser());
     verifyAll(Family.PEERS, Peer.parser());
     verifyAll(Family.EVENTS, PutEventSource.parser());
+    verifyAll(Family.KEYS, DirectoryKeys.parser());
+    verifyAll(Family.KEY_LEASES, PutKeyLease.parser());
     for (ReplicatedTable<?> table : ReplicatedTables.ALL) {
       // The family `state` has rows of many types.
       if (table.family() != Family.STATE) {

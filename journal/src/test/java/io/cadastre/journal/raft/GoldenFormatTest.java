@@ -20,10 +20,14 @@ import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.journal.record.proto.PutKeyLease;
+import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.UpdateIntent;
 import io.cadastre.journal.record.proto.WriteLease;
 import io.cadastre.journal.snapshot.StateHash;
@@ -104,7 +108,8 @@ class GoldenFormatTest {
         "5",
         "6",
         "7",
-        "8");
+        "8",
+        "9");
   }
 
   private static int level(String format) {
@@ -334,7 +339,49 @@ class GoldenFormatTest {
     history.add(nameInvalidations());
     history.add(evidenceAndLeases());
     history.add(acls());
+    history.add(keys());
     return history;
+  }
+
+  private static PlannedOperation keys() {
+    PutMount mount =
+        PutMount.newBuilder()
+            .setMountId(92_000)
+            .setPath("/bucket")
+            .setStoreUri("s3://bucket/root")
+            .setPlaceRealm("s3://bucket")
+            .setPlacePath("root")
+            .build();
+    KeyMark.Builder mark =
+        KeyMark.newBuilder().setMillis(5_000).setStateIndex(204).setAppliedIndex(205).setEntries(1);
+    mark.getMarkerBuilder().setFingerprint("0-etag").setMtimeMillis(4_000);
+    PutKeyLease lease =
+        PutKeyLease.newBuilder()
+            .setId(92_000)
+            .setUser("alice")
+            .setMountId(92_000)
+            .setMountPath("/bucket")
+            .addPaths("new/key")
+            .addNewDirectories(1)
+            .setClaims(true)
+            .build();
+    PutKeyLease ended = lease.toBuilder().setId(92_001).build();
+    return PlannedOperation.newBuilder()
+        .addRecords(
+            Records.create(InodeRow.ROOT_ID, "bucket", RandomJournal.row(92_000, true, 1, "o"), 0))
+        .addRecords(Records.of(mount))
+        .addRecords(Records.keyMark(92_000, mark.build()))
+        .addRecords(
+            Records.of(
+                StoreChanged.newBuilder()
+                    .setRealm("s3://bucket")
+                    .setPath("root/file")
+                    .setMountId(92_000)
+                    .build()))
+        .addRecords(Records.keyLease(lease))
+        .addRecords(Records.keyLease(ended))
+        .addRecords(Records.endOfKeyLease(ended))
+        .build();
   }
 
   private static PlannedOperation acls() {

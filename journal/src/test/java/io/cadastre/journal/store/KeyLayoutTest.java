@@ -123,6 +123,8 @@ class KeyLayoutTest {
             "intents",
             "detached",
             "leases",
+            "keys",
+            "key-leases",
             "tasks",
             "totals",
             "incomplete",

@@ -16,11 +16,13 @@ import io.cadastre.journal.record.proto.ExpireOperations;
 import io.cadastre.journal.record.proto.InitCluster;
 import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.PolicyMove;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPolicy;
@@ -502,6 +504,9 @@ public final class RandomJournal {
 
   private JournalRecord mark() {
     long at = index - random.nextInt(5);
+    if (formatLevel >= FormatVersion.KEYS && at % 7 == 0) {
+      return keys(at);
+    }
     if (formatLevel >= FormatVersion.SYNC_EVIDENCE && at % 4 == 0) {
       return evidence(at);
     }
@@ -536,6 +541,26 @@ public final class RandomJournal {
                 ? PutSyncMark.Depth.ALL
                 : dice == 3 ? PutSyncMark.Depth.INVALIDATED : PutSyncMark.Depth.SUBTREE;
     return Records.mark(depth, directory, millis, at);
+  }
+
+  private JournalRecord keys(long at) {
+    int id = random.nextInt(4);
+    PutKeyLease lease =
+        PutKeyLease.newBuilder()
+            .setId(id)
+            .setMountPath("/")
+            .addPaths("uploads/" + id / 2)
+            .addNewDirectories(id % 2)
+            .setRenewedMillis(millis)
+            .build();
+    return switch (random.nextInt(4)) {
+      case 0 -> Records.keyLease(lease);
+      case 1 -> Records.endOfKeyLease(lease);
+      default ->
+          Records.keyMark(
+              any(directories).id,
+              KeyMark.newBuilder().setMillis(millis).setStateIndex(at).build());
+    };
   }
 
   private JournalRecord evidence(long at) {

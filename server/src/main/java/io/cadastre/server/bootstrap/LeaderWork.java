@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
@@ -9,6 +10,7 @@ import io.cadastre.server.namespace.upkeep.ChangeTrimmer;
 import io.cadastre.server.namespace.upkeep.FormatRaiser;
 import io.cadastre.server.namespace.upkeep.IncompleteFiles;
 import io.cadastre.server.namespace.upkeep.IntentSettler;
+import io.cadastre.server.namespace.upkeep.KeyLeaseExpirer;
 import io.cadastre.server.namespace.upkeep.LeaseExpirer;
 import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
@@ -62,6 +64,7 @@ final class LeaderWork {
         new LeaseExpirer(
             configuration.get(ConfigKeys.FILE_INCOMPLETE_TTL).toMillis(),
             configuration.get(ConfigKeys.FILE_INCOMPLETE_SCAN_INTERVAL).toMillis()),
+        new KeyLeaseExpirer(KeyLimits.LEASE_TTL),
         new IntentSettler(
             ufs.executor(),
             new IntentResolver(ufs.mounted()),

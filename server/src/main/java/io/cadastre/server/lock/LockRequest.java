@@ -80,6 +80,16 @@ public final class LockRequest {
     return new LockRequest(new String[] {nameKey(name)}, new boolean[] {mode == Mode.EXCLUSIVE});
   }
 
+  /** Adds shared locks on many paths and their ancestors, by merging halves. */
+  public LockRequest withAllShared(List<NamespacePath> paths) {
+    if (paths.size() <= 1) {
+      return paths.isEmpty() ? this : withShared(paths.get(0));
+    }
+    int half = paths.size() / 2;
+    return withAllShared(paths.subList(0, half))
+        .and(withAllShared(paths.subList(half, paths.size())));
+  }
+
   /** Adds shared locks on a path and its ancestors. */
   public LockRequest withShared(NamespacePath path) {
     return and(forRead(path));

@@ -10,6 +10,8 @@ import static io.cadastre.server.namespace.CallSpec.stateRead;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallRequest.OpCase;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.KeyMount;
+import io.cadastre.core.api.proto.WriteKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.TokenRows;
@@ -22,6 +24,7 @@ import io.cadastre.server.namespace.operation.CreateDirectoryOperation;
 import io.cadastre.server.namespace.operation.CreateFileOperation;
 import io.cadastre.server.namespace.operation.CreateTokenOperation;
 import io.cadastre.server.namespace.operation.DeleteOperation;
+import io.cadastre.server.namespace.operation.KeyWrites;
 import io.cadastre.server.namespace.operation.MountOperation;
 import io.cadastre.server.namespace.operation.RenameOperation;
 import io.cadastre.server.namespace.operation.RestoreEntriesOperation;
@@ -63,15 +66,12 @@ public final class CallSpecs {
     return Stream.of(
             fileReads(),
             fileChanges(),
+            keys(),
             mountsAndPolicies(),
             tasks(),
             security(),
             readOnlySwitch(),
-            List.of(
-                unknown(OpCase.OP_NOT_SET),
-                unknown(OpCase.LIST_KEYS),
-                unknown(OpCase.CHECK_KEY),
-                unknown(OpCase.WRITE_KEYS)))
+            List.of(unknown()))
         .flatMap(List::stream)
         .toList();
   }
@@ -136,6 +136,34 @@ public final class CallSpecs {
             request -> request.getSetAttributes().getPath(),
             (request, parts) ->
                 new SetAttributesOperation(request.getSetAttributes(), parts.stores())));
+  }
+
+  private static List<CallSpec> keys() {
+    return List.of(
+        read(
+                OpCase.LIST_KEYS,
+                request ->
+                    keyPath(request.getListKeys().getMount(), request.getListKeys().getPrefix()),
+                (services, call) -> services.reads().keys().list(call))
+            .with(LOOKUP),
+        read(
+                OpCase.CHECK_KEY,
+                request ->
+                    keyPath(request.getCheckKey().getMount(), request.getCheckKey().getKey()),
+                (services, call) -> services.reads().keys().check(call))
+            .with(LOOKUP),
+        mutation(
+            OpCase.WRITE_KEYS,
+            request -> firstKeyPath(request.getWriteKeys()),
+            (request, parts) -> KeyWrites.operation(request.getWriteKeys(), parts.resolver())));
+  }
+
+  private static String firstKeyPath(WriteKeys write) {
+    return keyPath(write.getMount(), write.getKeysCount() == 0 ? "" : write.getKeys(0));
+  }
+
+  private static String keyPath(KeyMount mount, String key) {
+    return mount.getPath() + "/" + key;
   }
 
   private static List<CallSpec> mountsAndPolicies() {
@@ -257,9 +285,9 @@ public final class CallSpecs {
   }
 
   /** Protobuf parses an operation of a later release as no operation. */
-  private static CallSpec unknown(OpCase op) {
+  private static CallSpec unknown() {
     return read(
-        op,
+        OpCase.OP_NOT_SET,
         NO_SUBJECT,
         (services, call) -> {
           throw new MetadataException(

@@ -70,7 +70,7 @@ final class NamespaceChanges {
             deadlineNanos,
             request.getOnlyAttempt(),
             TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getProgressMillis())));
-    List<NamespacePath> paths = requested.comparedFirst();
+    List<NamespacePath> paths = requested.comparedFirst(leadership, caller);
     admit(leadership, call, request, paths);
     leadership
         .operations()

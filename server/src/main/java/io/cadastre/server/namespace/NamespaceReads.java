@@ -49,6 +49,7 @@ public final class NamespaceReads {
   private final EffectivePolicies policies;
   private final Executor scans;
   private final ResponseFilter filter;
+  private final KeyReads keys;
 
   /**
    * @param scans bounded pool for reads that walk a subtree
@@ -69,6 +70,11 @@ public final class NamespaceReads {
     this.policies = new EffectivePolicies(configuration);
     this.scans = scans;
     this.filter = new ResponseFilter(() -> replica.newestView(), resolver);
+    this.keys = new KeyReads(leaderships, this, resolver, sync.keys(), scans);
+  }
+
+  KeyReads keys() {
+    return keys;
   }
 
   /** Filters responses by this master's newest state. */
@@ -264,8 +270,7 @@ public final class NamespaceReads {
     return all.thenApply(synced -> synced.withCovered(pass.covered()));
   }
 
-  private static ReadNeed need(
-      Call call, NamespacePath path, SyncDepth depth, SyncOptions options) {
+  static ReadNeed need(Call call, NamespacePath path, SyncDepth depth, SyncOptions options) {
     return new ReadNeed(
         Recency.of(call.request()),
         call.caller().share(),

@@ -64,6 +64,7 @@ public final class SyncService {
   private final SyncRuns runs;
   private final AncestorSyncs ancestors;
   private final Loads loads;
+  private final KeySyncs keys;
   private final KnownAnswers knownAnswers;
   private final Standings standings;
   private final SyncRules rules;
@@ -137,6 +138,7 @@ public final class SyncService {
     this.runs = new SyncRuns(resolver, stores, memory, settings, pools, figures, system);
     this.ancestors = new AncestorSyncs(resolver, stores, runs, rules, memory, system);
     this.loads = new Loads(runs, resolver, memory, settings, admission, system);
+    this.keys = new KeySyncs(this, runs, needs, rules, memory);
     this.knownAnswers = new KnownAnswers(runs, memory, settings);
     this.standings = new Standings(rules, memory);
     this.readAhead =
@@ -158,6 +160,10 @@ public final class SyncService {
   /** Background comparisons of invalidated paths. */
   public InvalidationRuns invalidations() {
     return new InvalidationRuns(runs, pools.invalidated(), memory, admission);
+  }
+
+  public KeySyncs keys() {
+    return keys;
   }
 
   public AncestorSyncs ancestors() {

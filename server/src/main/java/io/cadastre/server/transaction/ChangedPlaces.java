@@ -30,6 +30,14 @@ public final class ChangedPlaces {
     return of(view, mountId, List.of(storePath), false);
   }
 
+  /** Of changes that a client has made in the store, and that no mount shows yet. */
+  static List<JournalRecord> ofClient(
+      AppliedView view, long mountId, List<String> storePaths, boolean below) {
+    return of(view, mountId, storePaths, below).stream()
+        .map(record -> Records.of(record.getStoreChanged().toBuilder().clearMountId().build()))
+        .toList();
+  }
+
   private static List<JournalRecord> of(
       AppliedView view, long mountId, List<String> storePaths, boolean below) {
     if (view.formatLevel() < FormatVersion.STORE_CHANGES) {

@@ -17,6 +17,11 @@ public interface Operation {
    */
   List<NamespacePath> comparedFirst();
 
+  /** The same, for an operation whose paths depend on the namespace and the caller. */
+  default List<NamespacePath> comparedFirst(Leadership leadership, Caller caller) {
+    return comparedFirst();
+  }
+
   /**
    * The locks it needs, as far as can be told from this view. Called before each attempt.
    *

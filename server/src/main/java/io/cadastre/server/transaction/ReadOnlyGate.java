@@ -3,6 +3,8 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.api.proto.ReadOnlyStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -41,7 +43,15 @@ public final class ReadOnlyGate {
    * @throws MetadataException READ_ONLY while the switch is on
    */
   void check() {
-    ReadOnlySwitch position = published.get();
+    check(published.get());
+  }
+
+  /** Refuses a change if the switch is on in a view, on any master. */
+  public static void check(AppliedView view) {
+    check(view.image(ReadOnlyRow.TABLE));
+  }
+
+  private static void check(ReadOnlySwitch position) {
     if (position.getOn()) {
       throw refusal(position);
     }

@@ -60,8 +60,25 @@ public final class WriteLeases {
 
   /** The cluster time at which the last upload to a file began; 0 if it has no lease. */
   public static long begunMillis(AppliedView view, NamespacePath file) {
-    byte[] row = view.get(Family.LEASES, WriteLeaseRow.key(file));
-    return row == null ? 0 : WriteLeaseRow.decode(row).begunMillis();
+    return row(view, file).begunMillis();
+  }
+
+  /** The leases of a path other than the root. */
+  public static WriteLeaseRow row(AppliedView view, NamespacePath path) {
+    return view.leaseCount() == 0
+        ? WriteLeaseRow.NONE
+        : WriteLeaseRow.decode(view.get(Family.LEASES, WriteLeaseRow.key(path)));
+  }
+
+  /** Whether a path below a directory is leased, at any depth. */
+  public static boolean isHeldBelow(AppliedView view, NamespacePath directory) {
+    if (view.leaseCount() == 0) {
+      return false;
+    }
+    try (RowCursor entries = WriteLeaseRow.scanEntries(view, directory);
+        RowCursor deeper = WriteLeaseRow.scanDeeper(view, directory)) {
+      return entries.valid() || deeper.valid();
+    }
   }
 
   /** The leased paths in a directory, or anywhere below it, by their parents. */

@@ -53,6 +53,8 @@ class RequestParityTest {
           List.of("Caller.origin"),
           "/v1/list gives the same result",
           List.of("CallRequest.list"),
+          "the S3 gateway offers these over HTTP",
+          List.of("CallRequest.list_keys", "CallRequest.check_key", "CallRequest.write_keys"),
           "/v1/status responds with 404",
           List.of("CallRequest.exists"),
           "operators do this with the command line",

@@ -57,7 +57,8 @@ public final class LeaseExpirer implements LeaderTask {
       }
       try (RowCursor rows = view.scan(Family.LEASES, new byte[0], null)) {
         for (; rows.valid() && records.size() < MAX_RECORDS; rows.next()) {
-          if (WriteLeaseRow.decode(rows.value()).begunMillis() <= oldest) {
+          WriteLeaseRow lease = WriteLeaseRow.decode(rows.value());
+          if (lease.writers() > 0 && lease.begunMillis() <= oldest) {
             records.addAll(WriteLeases.expire(view, WriteLeaseRow.path(rows.key()), oldest));
           }
         }

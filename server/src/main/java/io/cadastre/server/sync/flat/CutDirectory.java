@@ -2,6 +2,7 @@ package io.cadastre.server.sync.flat;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.traversal.DirectorySync;
+import io.cadastre.server.sync.traversal.ListedKeys;
 import io.cadastre.server.sync.traversal.Seen;
 
 /**
@@ -16,6 +17,7 @@ final class CutDirectory {
   private final long knownId;
   private final Object deciding = new Object();
   // Guarded by this.
+  private final ListedKeys keys = new ListedKeys();
   private boolean seen;
   private boolean foundEarlier;
   private boolean replaced;
@@ -122,11 +124,20 @@ final class CutDirectory {
     holdsDeletes |= partHoldsDeletes;
   }
 
+  synchronized void addKeys(ListedKeys part) {
+    keys.add(part);
+  }
+
+  /** An earlier leader has listed a part of it, and its position does not say what that showed. */
+  synchronized void resumed() {
+    keys.setUnverified();
+  }
+
   synchronized Seen known() {
     return known;
   }
 
   synchronized DirectorySync.Outcome outcome() {
-    return new DirectorySync.Outcome(known == Seen.ALL, holdsDeletes, index, millis);
+    return new DirectorySync.Outcome(known == Seen.ALL, holdsDeletes, index, millis, keys);
   }
 }

@@ -79,6 +79,7 @@ final class FlatProgress {
         // It was removed, renamed or replaced, with the entries that were loaded into it.
         ranges.add(KeyRange.around(cut.key()));
       }
+      cut.resumed();
       cut.asked(position.getBeginIndex(), position.getBeginMillis());
     }
     run.continues(position.getBeginIndex(), position.getBeginMillis());

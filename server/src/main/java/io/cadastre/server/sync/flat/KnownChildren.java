@@ -6,11 +6,11 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.transaction.Leadership;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What the namespace has in one directory, in the order in which an object store lists it: a
@@ -21,25 +21,25 @@ import java.util.Optional;
  * <p>Rows are read in chunks, each from a view of its own that is closed at once. Used by one
  * thread at a time.
  */
-final class KnownChildren {
+public final class KnownChildren {
   /**
    * An entry.
    *
    * @param before whether it is a directory of which a file of its name would stand before the keys
    *     wanted
    */
-  record Known(String name, byte[] row, boolean directory, boolean before) {
+  public record Known(String name, byte[] row, boolean directory, boolean before) {
     static Known of(String name, byte[] row) {
       return new Known(name, row, InodeRow.isDirectory(row), false);
     }
 
     /** Where it stands among its siblings. */
-    String key() {
+    public String key() {
       return directory ? name + "/" : name;
     }
   }
 
-  private final Leadership leadership;
+  private final Supplier<AppliedView> views;
   private final long directoryId;
   private final String startAfter;
   private final int chunkRows;
@@ -49,18 +49,20 @@ final class KnownChildren {
   private boolean exhausted;
 
   /**
-   * @param startAfter of the keys wanted, that before the first; empty for all
-   * @param chunkRows most rows read at once
+   * @param views supplies the view for each chunk, which this class closes
+   * @param startAfter only greater keys are returned; empty for all
+   * @param chunkRows the maximum number of rows in a chunk
    */
-  KnownChildren(Leadership leadership, long directoryId, String startAfter, int chunkRows) {
-    this.leadership = leadership;
+  public KnownChildren(
+      Supplier<AppliedView> views, long directoryId, String startAfter, int chunkRows) {
+    this.views = views;
     this.directoryId = directoryId;
     this.startAfter = startAfter;
     this.chunkRows = chunkRows;
   }
 
   /** The next entry by key, without taking it; null if there is none. */
-  Known peek() {
+  public Known peek() {
     while (true) {
       if (rows.isEmpty() && !exhausted) {
         read();
@@ -78,7 +80,7 @@ final class KnownChildren {
   }
 
   /** Takes what {@link #peek} gave. */
-  void take(Known next) {
+  public void take(Known next) {
     if (next == held.peekLast()) {
       held.removeLast();
     } else {
@@ -103,7 +105,7 @@ final class KnownChildren {
   }
 
   private void read() {
-    try (AppliedView view = leadership.view()) {
+    try (AppliedView view = views.get()) {
       if (from == null) {
         begin(view);
       }

@@ -130,7 +130,8 @@ final class RangeListing implements AutoCloseable {
       return new UfsFlatListing.Page(
           page.entries().stream().filter(entry -> isNew.test(entry.key())).toList(),
           page.unreadable().stream().filter(entry -> isNew.test(entry.name())).toList(),
-          page.last());
+          page.last(),
+          page.notes());
     }
 
     @Override

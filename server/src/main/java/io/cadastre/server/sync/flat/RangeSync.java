@@ -15,17 +15,22 @@ import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.traversal.DirectoryPairs;
 import io.cadastre.server.sync.traversal.DirectorySync;
+import io.cadastre.server.sync.traversal.ListedKeys;
 import io.cadastre.server.sync.traversal.Seen;
 import io.cadastre.server.sync.traversal.SyncRun;
 import io.cadastre.server.sync.write.DeleteSpill;
 import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsListing.UnreadableEntry;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -59,6 +64,8 @@ final class RangeSync implements AutoCloseable {
   private final DeleteSpill staged;
   private final PageKeys keys;
   private final Deque<DirectorySync.Listed> listed = new ArrayDeque<>();
+  // The notes of the directories that this range has not left yet, by their keys.
+  private final Map<String, ListedKeys> notes = new HashMap<>();
   private KeyRange range;
   private String lastKey;
   private OpenDirectory current;
@@ -148,6 +155,9 @@ final class RangeSync implements AutoCloseable {
     }
     if (!begun) {
       openCuts(range.startAfter());
+    }
+    for (KeyNote note : page.page().notes()) {
+      notes.computeIfAbsent(note.directory(), key -> new ListedKeys()).add(note);
     }
     keys.begin(page.page());
     while (!keys.isEmpty()) {
@@ -292,7 +302,7 @@ final class RangeSync implements AutoCloseable {
       from = from.isEmpty() ? rest : from;
     }
     int chunk = Math.max(LEAST_CHUNK_ROWS, CHUNK_ROWS / (directory.depth() + 1));
-    return new KnownChildren(context.leadership(), id, from, chunk);
+    return new KnownChildren(context.leadership()::view, id, from, chunk);
   }
 
   /** Decides about the directories of one level. Their parents are already decided. */
@@ -481,6 +491,7 @@ final class RangeSync implements AutoCloseable {
     OpenDirectory left = current;
     current = left.parent();
     drain(left);
+    ListedKeys shown = takeKeys(left);
     DirectoryPairs pairs = left.pairs();
     if (pairs == null) {
       return;
@@ -502,12 +513,24 @@ final class RangeSync implements AutoCloseable {
         new DirectorySync.Listed(
             left.target().path(),
             left.id(),
-            new DirectorySync.Outcome(true, pairs.holdsDeletes(), left.index(), left.millis()));
+            new DirectorySync.Outcome(
+                true, pairs.holdsDeletes(), left.index(), left.millis(), shown));
     if (pairs.holdsDeletes()) {
       run.markLater(done);
     } else {
       listed.add(done);
     }
+  }
+
+  private ListedKeys takeKeys(OpenDirectory left) {
+    ListedKeys shown = Objects.requireNonNullElseGet(notes.remove(left.key()), ListedKeys::new);
+    if (left.pairs() != null) {
+      shown.add(left.pairs().keys());
+    }
+    if (left.cut() != null) {
+      left.cut().addKeys(shown);
+    }
+    return shown;
   }
 
   private void drain(OpenDirectory left) throws InterruptedException {

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.transaction.Leadership;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +50,14 @@ public final class MarkBuffer {
    * A mark: the cluster time and state index before the first request to the store.
    *
    * @param completeIndex of an ALL mark, the index up to which it covers arrivals; else 0
+   * @param keys of a KEYS mark; otherwise null
    */
-  public record Mark(long millis, long index, long completeIndex, long parentId, String name) {}
+  public record Mark(
+      long millis, long index, long completeIndex, long parentId, String name, KeyMark keys) {
+    Mark(long millis, long index, long completeIndex, long parentId, String name) {
+      this(millis, index, completeIndex, parentId, name, null);
+    }
+  }
 
   /**
    * @param journaled counts marks that were journaled
@@ -76,6 +83,12 @@ public final class MarkBuffer {
   public synchronized void directory(
       long directoryId, PutSyncMark.Depth depth, long millis, long index, long completeIndex) {
     put(new Key(directoryId, depth), new Mark(millis, index, completeIndex, 0, ""));
+  }
+
+  public synchronized void keys(long directoryId, KeyMark keys) {
+    put(
+        new Key(directoryId, PutSyncMark.Depth.KEYS),
+        new Mark(keys.getMillis(), keys.getStateIndex(), 0, 0, "", keys));
   }
 
   /** Records that an invalid entry was compared, whether it exists or not. */
@@ -146,6 +159,9 @@ public final class MarkBuffer {
   }
 
   private static JournalRecord record(Key key, Mark mark) {
+    if (key.depth() == PutSyncMark.Depth.KEYS) {
+      return Records.keyMark(key.inodeId(), mark.keys());
+    }
     if (key.depth() == PutSyncMark.Depth.ENTRY) {
       return Records.comparedEntry(
           key.inodeId(), key.name().getBytes(StandardCharsets.UTF_8), mark.index());

@@ -48,6 +48,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   private final DeleteSpill staged;
   private final Subdirectories subdirectories;
   private final Decider.Holds holds;
+  private final ListedKeys keys = new ListedKeys();
   private MountTable mounts;
   private long index;
   private Seen seen = Seen.ALL;
@@ -91,6 +92,10 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     return seen;
   }
 
+  public ListedKeys keys() {
+    return keys;
+  }
+
   /** Whether anything was staged. */
   public boolean holdsDeletes() {
     return holdsDeletes;
@@ -109,6 +114,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   }
 
   private void unreadable(String name, String code, String reason, boolean lasting) {
+    keys.setInexact();
     String path = (directory.path().isRoot() ? "/" : directory.path() + "/") + name;
     context.progress().unreadable(path, code, reason, lasting);
   }
@@ -171,6 +177,10 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
       subdirectories.known(status.name());
     }
     if (!context.how().refresh()) {
+      if (directory.mount().isBucket()
+          && (hasOtherTime(status, row) || Decider.inBoth(status, row, mount, holds).isPresent())) {
+        keys.setUnverified();
+      }
       context.progress().unchanged(false);
       return;
     }
@@ -180,6 +190,9 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     // If the row has changed since the listing, the writer decides again.
     Optional<SyncDecision> decision = Decider.inBoth(status, row, mount, holds);
     if (decision.isEmpty()) {
+      if (hasOtherTime(status, row) && !InodeRow.body(row).getIncomplete()) {
+        keys.setInexact();
+      }
       context.progress().unchanged(true);
     } else if (decision.get().removes()) {
       collect(decision.get());
@@ -191,6 +204,11 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     }
   }
 
+  /** A sync keeps a modification time that a user has set. */
+  private static boolean hasOtherTime(UfsStatus status, byte[] row) {
+    return !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);
+  }
+
   /** Whether the row is a directory of this mount. */
   private boolean isToCompare(String name, byte[] row) {
     return InodeRow.isDirectory(row)
@@ -198,6 +216,7 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
   }
 
   private void countSeen(UfsStatus status) {
+    keys.countEntry();
     if (!status.isDirectory()) {
       context.progress().files.increment();
     }

@@ -37,7 +37,8 @@ public final class DirectorySync {
    * @param index the state index before the request to the store
    * @param millis the cluster time before the request to the store
    */
-  public record Outcome(boolean complete, boolean holdsDeletes, long index, long millis) {}
+  public record Outcome(
+      boolean complete, boolean holdsDeletes, long index, long millis, ListedKeys keys) {}
 
   /** A completely listed directory, which is marked once all its decisions are written. */
   public record Listed(NamespacePath path, long id, Outcome outcome) {}
@@ -129,7 +130,8 @@ public final class DirectorySync {
     context.progress().directories.increment();
     boolean holdsDeletes = !staged.isEmpty();
     deletes.take(staged);
-    return new Outcome(pages.seen() == Seen.ALL, holdsDeletes, pages.index, millis);
+    return new Outcome(
+        pages.seen() == Seen.ALL, holdsDeletes, pages.index, millis, pages.pairs.keys());
   }
 
   /** One listing's pages, joined in order. */
@@ -171,6 +173,7 @@ public final class DirectorySync {
 
     void join(UfsListing.Page page) throws InterruptedException {
       writer.received(directory, Observation.ofPage(directory.path(), after, page), index);
+      page.notes().forEach(pairs.keys()::add);
       anyEntry |= !page.entries().isEmpty() || !page.unreadable().isEmpty();
       String upTo =
           page.entries().isEmpty() ? null : page.entries().get(page.entries().size() - 1).name();

@@ -1,6 +1,7 @@
 package io.cadastre.server.sync.traversal;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsPath;
@@ -26,6 +27,7 @@ final class FlatSlices {
   private final Map<String, List<UfsStatus>> directories = new HashMap<>();
   // The children of the listed directory that hold an unreadable key.
   private final Set<String> unreadable = new HashSet<>();
+  private final Map<String, List<KeyNote>> notes = new HashMap<>();
   private String lastKey = "";
   private boolean ended;
   private int keys;
@@ -41,6 +43,9 @@ final class FlatSlices {
     }
     page.unreadable().forEach(entry -> unreadable.add(firstName(entry.name())));
     keys += page.entries().size() + page.unreadable().size();
+    for (KeyNote note : page.notes()) {
+      notes.computeIfAbsent(note.directory(), key -> new ArrayList<>()).add(note);
+    }
     ended = page.last();
   }
 
@@ -86,6 +91,7 @@ final class FlatSlices {
       return Optional.empty();
     }
     entries.sort(BY_NAME);
-    return Optional.of(new UfsListing.Page(entries, List.of(), true));
+    return Optional.of(
+        new UfsListing.Page(entries, List.of(), true, notes.getOrDefault(path + "/", List.of())));
   }
 }

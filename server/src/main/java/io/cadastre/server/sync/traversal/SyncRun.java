@@ -21,6 +21,7 @@ import io.cadastre.server.sync.write.DeleteCollector;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.KeyLeases;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.ArrayDeque;
@@ -63,6 +64,9 @@ public final class SyncRun {
   private volatile boolean skippedAny;
 
   private volatile long beginIndex;
+
+  /** Whether apply has recorded the changes of this mount's keys since the run began. */
+  private volatile boolean marksKeys;
 
   // Time of the oldest comparison that this run relies on; guarded by this.
   private long oldestMillis;
@@ -267,6 +271,7 @@ public final class SyncRun {
     long millis = context.leadership().clock().millis();
     try (AppliedView view = context.leadership().view()) {
       beginIndex = view.stateIndex();
+      marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
     }
     synchronized (this) {
       oldestMillis = millis;
@@ -494,6 +499,9 @@ public final class SyncRun {
     if (!context.how().dryRun()) {
       for (DirectorySync.Listed directory : listed) {
         if (!context.unsettled().contains(directory.id()) && stands(directory)) {
+          if (marksKeys) {
+            markKeys(directory.id(), directory.outcome());
+          }
           markLoaded(
               directory.id(),
               PutSyncMark.Depth.CHILDREN,
@@ -504,6 +512,17 @@ public final class SyncRun {
       }
     }
     listed.clear();
+  }
+
+  private void markKeys(long directoryId, DirectorySync.Outcome outcome) {
+    try (AppliedView view = context.leadership().view()) {
+      outcome
+          .keys()
+          .mark()
+          .map(mark -> mark.setMillis(outcome.millis()).setStateIndex(outcome.index()))
+          .map(mark -> mark.setAppliedIndex(view.stateIndex()).build())
+          .ifPresent(mark -> context.marks().keys(directoryId, mark));
+    }
   }
 
   /** Whether the directory that was listed is still at its path. */

@@ -19,6 +19,7 @@ import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -204,6 +205,8 @@ final class DecisionRecords {
           parent.isPresent()
               ? LoadedOwnership.inherited(parent.get(), status.isDirectory()).applyTo(body)
               : body.toBuilder().clearOwner().clearGroup().build();
+      String writer = view.leaseCount() == 0 ? "" : WriteLeases.row(view, pending.path()).owner();
+      body = writer.isEmpty() ? body : body.toBuilder().setOwner(writer).build();
     }
     return InodeRow.encode(status.mtimeMillis(), now, owned(pending.directory(), body));
   }

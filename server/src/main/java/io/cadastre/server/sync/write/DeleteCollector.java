@@ -17,6 +17,7 @@ import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
+import io.cadastre.server.transaction.WriteLeases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -177,11 +178,12 @@ public final class DeleteCollector implements AutoCloseable {
    */
   private void writeAnnounced() throws InterruptedException {
     try (AppliedView view = context.leadership().view()) {
-      if (StaleEntries.areAnywhere(view)) {
+      if (StaleEntries.areAnywhere(view) || view.leaseCount() > 0) {
         deletes.removeIf(
             0,
             delete ->
-                StaleEntries.wasAnnounced(view, delete.directoryId(), delete.decision().name()),
+                StaleEntries.wasAnnounced(view, delete.directoryId(), delete.decision().name())
+                    || WriteLeases.row(view, delete.path()).keyLeases() > 0,
             writer::write);
       }
     }

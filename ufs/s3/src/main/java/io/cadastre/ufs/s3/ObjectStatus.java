@@ -1,7 +1,9 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.time.Instant;
+import java.util.Optional;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
@@ -16,6 +18,9 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
   private static final int FILE_MODE = 0644;
 
   private static final int LONGEST_ETAG = 200;
+
+  /** Bounds the journal record of a marker. An ETag of AWS has at most 40 characters. */
+  private static final int MAX_SERVED_ETAG = 80;
 
   static ObjectStatus of(String key, HeadObjectResponse object) {
     return new ObjectStatus(
@@ -69,6 +74,28 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
         FILE_MODE,
         fingerprint(),
         "");
+  }
+
+  /**
+   * What a listing reports about this object besides its status; usually nothing.
+   *
+   * @param prefix the key of the listed directory
+   */
+  Optional<KeyNote> note(String prefix, S3Options options) {
+    boolean exact = !options.hides(this) && isShownByStatus();
+    if (exact && !isMarker()) {
+      return Optional.empty();
+    }
+    String directory = key.substring(prefix.length(), key.lastIndexOf('/') + 1);
+    return Optional.of(
+        exact ? new KeyNote.Marker(directory, toFile("")) : new KeyNote.Inexact(directory));
+  }
+
+  private boolean isShownByStatus() {
+    return (storageClass.isEmpty() || storageClass.equals("STANDARD"))
+        && modified != null
+        && etag.length() > "\"\"".length()
+        && etag.length() <= MAX_SERVED_ETAG;
   }
 
   /** A directory is a name and nothing more: no time, no fingerprint. */

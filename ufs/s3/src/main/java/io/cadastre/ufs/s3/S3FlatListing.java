@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsListing.UnreadableEntry;
@@ -41,11 +42,13 @@ final class S3FlatListing implements UfsFlatListing {
   private static final class Held {
     private final Entry entry;
     private final UnreadableEntry unreadable;
+    private final KeyNote note;
     private boolean open;
     private boolean hidden;
 
-    /** One of the two is null. */
-    private Held(Entry entry, UnreadableEntry unreadable) {
+    /** Exactly one argument is not null. */
+    private Held(Entry entry, UnreadableEntry unreadable, KeyNote note) {
+      this.note = note;
       this.entry = entry;
       this.unreadable = unreadable;
     }
@@ -89,6 +92,11 @@ final class S3FlatListing implements UfsFlatListing {
     for (KeyStream.Item item : keys.next(deadline)) {
       String key = item.key().substring(prefix.length());
       settleUpTo(key);
+      item.object()
+          .note(prefix, lookup.bucket().options())
+          .filter(note -> isInRange(key, startAfter) || (key.isEmpty() && startAfter.isEmpty()))
+          .filter(note -> Unmirrored.isPath(note.directory() + "name"))
+          .ifPresent(note -> held.add(new Held(null, null, note)));
       if (lookup.bucket().options().hides(item.object())) {
         // A hidden object still implies its directory, which may have no other key.
         acceptInRange(key.substring(0, key.lastIndexOf('/') + 1), lastAccepted, item);
@@ -133,9 +141,13 @@ final class S3FlatListing implements UfsFlatListing {
     }
   }
 
+  private boolean isInRange(String key, String after) {
+    return NamespacePath.compareNames(key, after) > 0
+        && (endAt == null || NamespacePath.compareNames(key, endAt) <= 0);
+  }
+
   private void acceptInRange(String key, String after, KeyStream.Item item) {
-    if (NamespacePath.compareNames(key, after) > 0
-        && (endAt == null || NamespacePath.compareNames(key, endAt) <= 0)) {
+    if (isInRange(key, after)) {
       accept(key, item);
       lastAccepted = key;
     }
@@ -148,13 +160,14 @@ final class S3FlatListing implements UfsFlatListing {
     boolean directory = key.endsWith("/");
     String relative = directory ? key.substring(0, key.length() - 1) : key;
     if (!Unmirrored.isPath(relative)) {
-      held.add(new Held(null, Unmirrored.badName(key)));
+      held.add(new Held(null, Unmirrored.badName(key), null));
       return;
     }
     String name = UfsPath.name(relative);
     Held next =
         new Held(
             new Entry(key, directory ? ObjectStatus.directory(name) : item.object().toFile(name)),
+            null,
             null);
     held.add(next);
     if (!directory) {
@@ -166,9 +179,12 @@ final class S3FlatListing implements UfsFlatListing {
   private Page page() {
     List<Entry> entries = new ArrayList<>();
     List<UnreadableEntry> unreadable = new ArrayList<>();
+    List<KeyNote> notes = new ArrayList<>();
     while (isReady() && entries.size() + unreadable.size() < pageEntries) {
       Held next = held.poll();
-      if (next.unreadable != null) {
+      if (next.note != null) {
+        notes.add(next.note);
+      } else if (next.unreadable != null) {
         unreadable.add(next.unreadable);
       } else if (next.hidden) {
         unreadable.add(Unmirrored.hidden(next.entry.key()));
@@ -176,7 +192,7 @@ final class S3FlatListing implements UfsFlatListing {
         entries.add(next.entry);
       }
     }
-    return new Page(entries, unreadable, held.isEmpty() && read);
+    return new Page(entries, unreadable, held.isEmpty() && read, notes);
   }
 
   @Override

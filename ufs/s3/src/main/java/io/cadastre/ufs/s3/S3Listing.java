@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.HeldNames.Held;
+import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
@@ -33,6 +34,7 @@ final class S3Listing implements UfsListing {
   private final HeldNames names;
   private final Deque<Held> ready = new ArrayDeque<>();
   private final List<UnreadableEntry> unreadable = new ArrayList<>();
+  private final List<KeyNote> notes = new ArrayList<>();
   private KeyStream keys;
   private boolean seen;
   private int attempts;
@@ -84,6 +86,9 @@ final class S3Listing implements UfsListing {
   }
 
   private void accept(KeyStream.Item item) {
+    if (item.object() != null) {
+      item.object().note(prefix, lookup.bucket().options()).ifPresent(notes::add);
+    }
     String rest = item.key().substring(prefix.length());
     if (rest.isEmpty()) {
       return; // The directory's own marker.
@@ -146,7 +151,9 @@ final class S3Listing implements UfsListing {
         entries.add(next.file().toFile(next.name()));
       }
     }
-    return new Page(entries, hidden, ready.isEmpty() && keys.ended());
+    Page page = new Page(entries, hidden, ready.isEmpty() && keys.ended(), notes);
+    notes.clear();
+    return page;
   }
 
   @Override

@@ -41,7 +41,8 @@ public final class AclGateUnderFileSystem extends ForwardingUnderFileSystem {
       return new UfsListing.Page(
           page.entries().stream().map(UfsStatus::withoutAcl).toList(),
           page.unreadable(),
-          page.last());
+          page.last(),
+          page.notes());
     }
     return result;
   }

@@ -41,11 +41,22 @@ public interface UfsFlatListing extends AutoCloseable {
    * @param unreadable the entries that exist but could not be read or cannot be mirrored, by key;
    *     they are unknown, not absent
    * @param last whether the listing ends with this page
+   * @param notes empty unless the store is a bucket
    */
-  record Page(List<Entry> entries, List<UfsListing.UnreadableEntry> unreadable, boolean last) {
+  record Page(
+      List<Entry> entries,
+      List<UfsListing.UnreadableEntry> unreadable,
+      boolean last,
+      List<KeyNote> notes) {
     public Page {
       entries = List.copyOf(entries);
       unreadable = List.copyOf(unreadable);
+      notes = List.copyOf(notes);
+    }
+
+    /** A page without notes. */
+    public Page(List<Entry> entries, List<UfsListing.UnreadableEntry> unreadable, boolean last) {
+      this(entries, unreadable, last, List.of());
     }
   }
 

@@ -1,0 +1,78 @@
+package io.cadastre.server.sync.keys;
+
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.sync.flat.KnownChildren;
+import io.cadastre.server.sync.flat.KnownChildren.Known;
+
+/**
+ * Reads the entries of one directory that can hold keys of a range, in key order. Used by one
+ * thread.
+ */
+final class KeyCursor {
+  /**
+   * @param directory the directory's key
+   * @param namePrefix what the entries' names begin with
+   * @param after only greater keys are wanted; relative to the mount, like the directory's key
+   */
+  record Range(String directory, String namePrefix, String after) {
+    Range below(String subdirectory) {
+      return new Range(subdirectory, "", after);
+    }
+  }
+
+  private final String namePrefix;
+  private final KnownChildren children;
+  private final boolean passed;
+
+  /** The entry at the start of the range, which {@link #children} leaves out; or null. */
+  private Known first;
+
+  KeyCursor(AppliedView view, long directoryId, Range range, int chunkRows) {
+    namePrefix = range.namePrefix();
+    boolean inside = range.after().startsWith(range.directory());
+    passed =
+        namePrefix.contains("/")
+            || (!inside && NamespacePath.compareNames(range.after(), range.directory()) > 0);
+    String start = inside ? range.after().substring(range.directory().length()) : "";
+    int slash = start.indexOf('/');
+    if (NamespacePath.compareNames(start, namePrefix) < 0) {
+      start = namePrefix;
+      first = find(view, directoryId, namePrefix, false);
+    } else if (slash >= 0) {
+      first = find(view, directoryId, start.substring(0, slash), true);
+      start = start.substring(0, slash + 1);
+    }
+    children = new KnownChildren(() -> retained(view), directoryId, start, chunkRows);
+  }
+
+  private static AppliedView retained(AppliedView view) {
+    if (!view.retain()) {
+      throw new IllegalStateException("the view is closed");
+    }
+    return view;
+  }
+
+  private static Known find(AppliedView view, long directoryId, String name, boolean directory) {
+    byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
+    return row != null && InodeRow.isDirectory(row) == directory
+        ? new Known(name, row, directory, false)
+        : null;
+  }
+
+  /** Returns null at the end of the range. */
+  Known next() {
+    Known next = first != null ? first : children.peek();
+    if (passed || next == null || !next.name().startsWith(namePrefix)) {
+      return null;
+    }
+    if (first == null) {
+      children.take(next);
+    }
+    first = null;
+    return next;
+  }
+}

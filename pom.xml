@@ -20,6 +20,7 @@
     <module>ufs</module>
     <module>client</module>
     <module>client-hadoop</module>
+    <module>gateway</module>
     <module>cli</module>
     <module>server</module>
     <module>dist</module>
@@ -163,6 +164,7 @@
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-gateway</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-hdfs</artifactId></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-gateway</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId><scope>test</scope></dependency>

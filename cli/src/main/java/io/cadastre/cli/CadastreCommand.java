@@ -12,6 +12,7 @@ import io.cadastre.cli.diagnostics.ConfigCommand;
 import io.cadastre.cli.diagnostics.DebugCommand;
 import io.cadastre.cli.diagnostics.LogLevelCommand;
 import io.cadastre.cli.fs.FsCommand;
+import io.cadastre.cli.gateway.GatewayCommand;
 import io.cadastre.cli.journal.JournalCommand;
 import io.cadastre.cli.local.LocalCommand;
 import io.cadastre.cli.master.MasterCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.ScopeType;
   JournalCommand.class,
   LocalCommand.class,
   MasterCommand.class,
+  GatewayCommand.class,
   SecurityCommand.class,
   ReadOnlyCommand.class,
   ReportCommand.class,

@@ -68,7 +68,12 @@ class ArchitectureTest {
   @ArchTest static final ArchRule TOKEN = onlyImports("io.cadastre.core.token");
 
   @ArchTest
-  static final ArchRule METRICS = onlyImports("io.cadastre.core.metrics", "com.codahale.metrics..");
+  static final ArchRule METRICS =
+      onlyImports(
+          "io.cadastre.core.metrics",
+          "com.codahale.metrics..",
+          "com.sun.management",
+          "org.slf4j..");
 
   @ArchTest
   static final ArchRule INODE =

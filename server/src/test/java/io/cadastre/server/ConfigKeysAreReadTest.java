@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** A key that nothing reads says so; a key that something reads does not. */
 class ConfigKeysAreReadTest {
-  private static final List<String> MODULES = List.of("core", "journal", "client", "cli", "server");
+  private static final List<String> MODULES =
+      List.of("core", "journal", "client", "cli", "gateway", "server");
 
   @Test
   void everyKeyIsReadSomewhereOrSaysThatItIsNot() throws Exception {

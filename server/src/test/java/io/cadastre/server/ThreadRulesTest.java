@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ThreadRulesTest {
   private static final Pattern PRODUCT =
       Pattern.compile(
-          "\\.\\./(core|journal|server|client|cli|ufs/(?!testing/)\\w+)/src/main/.*\\.java");
+          "\\.\\./(core|journal|server|client|cli|gateway|ufs/(?!testing/)\\w+)/src/main/.*\\.java");
 
   private static final Pattern FORBIDDEN =
       Pattern.compile(

@@ -9,6 +9,7 @@ import io.cadastre.core.json.Json;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** What the `local` commands share: the directory, and how masters are shown. */
@@ -41,17 +42,20 @@ abstract class LocalBase extends CliCommand {
   }
 
   final void print(LocalDirectory directory, LocalState state, List<MasterView> views) {
+    Optional<String> gateway = new LocalGateway(directory).runningAt();
     if (json()) {
       output()
           .json(
               Json.object()
                   .put("dir", directory.path())
                   .put("clusterId", state.clusterId())
+                  .putIfPresent("gateway", gateway.orElse(""))
                   .putAll("masters", views, MasterView::toJson));
       return;
     }
     Table table = new Table(MasterView.HEAD.toArray(String[]::new));
     views.forEach(view -> table.row(view.cells()));
     table.lines().forEach(output()::line);
+    gateway.ifPresent(url -> output().line("S3 gateway: " + url));
   }
 }

@@ -7,7 +7,9 @@ import io.cadastre.core.config.ConfigKeys;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import picocli.CommandLine.Command;
@@ -50,6 +52,13 @@ public final class LocalStartCommand extends LocalBase {
           "Create the cluster with mTLS on all ports, and a certificate for the current" + " user.")
   private boolean secure;
 
+  @Option(
+      names = "--gateway",
+      description =
+          "Also start an S3 gateway on the base port + 20, and print its key. Configure its store"
+              + " with -Dcadastre.gateway.s3.endpoint=URL.")
+  private boolean gateway;
+
   /** Gives `--masters` the meaning that it has here: a number. */
   public static void defineMasters(CommandSpec spec) {
     spec.remove(spec.findOption("--masters"));
@@ -73,17 +82,31 @@ public final class LocalStartCommand extends LocalBase {
           "--conf: `local start` writes the configuration of its masters itself; give their"
               + " settings with -DKEY=VALUE");
     }
+    Map<String, String> settings = new LinkedHashMap<>(context().options().properties());
+    Map<String, String> gatewaySettings = LocalGateway.takeSettings(settings);
+    if (!gateway && !gatewaySettings.isEmpty()) {
+      throw CliFailure.usage("-Dcadastre.gateway.* needs --gateway");
+    }
     LocalDirectory directory = directory();
     try (LocalDirectory.Lock ignored = directory.lock()) {
-      LocalState state = prepare(directory);
+      LocalState state = prepare(directory, settings);
       List<ClusterMember> chosen =
           master == null ? state.members().all() : List.of(state.member(master));
       try (LocalCluster cluster = cluster(directory, state)) {
         List<ClusterMember> started = startMissing(directory, cluster, chosen);
         NextCommands next = new NextCommands(context().environment(), directory, state);
         rememberAsLast(directory);
-        print(directory, state, cluster.awaitServing(started, timeoutOr(START_TIMEOUT)));
+        List<MasterView> views = cluster.awaitServing(started, timeoutOr(START_TIMEOUT));
+        LocalGateway localGateway = new LocalGateway(directory);
+        if (gateway) {
+          localGateway.start(
+              context().environment(), state, gatewaySettings, timeoutOr(START_TIMEOUT));
+        }
+        print(directory, state, views);
         if (!json()) {
+          if (gateway) {
+            localGateway.instructions().forEach(output()::line);
+          }
           output().flush();
           next.lines().forEach(output()::note);
         }
@@ -92,7 +115,7 @@ public final class LocalStartCommand extends LocalBase {
     return ExitCodes.OK;
   }
 
-  private LocalState prepare(LocalDirectory directory) {
+  private LocalState prepare(LocalDirectory directory, Map<String, String> settings) {
     ConfigKeys.warnings(context().options().properties()).forEach(output()::warn);
     LocalSetup setup = new LocalSetup(directory, context().journalTools());
     LocalState state = LocalState.load(directory).orElse(null);
@@ -108,7 +131,7 @@ public final class LocalStartCommand extends LocalBase {
       planned.members().all().forEach(PortCheck::requireFree);
       return setup.create(
           planned,
-          context().options().properties(),
+          settings,
           secure ? Optional.of(context().environment().user()) : Optional.empty());
     }
     requireSame(directory, state);
@@ -117,7 +140,7 @@ public final class LocalStartCommand extends LocalBase {
           directory.path() + " holds a cluster without TLS; create another one with --dir");
     }
     LocalState finished = setup.finish(state);
-    setup.change(finished, context().options().properties());
+    setup.change(finished, settings);
     return finished;
   }
 

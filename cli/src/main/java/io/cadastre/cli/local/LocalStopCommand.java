@@ -22,6 +22,9 @@ public final class LocalStopCommand extends LocalBase {
     LocalState state = LocalState.require(directory);
     try (LocalDirectory.Lock ignored = directory.lock();
         LocalCluster cluster = cluster(directory, state)) {
+      if (new LocalGateway(directory).stop(timeoutOr(TERM_TIMEOUT)) && !json()) {
+        output().line("Stopped the gateway.");
+      }
       List<ClusterMember> running =
           state.members().all().stream()
               .filter(member -> cluster.process(member).pid().isPresent())

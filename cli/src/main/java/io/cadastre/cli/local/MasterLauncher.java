@@ -116,7 +116,7 @@ record MasterLauncher(CliEnvironment environment, String classPath, String mainC
         .filter(Files::exists);
   }
 
-  private Optional<Path> findProgram(String name) {
+  Optional<Path> findProgram(String name) {
     return environment.variable("PATH").stream()
         .flatMap(path -> List.of(path.split(File.pathSeparator)).stream())
         .filter(part -> !part.isEmpty())

@@ -9,10 +9,13 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The process of one master, found by its pid file and believed only if the process's command line
- * carries the mark of this master's directory.
+ * The process of a master or of the gateway. The id in its pid file is trusted only if that process
+ * has the argument in its command line.
  */
-record MasterProcess(MasterDirectory directory) {
+record MasterProcess(Path pidFile, String argument) {
+  MasterProcess(MasterDirectory directory) {
+    this(directory.pidFile(), mark(directory));
+  }
 
   /** The JVM argument that marks the process of a master directory. */
   static String mark(MasterDirectory directory) {
@@ -21,7 +24,7 @@ record MasterProcess(MasterDirectory directory) {
 
   /** Remembers a process that was just started. */
   void remember(long pid) {
-    PropertiesFile.writeText(directory.pidFile(), pid + "\n");
+    PropertiesFile.writeText(pidFile, pid + "\n");
   }
 
   /** The process, if it is alive (paused or not). */
@@ -45,17 +48,16 @@ record MasterProcess(MasterDirectory directory) {
   }
 
   private ProcessTable.State stateOf(long pid) {
-    return ProcessTable.state(pid, mark(directory));
+    return ProcessTable.state(pid, argument);
   }
 
   private OptionalLong recorded() {
-    Path file = directory.pidFile();
     try {
-      return OptionalLong.of(Long.parseLong(Files.readString(file).strip()));
+      return OptionalLong.of(Long.parseLong(Files.readString(pidFile).strip()));
     } catch (NoSuchFileException e) {
       return OptionalLong.empty();
     } catch (NumberFormatException | IOException e) {
-      throw CliFailure.local("Cannot read the process id in " + file + ": " + e.getMessage(), e);
+      throw CliFailure.local("Cannot read the process id in " + pidFile + ": " + e.getMessage(), e);
     }
   }
 }

@@ -35,6 +35,7 @@ public final class ConfigKeys
         BackupKeys,
         InodeStoreKeys,
         HttpKeys,
+        GatewayKeys,
         TestKeys {
   private static final List<ConfigKey<?>> ALL =
       sections().stream().flatMap(section -> declaredIn(section).stream()).toList();

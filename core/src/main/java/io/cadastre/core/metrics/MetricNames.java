@@ -17,6 +17,7 @@ public final class MetricNames
         CrossClusterMetricNames,
         NamespaceMetricNames,
         InodeStoreMetricNames,
+        GatewayMetricNames,
         SyncMetricNames,
         StoreMetricNames,
         ProcessMetricNames {
@@ -50,6 +51,7 @@ public final class MetricNames
         STORES,
         LISTINGS,
         HEALTH,
-        PROCESS);
+        PROCESS,
+        GATEWAY);
   }
 }

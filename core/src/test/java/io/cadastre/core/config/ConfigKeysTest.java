@@ -140,6 +140,19 @@ class ConfigKeysTest {
       cadastre.master.http.hosts =
       cadastre.master.http.threads = 32
       cadastre.master.http.connections.max = 10000
+      cadastre.gateway.bind.address = 127.0.0.1
+      cadastre.gateway.port = 19890
+      cadastre.gateway.domain =
+      cadastre.gateway.keys.file =
+      cadastre.gateway.tls.certificate =
+      cadastre.gateway.tls.key =
+      cadastre.gateway.connections.max = 4096
+      cadastre.gateway.idle.timeout = 2m
+      cadastre.gateway.s3.endpoint =
+      cadastre.gateway.s3.region = us-east-1
+      cadastre.gateway.s3.access.key.id =
+      cadastre.gateway.s3.secret.key =
+      cadastre.gateway.s3.ca.file =
       cadastre.master.raft.unsafe.no.fsync = false
       cadastre.master.raft.lease = true
       cadastre.test.failpoints =
@@ -184,7 +197,7 @@ class ConfigKeysTest {
   @Test
   void everyKeyIsDocumented() {
     for (ConfigKey<?> key : ConfigKeys.all()) {
-      assertThat(key.name()).matches("cadastre(\\.[a-z]+)+");
+      assertThat(key.name()).matches("cadastre(\\.[a-z][a-z0-9]*)+");
       assertThat(key.doc()).as(key.name()).matches("(?s)[A-Z].{15,}\\.").doesNotContain("|");
       assertThat(key.scopes()).as(key.name()).isNotEmpty();
       assertThat(key.unit()).as(key.name()).isNotEmpty();

@@ -4,6 +4,7 @@ import io.cadastre.core.api.proto.KnownMembers;
 import io.cadastre.core.api.proto.MemberAddress;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.metrics.PrometheusText;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.version.Build;
 import io.cadastre.journal.apply.AppliedView;
@@ -13,7 +14,6 @@ import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.diagnostics.DiagnosticThreads;
 import io.cadastre.server.diagnostics.Diagnostics;
-import io.cadastre.server.http.PrometheusText;
 import io.cadastre.server.rpc.DiagnosticsGrpcService;
 import java.util.List;
 

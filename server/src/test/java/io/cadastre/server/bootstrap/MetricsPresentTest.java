@@ -75,6 +75,8 @@ class MetricsPresentTest {
     return MetricNames.all().stream()
         .filter(metric -> !OF_OBJECT_STORES.contains(metric))
         .filter(metric -> !OF_OTHER_CLUSTERS.contains(metric))
+        // GatewayTest has these.
+        .filter(metric -> !metric.name().startsWith("cadastre.gateway."))
         .map(MetricName::prometheusName)
         .filter(name -> !text.contains("# TYPE " + name + " "))
         .toList();

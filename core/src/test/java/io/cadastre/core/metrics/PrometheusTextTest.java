@@ -1,9 +1,7 @@
-package io.cadastre.server.http;
+package io.cadastre.core.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;

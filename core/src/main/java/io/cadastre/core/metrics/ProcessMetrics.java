@@ -1,8 +1,6 @@
-package io.cadastre.server.http;
+package io.cadastre.core.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.cadastre.core.metrics.MetricNames;
-import io.cadastre.core.metrics.Metrics;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

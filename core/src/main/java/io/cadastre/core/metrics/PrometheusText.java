@@ -1,12 +1,9 @@
-package io.cadastre.server.http;
+package io.cadastre.core.metrics;
 
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
-import io.cadastre.core.metrics.LatencyBuckets;
-import io.cadastre.core.metrics.MetricName;
-import io.cadastre.core.metrics.Metrics;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * microseconds. A timer also becomes a histogram in seconds.
  */
 public final class PrometheusText {
-  static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
   private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};

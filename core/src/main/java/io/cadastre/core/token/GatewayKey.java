@@ -1,0 +1,171 @@
+package io.cadastre.core.token;
+
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * An access key of the S3 gateway, as one line of its key file: {@code ID SECRET user=NAME
+ * groups=A,B ro=s3://BUCKET/PREFIX/ rw=...}. Wrong input causes an IllegalArgumentException whose
+ * message never quotes the secret.
+ */
+public record GatewayKey(
+    String id, String secret, String user, List<String> groups, List<Grant> grants) {
+  private static final Pattern WORD = Pattern.compile("(?:[^\\h\"]++|\"[^\"]*+\")++|\"");
+  private static final String FORM =
+      "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX or rw=PREFIX";
+
+  /**
+   * Access to the keys below one directory.
+   *
+   * @param bucket {@code *} for all buckets
+   * @param prefix empty, or ends with a slash
+   */
+  public record Grant(boolean writable, String bucket, String prefix) {
+    private static final Pattern LOCATION =
+        Pattern.compile("(?i:s3[an]?://)?([A-Za-z0-9][\\w.-]*)(?:/([^*\"\\p{Cntrl}]*))?");
+
+    /** Parses {@code *}, or a bucket and directory with an optional scheme and final {@code /*}. */
+    public static Grant parse(boolean writable, String text) {
+      if (text.equals("*")) {
+        return new Grant(writable, "*", "");
+      }
+      Matcher location = LOCATION.matcher(text.replaceFirst("/\\*$", "/"));
+      if (!location.matches() || text.matches(".*,\\s*s3[an]?://.*")) {
+        throw new IllegalArgumentException(
+            "'"
+                + text
+                + "' is not a valid prefix; expected one s3://BUCKET/DIRECTORY/ without wildcards, or * for all buckets");
+      }
+      String path = Objects.requireNonNullElse(location.group(2), "");
+      return new Grant(
+          writable, location.group(1), path.isEmpty() || path.endsWith("/") ? path : path + "/");
+    }
+
+    private boolean isIn(String name) {
+      return bucket.equals("*") || bucket.equals(name);
+    }
+
+    @Override
+    public String toString() {
+      return field(
+          writable ? "rw" : "ro", bucket.equals("*") ? "*" : "s3://" + bucket + "/" + prefix);
+    }
+  }
+
+  public GatewayKey {
+    require(
+        id.matches("[\\w.-]{3,128}"),
+        "the access key must have 3 to 128 letters, digits, dots, hyphens or underscores");
+    require(
+        secret.matches("[!#-~]{16,128}") && !secret.matches("(user|groups|ro|rw)=.*"),
+        "the second word is the secret, and must have 16 to 128 ASCII characters");
+    require(!user.isEmpty() && !grants.isEmpty(), "a key needs a user and a prefix; " + FORM);
+    require(
+        Stream.concat(Stream.of(user), groups.stream())
+            .allMatch(name -> name.matches("[^\",\\p{Cntrl}]+")),
+        "the name of a user or group must not be empty, or have quotes, commas or control characters");
+    groups = List.copyOf(groups);
+    grants = List.copyOf(grants);
+  }
+
+  /** Creates a key with a random id and a secret of 160 random bits. */
+  public static GatewayKey generate(String user, List<String> groups, List<Grant> grants) {
+    byte[] random = new byte[28];
+    new SecureRandom().nextBytes(random);
+    return new GatewayKey(
+        "CDST" + HexFormat.of().withUpperCase().formatHex(random, 0, 8),
+        HexFormat.of().formatHex(random, 8, random.length),
+        user,
+        groups,
+        grants);
+  }
+
+  /** Returns empty for a blank line or a comment. */
+  public static Optional<GatewayKey> parse(String line) {
+    List<String> words =
+        WORD.matcher(line)
+            .results()
+            .map(MatchResult::group)
+            .takeWhile(word -> !word.startsWith("#"))
+            .toList();
+    if (words.isEmpty()) {
+      return Optional.empty();
+    }
+    require(!words.contains("\""), "a double quote is not closed");
+    require(words.size() > 2, FORM);
+    words = words.stream().map(word -> word.replace("\"", "")).toList();
+    String user = "";
+    List<String> groups = new ArrayList<>();
+    List<Grant> grants = new ArrayList<>();
+    for (int i = 2; i < words.size(); i++) {
+      String[] field = words.get(i).split("=", 2);
+      switch (field.length == 2 ? field[0] : "") {
+        case "user" -> {
+          require(user.isEmpty(), "user is set twice");
+          user = field[1];
+        }
+        case "groups" ->
+            Stream.of(field[1].split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .forEach(groups::add);
+        case "ro", "rw" -> grants.add(Grant.parse(field[0].equals("rw"), field[1]));
+        default ->
+            throw new IllegalArgumentException(
+                "word "
+                    + (i + 1)
+                    + " does not start with user=, groups=, ro= or rw=; put a value with spaces in double quotes");
+      }
+    }
+    return Optional.of(new GatewayKey(words.get(0), words.get(1), user, groups, grants));
+  }
+
+  /** Whether any grant covers the key, or every key with this prefix. */
+  public boolean allows(String bucket, String key, boolean write) {
+    return grants.stream()
+        .anyMatch(
+            grant ->
+                grant.isIn(bucket)
+                    && key.startsWith(grant.prefix())
+                    && (grant.writable() || !write));
+  }
+
+  /** Whether any grant is in this bucket. */
+  public boolean reaches(String bucket) {
+    return grants.stream().anyMatch(grant -> grant.isIn(bucket));
+  }
+
+  /** The line for the key file, which includes the secret. */
+  public String toLine() {
+    StringJoiner line = new StringJoiner(" ").add(id).add(secret).add(field("user", user));
+    if (!groups.isEmpty()) {
+      line.add(field("groups", String.join(",", groups)));
+    }
+    grants.forEach(grant -> line.add(grant.toString()));
+    return line.toString();
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+
+  private static String field(String name, String value) {
+    return name + "=" + (value.matches("\\H*") ? value : '"' + value + '"');
+  }
+
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
+      throw new IllegalArgumentException(problem);
+    }
+  }
+}

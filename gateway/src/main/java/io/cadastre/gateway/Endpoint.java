@@ -1,0 +1,92 @@
+package io.cadastre.gateway;
+
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.error.MetadataException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The one S3 service that a gateway contacts. No request and no mount can name another.
+ *
+ * @param custom empty for AWS
+ */
+record Endpoint(Optional<URI> custom, String defaultRegion) {
+  private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]+");
+  private static final Pattern AWS_REGION = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9]+");
+  private static final Pattern AWS_HOST = Pattern.compile(".*\\.amazonaws\\.com(\\.cn)?");
+
+  static Endpoint of(Configuration configuration, Map<String, String> environment) {
+    Optional<URI> custom =
+        Stream.of(
+                configuration.get(ConfigKeys.GATEWAY_S3_ENDPOINT),
+                environment.get("AWS_ENDPOINT_URL_S3"),
+                environment.get("AWS_ENDPOINT_URL"))
+            .filter(text -> text != null && !text.isBlank())
+            .findFirst()
+            .map(Endpoint::parse);
+    String region = configuration.get(ConfigKeys.GATEWAY_S3_REGION);
+    if (!(custom.isPresent() ? REGION : AWS_REGION).matcher(region).matches()) {
+      throw MetadataException.invalid(
+          ConfigKeys.GATEWAY_S3_REGION.name(),
+          "'" + region + "'; expected a region such as eu-central-1");
+    }
+    return new Endpoint(custom, region);
+  }
+
+  private static URI parse(String text) {
+    Matcher url = Pattern.compile("(?i)(https?)(://[^/@?#]+)/*").matcher(text.strip());
+    try {
+      if (url.matches()) {
+        URI uri =
+            new URI(url.group(1).toLowerCase(Locale.ROOT) + url.group(2)).parseServerAuthority();
+        if (uri.getPort() <= 65_535) {
+          return uri;
+        }
+      }
+    } catch (URISyntaxException e) {
+      throw MetadataException.invalid(ConfigKeys.GATEWAY_S3_ENDPOINT.name(), e.getMessage());
+    }
+    throw MetadataException.invalid(
+        ConfigKeys.GATEWAY_S3_ENDPOINT.name(),
+        "expected a URL without a path or credentials, such as https://minio.example:9000");
+  }
+
+  /** The service's name in the identity of a mount. */
+  String name() {
+    return custom
+        .filter(uri -> !AWS_HOST.matcher(uri.getHost()).matches())
+        .map(URI::getAuthority)
+        .orElse("aws");
+  }
+
+  String region(Mount mount) {
+    return mount
+        .option("s3.region")
+        .filter((custom.isPresent() ? REGION : AWS_REGION).asMatchPredicate())
+        .orElse(defaultRegion);
+  }
+
+  /** The URL to which a slash and a key are appended. */
+  URI bucketUrl(Mount mount) {
+    String region = region(mount);
+    URI service =
+        custom.orElseGet(
+            () ->
+                URI.create(
+                    "https://s3."
+                        + region
+                        + ".amazonaws.com"
+                        + (region.startsWith("cn-") ? ".cn" : "")));
+    // A wildcard certificate does not cover a bucket name with dots.
+    return custom.isEmpty() && mount.bucket().matches("[a-z0-9][a-z0-9-]*[a-z0-9]")
+        ? URI.create("https://" + mount.bucket() + "." + service.getHost())
+        : URI.create(service + "/" + mount.bucket());
+  }
+}

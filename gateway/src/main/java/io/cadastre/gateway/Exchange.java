@@ -1,0 +1,191 @@
+package io.cadastre.gateway;
+
+import io.cadastre.core.json.HiddenCharacters;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+
+/** One request of a client and its response, at the level of HTTP. Use it only on its loop. */
+final class Exchange {
+  private final Peer client;
+  private final HttpRequest head;
+  private final Semaphore bufferBytes;
+  private final BooleanSupplier stopping;
+  private final AccessLog.Entry log;
+  private final List<Runnable> cleanups = new ArrayList<>();
+
+  private boolean continued;
+  private boolean bodyRead;
+  private boolean keepAlive;
+  private int reservedBytes;
+
+  /**
+   * Starts an exchange whose head has been read.
+   *
+   * @param bufferBytes the budget that all exchanges share for documents in memory
+   */
+  Exchange(Peer client, HttpRequest head, Semaphore bufferBytes, BooleanSupplier stopping) {
+    this.client = client;
+    this.head = head;
+    this.bufferBytes = bufferBytes;
+    this.stopping = stopping;
+    this.log = new AccessLog.Entry((InetSocketAddress) client.channel().remoteAddress());
+  }
+
+  HttpRequest head() {
+    return head;
+  }
+
+  AccessLog.Entry log() {
+    return log;
+  }
+
+  EventLoop loop() {
+    return client.channel().eventLoop();
+  }
+
+  /** Returns a future with the same outcome, whose dependents run on this exchange's loop. */
+  <T> CompletableFuture<T> onLoop(CompletableFuture<T> future) {
+    return future.isDone() ? future : future.whenCompleteAsync((value, failure) -> {}, loop());
+  }
+
+  /** Reads the next piece of the body, which may be empty. */
+  CompletableFuture<byte[]> read() {
+    if (!continued && HttpUtil.is100ContinueExpected(head)) {
+      client
+          .channel()
+          .writeAndFlush(
+              new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+    }
+    continued = true;
+    return client
+        .read()
+        .thenApply(
+            message -> {
+              byte[] piece = ByteBufUtil.getBytes(((HttpContent) message).content());
+              bodyRead = message instanceof LastHttpContent;
+              log.receivedBytes += piece.length;
+              return piece;
+            });
+  }
+
+  boolean isBodyRead() {
+    return bodyRead;
+  }
+
+  boolean hasUnreadBody() {
+    return !bodyRead
+        && (head.headers().contains("transfer-encoding")
+            || !head.headers().get("content-length", "0").equals("0"));
+  }
+
+  /** Counts bytes that stay in memory until this exchange ends. */
+  void reserve(int bytes) {
+    if (!bufferBytes.tryAcquire(bytes)) {
+      throw new S3Error(
+          503, "SlowDown", "The gateway holds too many XML documents in memory; try again");
+    }
+    reservedBytes += bytes;
+  }
+
+  /** Queues the response's head. The client gets it with the first {@link #write}. */
+  void begin(int status, HttpHeaders headers) {
+    HttpResponse response =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), headers);
+    boolean http11 = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
+    if (http11
+        && !headers.contains("content-length")
+        && !isHead()
+        && status != 204
+        && status != 304) {
+      HttpUtil.setTransferEncodingChunked(response, true);
+    }
+    boolean awaitsContinue = !continued && HttpUtil.is100ContinueExpected(head);
+    keepAlive =
+        http11
+            && HttpUtil.isKeepAlive(head)
+            && !hasUnreadBody()
+            && !awaitsContinue
+            && !stopping.getAsBoolean();
+    HttpUtil.setKeepAlive(response, keepAlive);
+    log.status = status;
+    log.id = headers.get("x-amz-request-id", log.id);
+    headers.set("x-amz-request-id", log.id).set("date", new Date());
+    client.channel().write(response);
+  }
+
+  CompletableFuture<Void> write(HttpContent content) {
+    log.sentBytes += content.content().readableBytes();
+    return client.write(content);
+  }
+
+  CompletableFuture<Void> respond(int status, HttpHeaders headers, byte[] body) {
+    begin(status, headers.set("content-length", body.length));
+    return write(
+        isHead()
+            ? LastHttpContent.EMPTY_LAST_CONTENT
+            : new DefaultLastHttpContent(Unpooled.wrappedBuffer(body)));
+  }
+
+  CompletableFuture<Void> respond(int status, String contentType, byte[] body) {
+    return respond(status, new DefaultHttpHeaders().set("content-type", contentType), body);
+  }
+
+  CompletableFuture<Void> respond(Xml document) {
+    byte[] body = document.toDocument();
+    reserve(body.length);
+    return respond(200, "application/xml", body);
+  }
+
+  /** Responds with the error. If the response has begun, fails so that the connection is cut. */
+  CompletableFuture<Void> fail(Throwable failure) {
+    S3Error error = S3Error.of(failure);
+    log.error = error.code() + ": " + error.getMessage();
+    if (log.status != 0) {
+      return CompletableFuture.failedFuture(error);
+    }
+    Xml document =
+        new Xml("Error")
+            .add("Code", error.code())
+            .add("Message", HiddenCharacters.replacedIn(error.getMessage()))
+            .add("RequestId", log.id);
+    return respond(error.status(), "application/xml", document.toDocument());
+  }
+
+  private boolean isHead() {
+    return head.method().equals(HttpMethod.HEAD);
+  }
+
+  boolean keepsAlive() {
+    return keepAlive;
+  }
+
+  void atEnd(Runnable cleanup) {
+    cleanups.add(cleanup);
+  }
+
+  void end() {
+    bufferBytes.release(reservedBytes);
+    cleanups.forEach(Runnable::run);
+  }
+}

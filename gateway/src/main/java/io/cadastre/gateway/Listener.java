@@ -1,0 +1,230 @@
+package io.cadastre.gateway;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.HostPort;
+import io.cadastre.core.error.IoErrors;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Accepts connections, and runs the requests of each connection one after another. Thread-safe. */
+final class Listener implements AutoCloseable {
+  /** For the request line, and again for the headers. A listing can name three encoded keys. */
+  private static final int MAX_HEAD_BYTES = 16 << 10;
+
+  /** For all XML in memory. Parsed documents take several times as much heap. */
+  private static final int MAX_BUFFER_BYTES = 64 << 20;
+
+  /** How long a refused client may keep sending. Closing earlier would discard its response. */
+  private static final int LINGER_SECONDS = 10;
+
+  private static final int DRAIN_SECONDS = 20;
+
+  private final Router router;
+  private final AccessLog accessLog;
+  private final Executor blocking;
+  private final Optional<SslContext> tls;
+  private final Duration timeout;
+  private final int maxConnections;
+  private final Semaphore bufferBytes = new Semaphore(MAX_BUFFER_BYTES);
+
+  /** Each running request holds one permit. */
+  private final Semaphore requests = new Semaphore(Integer.MAX_VALUE);
+
+  private final ChannelGroup connections =
+      new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private final EventLoopGroup loops;
+  private final Channel port;
+  private volatile boolean stopping;
+
+  Listener(Configuration configuration, Router router, Metrics metrics, Executor blocking) {
+    this.router = router;
+    this.blocking = blocking;
+    accessLog = new AccessLog(metrics);
+    tls = Tls.forClients(configuration);
+    timeout = configuration.get(ConfigKeys.GATEWAY_IDLE_TIMEOUT);
+    maxConnections = configuration.get(ConfigKeys.GATEWAY_CONNECTIONS_MAX);
+    metrics.gauge(MetricNames.GATEWAY_CONNECTIONS, connections::size);
+    InetSocketAddress address = address(configuration, tls.isPresent());
+    loops =
+        new MultiThreadIoEventLoopGroup(
+            Runtime.getRuntime().availableProcessors(),
+            new DefaultThreadFactory("gateway-io", true),
+            NioIoHandler.newFactory());
+    port = bind(address);
+  }
+
+  private static InetSocketAddress address(Configuration configuration, boolean encrypted) {
+    String host = configuration.get(ConfigKeys.GATEWAY_BIND_ADDRESS);
+    InetSocketAddress address =
+        new InetSocketAddress(host, configuration.get(ConfigKeys.GATEWAY_PORT));
+    if (address.isUnresolved()) {
+      throw MetadataException.invalid(
+          ConfigKeys.GATEWAY_BIND_ADDRESS.name(),
+          "'" + host + "' cannot be resolved on this machine");
+    }
+    if (!encrypted && !address.getAddress().isLoopbackAddress()) {
+      throw MetadataException.invalid(
+          ConfigKeys.GATEWAY_BIND_ADDRESS.name(),
+          "'%s' is not a loopback address, so TLS is required; set %s and %s"
+              .formatted(host, ConfigKeys.GATEWAY_TLS_CERTIFICATE, ConfigKeys.GATEWAY_TLS_KEY));
+    }
+    return address;
+  }
+
+  private Channel bind(InetSocketAddress address) {
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loops)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      loops.shutdownGracefully();
+      throw MetadataException.invalid(
+          ConfigKeys.GATEWAY_PORT.name(),
+          "cannot listen on "
+              + new HostPort(address.getHostString(), address.getPort())
+              + ": "
+              + bound.cause().getMessage());
+    }
+    return bound.channel();
+  }
+
+  URI url() {
+    InetSocketAddress address = (InetSocketAddress) port.localAddress();
+    return URI.create(
+        (tls.isPresent() ? "https://" : "http://")
+            + new HostPort(address.getHostString(), address.getPort()));
+  }
+
+  private void accept(Channel channel) {
+    if (connections.size() >= maxConnections) {
+      channel.close();
+      return;
+    }
+    connections.add(channel);
+    tls.ifPresent(
+        context -> channel.pipeline().addLast(context.newHandler(channel.alloc(), blocking)));
+    HttpDecoderConfig limits =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_HEAD_BYTES)
+            .setMaxHeaderSize(MAX_HEAD_BYTES)
+            .setMaxChunkSize(Peer.PIECE_BYTES);
+    channel.pipeline().addLast(new HttpRequestDecoder(limits), new HttpResponseEncoder());
+    Peer client = new Peer(channel, timeout, Listener::error);
+    Async.repeat(
+            () ->
+                client
+                    .read()
+                    .thenCompose(
+                        message ->
+                            message instanceof HttpRequest head
+                                ? serve(client, head)
+                                : completedFuture(true)))
+        .whenComplete((ended, failure) -> client.close());
+  }
+
+  /** Yields whether the connection can take another request. */
+  private CompletableFuture<Boolean> serve(Peer client, HttpRequest head) {
+    if (!requests.tryAcquire()) {
+      return completedFuture(false);
+    }
+    Throwable malformed = head.decoderResult().cause();
+    Exchange exchange =
+        new Exchange(client, head, bufferBytes, () -> stopping || malformed != null);
+    return Async.attempt(
+            () ->
+                malformed == null ? router.handle(exchange) : exchange.fail(invalidHead(malformed)))
+        .exceptionallyCompose(exchange::fail)
+        .whenComplete(
+            (responded, failure) -> {
+              exchange.end();
+              accessLog.record(exchange.log());
+              requests.release();
+            })
+        .thenCompose(
+            responded ->
+                exchange.hasUnreadBody() || malformed != null ? linger(client) : Async.done())
+        .thenApply(drained -> exchange.keepsAlive());
+  }
+
+  private static CompletableFuture<Void> linger(Peer client) {
+    Future<?> limit =
+        client.channel().eventLoop().schedule(client::close, LINGER_SECONDS, TimeUnit.SECONDS);
+    return Async.repeat(
+            () -> client.read().thenApply(message -> !(message instanceof LastHttpContent)))
+        .whenComplete((drained, failure) -> limit.cancel(false));
+  }
+
+  private static S3Error invalidHead(Throwable cause) {
+    return cause instanceof TooLongFrameException
+        ? new S3Error(
+            400,
+            "RequestHeaderSectionTooLarge",
+            "The request line or the headers exceed " + MAX_HEAD_BYTES + " bytes")
+        : new S3Error(400, "BadRequest", "The request is not valid HTTP/1.1");
+  }
+
+  private static S3Error error(Throwable cause) {
+    String message = "The client's connection failed: " + IoErrors.innermost(cause);
+    return cause instanceof TimeoutException
+        ? new S3Error(400, "RequestTimeout", message)
+        : S3Error.incomplete(message);
+  }
+
+  /** Closes the port, gives running requests time to finish, and closes all connections. */
+  @Override
+  public void close() {
+    stopping = true;
+    port.close().awaitUninterruptibly();
+    try {
+      requests.tryAcquire(Integer.MAX_VALUE, DRAIN_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    connections.close().awaitUninterruptibly();
+    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,159 @@
+package io.cadastre.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.token.GatewayKey;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Checks a key against the caller's prefixes, and finds its mount in a copy of the mount table. A
+ * stale copy cannot reach a removed mount, because the cluster checks the mount's id in each call.
+ * Thread-safe.
+ */
+final class Mounts {
+  private static final int MAX_KEY_BYTES = 1_024;
+
+  /** A store that resolved such a component would serve a key outside the checked prefix. */
+  private static final Pattern DOT_COMPONENT = Pattern.compile("(^|[/\\\\])\\.\\.?([/\\\\]|\\z)");
+
+  enum Access {
+    LIST,
+    READ,
+    WRITE
+  }
+
+  private final MetadataClient client;
+  private final Endpoint endpoint;
+  private volatile List<Mount> table = List.of();
+
+  Mounts(MetadataClient client, Endpoint endpoint) {
+    this.client = client;
+    this.endpoint = endpoint;
+  }
+
+  /** Returns all S3 mounts, including those of other endpoints. */
+  CompletableFuture<List<Mount>> reload() {
+    return client
+        .async()
+        .listMounts()
+        .thenApply(
+            answer -> {
+              List<Mount> current =
+                  answer.value().getMountsList().stream()
+                      .flatMap(entry -> Mount.of(entry).stream())
+                      .toList();
+              table = current;
+              return current;
+            });
+  }
+
+  CompletableFuture<Target> resolve(S3Call call, String bucket, String key, Access access) {
+    return resolve(call, bucket, List.of(key), access).thenApply(targets -> targets.get(0));
+  }
+
+  /** Resolves keys or, for LIST, prefixes. The caller must still check them with the cluster. */
+  CompletableFuture<List<Target>> resolve(
+      S3Call call, String bucket, List<String> keys, Access access) {
+    MetadataClient caller =
+        client.withCaller(new CallerIdentity(call.key().user(), call.key().groups()));
+    Function<List<Mount>, List<Target>> lookup =
+        mounts -> {
+          List<Mount> candidates = ofBucket(mounts, bucket);
+          return keys.stream()
+              .map(
+                  key -> {
+                    Mount mount = covering(candidates, bucket, key, access);
+                    return new Target(mount, key, caller.keys(mount.entry()));
+                  })
+              .toList();
+        };
+    return Async.attempt(
+        () -> {
+          keys.forEach(key -> check(call.key(), bucket, key, access));
+          try {
+            return completedFuture(lookup.apply(table));
+          } catch (S3Error perhapsStale) {
+            return call.exchange().onLoop(reload()).thenApply(lookup);
+          }
+        });
+  }
+
+  private static void check(GatewayKey caller, String bucket, String key, Access access) {
+    if (key.getBytes(UTF_8).length > MAX_KEY_BYTES) {
+      throw new S3Error(
+          400, "KeyTooLongError", "A key can have at most " + MAX_KEY_BYTES + " bytes");
+    }
+    // The last component of a prefix is only the start of a name.
+    if (DOT_COMPONENT.matcher(access == Access.LIST ? key + "*" : key).find()) {
+      throw S3Error.invalid("The gateway refuses a key with the component . or ..: " + key);
+    }
+    if (!caller.allows(bucket, key, access == Access.WRITE)) {
+      throw S3Error.denied(
+          "This access key may not "
+              + access.name().toLowerCase(Locale.ROOT)
+              + " s3://"
+              + bucket
+              + "/"
+              + key
+              + ". It has "
+              + caller.grants());
+    }
+  }
+
+  /** Returns the bucket's mounts at the gateway's endpoint, and fails if there is none. */
+  List<Mount> ofBucket(List<Mount> mounts, String bucket) {
+    List<Mount> named = mounts.stream().filter(mount -> mount.bucket().equals(bucket)).toList();
+    if (named.isEmpty()) {
+      throw new S3Error(
+          404, "NoSuchBucket", "The bucket " + bucket + " is not mounted; see `cadastre fs mount`");
+    }
+    List<Mount> served = named.stream().filter(mount -> mount.isAt(endpoint.name())).toList();
+    if (served.isEmpty()) {
+      throw S3Error.denied(
+          "The bucket "
+              + bucket
+              + " is not mounted from the gateway's endpoint ("
+              + endpoint.name()
+              + "). Set "
+              + ConfigKeys.GATEWAY_S3_ENDPOINT
+              + " to the mount's s3.endpoint, and restart the gateway");
+    }
+    return served;
+  }
+
+  private static Mount covering(List<Mount> mounts, String bucket, String key, Access access) {
+    List<Mount> reached =
+        mounts.stream()
+            .filter(
+                mount ->
+                    key.startsWith(mount.prefix())
+                        || (access == Access.LIST && mount.prefix().startsWith(key)))
+            .toList();
+    if (reached.stream().noneMatch(mount -> key.startsWith(mount.prefix()))) {
+      throw S3Error.denied(
+          "s3://"
+              + bucket
+              + "/"
+              + key
+              + " is outside the mounted prefixes"
+              + (reached.isEmpty() ? "" : "; list one of " + reached));
+    }
+    if (reached.size() > 1) {
+      throw S3Error.denied(
+          "s3://"
+              + bucket
+              + "/"
+              + key
+              + " is in several shared mounts, whose permissions may differ; unmount all but one");
+    }
+    return reached.get(0);
+  }
+}

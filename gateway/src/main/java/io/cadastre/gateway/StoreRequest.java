@@ -1,0 +1,231 @@
+package io.cadastre.gateway;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One request to the store and its response. It connects at the first write. It never follows a
+ * redirect, and never repeats a request that can change the store. Use it only on the call's loop.
+ */
+final class StoreRequest {
+  /** A page of 1,000 percent-encoded keys of the maximum length has less than half of this. */
+  private static final int MAX_DOCUMENT_BYTES = 8 << 20;
+
+  /** These errors concern the gateway's settings, and their bodies may quote its session token. */
+  private static final Pattern OWN_ERROR =
+      Pattern.compile(
+          "<Code>(SignatureDoesNotMatch|InvalidAccessKeyId|ExpiredToken|InvalidToken\\w*"
+              + "|TokenRefreshRequired|RequestTimeTooSkewed|AuthorizationHeaderMalformed)</Code>");
+
+  private final Store store;
+  private final S3Call call;
+  private final Exchange exchange;
+  private final Mount mount;
+  private final Map<String, String> query;
+  private final URI url;
+
+  private Peer peer;
+  private boolean reused;
+  private boolean interrupted;
+  private boolean aborted;
+  private boolean finished;
+  private HttpResponse response;
+  private boolean responseRead;
+
+  StoreRequest(Store store, S3Call call, Mount mount, Map<String, String> query) {
+    this.store = store;
+    this.call = call;
+    this.exchange = call.exchange();
+    this.mount = mount;
+    this.query = query;
+    this.url = store.endpoint().bucketUrl(mount);
+    exchange.atEnd(this::abort);
+  }
+
+  /** Sends a read. If a reused connection fails, it tries once more on a new one. */
+  CompletableFuture<HttpResponse> fetch() {
+    return finish()
+        .exceptionallyCompose(
+            failure -> {
+              if (!reused) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              peer.close();
+              interrupted = false;
+              return connect(Optional.empty()).thenCompose(connected -> finish());
+            });
+  }
+
+  /** Sends a piece of the body that is not the last. */
+  CompletableFuture<Void> write(byte[] piece) {
+    return connected()
+        .thenCompose(connected -> send(new DefaultHttpContent(Unpooled.wrappedBuffer(piece))));
+  }
+
+  /** Whether the store has responded or disconnected before it had the whole body. */
+  boolean isInterrupted() {
+    return interrupted;
+  }
+
+  /** Sends the rest of the body, and waits for the response's head. */
+  CompletableFuture<HttpResponse> finish(byte[]... rest) {
+    return connected()
+        .thenCompose(
+            connected -> {
+              if (aborted) {
+                throw S3Error.unavailable("The gateway lost its write lease");
+              }
+              finished = true;
+              return send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(rest)));
+            })
+        .thenCompose(sent -> response());
+  }
+
+  CompletableFuture<HttpResponse> response() {
+    return Async.repeat(
+            () ->
+                peer.read()
+                    .thenApply(
+                        message -> {
+                          if (message instanceof HttpResponse head && head.status().code() >= 200) {
+                            response = head;
+                          }
+                          return response == null;
+                        }))
+        .thenApply(unused -> response);
+  }
+
+  /** Whether the store cannot apply this request in the future. */
+  boolean isSettled() {
+    // A 5xx may come from a proxy, while the store behind it still works on the request.
+    return !finished || (responseRead && response.status().code() < 500);
+  }
+
+  private CompletableFuture<Void> send(HttpContent content) {
+    return peer.write(content)
+        .handle(
+            (written, failure) -> {
+              interrupted |= failure != null || !peer.isQuiet();
+              return null;
+            });
+  }
+
+  private CompletableFuture<Void> connected() {
+    return peer != null ? Async.done() : connect(store.connections().reuse(exchange.loop(), url));
+  }
+
+  private CompletableFuture<Void> connect(Optional<Peer> idle) {
+    reused = idle.isPresent();
+    return idle.map(CompletableFuture::completedFuture)
+        .orElseGet(() -> store.connections().open(exchange.loop(), url))
+        .thenAccept(opened -> peer = opened)
+        .thenCompose(opened -> exchange.onLoop(store.credentials().get()))
+        .thenAccept(
+            identity -> peer.channel().write(store.sign(call, mount, url, query, identity)));
+  }
+
+  /** Returns the next piece of the response's body, which the caller must release. */
+  private CompletableFuture<HttpContent> read() {
+    return peer.read()
+        .thenApply(
+            message -> {
+              HttpContent content = ((HttpContent) message).retain();
+              responseRead = content instanceof LastHttpContent;
+              if (responseRead && finished && !interrupted && HttpUtil.isKeepAlive(response)) {
+                store.connections().release(peer, url);
+                peer = null;
+              }
+              return content;
+            });
+  }
+
+  CompletableFuture<byte[]> readAll() {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    return Async.repeat(
+            () ->
+                read()
+                    .thenApply(
+                        content -> {
+                          byte[] piece = ByteBufUtil.getBytes(content.content());
+                          content.release();
+                          exchange.reserve(piece.length);
+                          body.writeBytes(piece);
+                          if (body.size() > MAX_DOCUMENT_BYTES) {
+                            throw S3Error.unavailable(
+                                "The store's response exceeds " + MAX_DOCUMENT_BYTES + " bytes");
+                          }
+                          return !responseRead;
+                        }))
+        .thenApply(unused -> body.toByteArray());
+  }
+
+  CompletableFuture<Void> relay() {
+    return relay(Async::done);
+  }
+
+  /**
+   * Streams the response to the client.
+   *
+   * @param beforeEnd runs after the store has sent everything, and before the client gets the end;
+   *     it must not fail
+   */
+  CompletableFuture<Void> relay(Supplier<CompletableFuture<Void>> beforeEnd) {
+    int status = response.status().code();
+    HttpHeaders headers = ForwardedHeaders.toClient(response.headers());
+    if (status >= 300 && status != 304) {
+      return readAll()
+          .thenCompose(
+              body -> beforeEnd.get().thenCompose(ended -> relayError(status, headers, body)));
+    }
+    exchange.begin(status, headers);
+    return Async.repeat(
+        () ->
+            read()
+                .thenCompose(
+                    content ->
+                        (responseRead ? beforeEnd.get() : Async.done())
+                            .thenCompose(ready -> exchange.write(content)))
+                .thenApply(written -> !responseRead));
+  }
+
+  private CompletableFuture<Void> relayError(int status, HttpHeaders headers, byte[] body) {
+    if (status < 400) {
+      throw S3Error.unavailable(
+          "The store redirected the gateway. Set the mount's s3.region to "
+              + headers.get("x-amz-bucket-region", "the bucket's region"));
+    }
+    Matcher own = OWN_ERROR.matcher(new String(body, ISO_8859_1));
+    if (own.find()) {
+      throw S3Error.unavailable(
+          "The store refused the gateway with "
+              + own.group(1)
+              + ". Check the gateway's credentials, region and clock");
+    }
+    return exchange.respond(status, headers, body);
+  }
+
+  /** Closes the connection, unless it is back in the pool. */
+  void abort() {
+    aborted = true;
+    if (peer != null) {
+      peer.close();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.cadastre.gateway;
+
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.IoErrors;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.tls.PemFile;
+import io.cadastre.core.tls.ReloadingTls;
+import io.cadastre.core.tls.TlsFiles;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.nio.file.Path;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/** Creates the TLS contexts of both sides. Failures are INVALID_ARGUMENT, and name the setting. */
+final class Tls {
+  private Tls() {}
+
+  /** Returns empty if no certificate is configured. Changed files apply to new connections. */
+  static Optional<SslContext> forClients(Configuration configuration) {
+    Optional<Path> certificate = configuration.get(ConfigKeys.GATEWAY_TLS_CERTIFICATE);
+    Optional<Path> key = configuration.get(ConfigKeys.GATEWAY_TLS_KEY);
+    if (certificate.isEmpty() && key.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      // The gateway verifies no client certificates, so its own certificate serves as the CA.
+      TlsFiles files = new TlsFiles(certificate, key, certificate.or(() -> key).orElseThrow());
+      return Optional.of(SslContextBuilder.forServer(new ReloadingTls(files).keyManager()).build());
+    } catch (MetadataException | SSLException e) {
+      String message =
+          e.getMessage()
+              .replace(ConfigKeys.TLS_CA.name(), ConfigKeys.TLS_CERTIFICATE.name())
+              .replace("cadastre.tls.", "cadastre.gateway.tls.");
+      throw new MetadataException(ErrorCode.INVALID_ARGUMENT, message, e);
+    }
+  }
+
+  static SslContext forStore(Configuration configuration) {
+    String setting = ConfigKeys.GATEWAY_S3_CA_FILE.name();
+    SslContextBuilder builder =
+        SslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
+    configuration
+        .get(ConfigKeys.GATEWAY_S3_CA_FILE)
+        .ifPresent(
+            file ->
+                builder.trustManager(
+                    PemFile.certificates(setting, file, PemFile.read(setting, file))));
+    try {
+      return builder.build();
+    } catch (SSLException e) {
+      throw MetadataException.invalid(setting, IoErrors.innermost(e));
+    }
+  }
+}

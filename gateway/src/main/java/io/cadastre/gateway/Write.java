@@ -1,0 +1,151 @@
+package io.cadastre.gateway;
+
+import io.cadastre.client.BucketKeys;
+import io.cadastre.client.KeyLease;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends one write to the store. It holds back the end of the request until the body is verified and
+ * the keys have a write lease. A refused or cut body therefore changes nothing, and a slow upload
+ * holds no lease. If the store's outcome is unknown, the lease stays until it expires.
+ */
+final class Write {
+  private static final Logger LOG = LoggerFactory.getLogger(Write.class);
+  private static final long RENEW_MILLIS = KeyLease.TTL.toMillis() / 3;
+
+  private final S3Call call;
+  private final Exchange exchange;
+  private final List<Target> targets;
+  private final StoreRequest request;
+  private final List<KeyLease> leases = new ArrayList<>();
+  private byte[] heldBack = new byte[0];
+
+  Write(Store store, S3Call call, List<Target> targets) {
+    this.call = call;
+    this.exchange = call.exchange();
+    this.targets = targets;
+    this.request = store.forward(call, targets.get(0).mount());
+  }
+
+  /** Sends a body that is in memory. */
+  CompletableFuture<Void> send(byte[] body) {
+    HttpHeaders headers = call.forwarded().remove("content-md5");
+    headers.set("content-length", body.length).set(SigV4.PAYLOAD_HEADER, SigV4.hash(body));
+    if (call.operation() == S3Operation.DeleteObjects) {
+      headers.set("content-md5", Checksums.base64(Checksums.digest("md5").digest(body)));
+    }
+    return commit(body);
+  }
+
+  /** Streams the client's body. */
+  CompletableFuture<Void> stream() {
+    Payload payload = call.payload();
+    call.forwarded()
+        .set("content-length", payload.length())
+        .set(SigV4.PAYLOAD_HEADER, payload.hash());
+    Optional<ChunkEncoder> chunks =
+        payload.trailer().map(name -> new ChunkEncoder(payload.length(), name));
+    chunks.ifPresent(encoder -> encoder.describe(call.forwarded()));
+    return Async.repeat(
+            () ->
+                call.read()
+                    .thenCompose(
+                        piece ->
+                            holdBack(chunks.map(encoder -> encoder.encode(piece)).orElse(piece)))
+                    .thenApply(sent -> !exchange.isBodyRead() && !request.isInterrupted()))
+        .thenCompose(
+            streamed ->
+                request.isInterrupted()
+                    ? relayRefusal()
+                    : commit(
+                        heldBack,
+                        chunks
+                            .map(encoder -> encoder.end(payload.trailerValue()))
+                            .orElse(new byte[0])));
+  }
+
+  /** Keeps this piece, and sends the previous one. */
+  private CompletableFuture<Void> holdBack(byte[] piece) {
+    if (piece.length == 0) {
+      return Async.done();
+    }
+    byte[] previous = heldBack;
+    heldBack = piece;
+    return previous.length == 0 ? Async.done() : request.write(previous);
+  }
+
+  private CompletableFuture<Void> relayRefusal() {
+    return request
+        .response()
+        .thenCompose(
+            response -> {
+              if (response.status().code() < 300) {
+                throw S3Error.unavailable(
+                    "The store reported success before it had the whole body");
+              }
+              return request.relay();
+            });
+  }
+
+  private CompletableFuture<Void> commit(byte[]... rest) {
+    return (call.operation().changesKeys() ? beginLeases() : Async.done())
+        .thenCompose(leased -> request.finish(rest))
+        .thenCompose(response -> request.relay(this::endLeases));
+  }
+
+  private CompletableFuture<Void> beginLeases() {
+    Future<?> renewals =
+        exchange
+            .loop()
+            .scheduleAtFixedRate(
+                this::renewLeases, RENEW_MILLIS, RENEW_MILLIS, TimeUnit.MILLISECONDS);
+    exchange.atEnd(
+        () -> {
+          renewals.cancel(false);
+          endLeases();
+        });
+    List<CompletableFuture<Void>> begun = new ArrayList<>();
+    for (List<Target> ofMount :
+        targets.stream().collect(Collectors.groupingBy(Target::mount)).values()) {
+      List<String> keys = ofMount.stream().flatMap(Target::aliases).distinct().toList();
+      for (int from = 0; from < keys.size(); from += BucketKeys.MAX_KEYS) {
+        List<String> batch = keys.subList(from, Math.min(keys.size(), from + BucketKeys.MAX_KEYS));
+        begun.add(
+            exchange.onLoop(ofMount.get(0).cluster().beginWrite(batch)).thenAccept(leases::add));
+      }
+    }
+    return Async.all(begun.stream());
+  }
+
+  private void renewLeases() {
+    exchange
+        .onLoop(Async.all(leases.stream().map(KeyLease::renew)))
+        .whenComplete(
+            (renewed, failure) -> {
+              if (failure != null && !leases.isEmpty()) {
+                LOG.warn(
+                    "Aborting a write whose lease cannot be renewed, request={}",
+                    exchange.log().id,
+                    failure);
+                request.abort();
+              }
+            });
+  }
+
+  /** A failure does not fail the write, because the expiry of a lease has the same effect. */
+  private CompletableFuture<Void> endLeases() {
+    CompletableFuture<Void> ended =
+        request.isSettled() ? Async.all(leases.stream().map(KeyLease::end)) : Async.done();
+    leases.clear();
+    return exchange.onLoop(ended.exceptionally(failure -> null));
+  }
+}

@@ -1,0 +1,152 @@
+package io.cadastre.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/** An XML element with either text or children, as in S3's documents. */
+final class Xml {
+  /** S3's documents have at most four levels. */
+  private static final int MAX_DEPTH = 8;
+
+  /** Enough for a multipart upload of 10,000 parts with checksums. */
+  private static final int MAX_ELEMENTS = 60_000;
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private final String name;
+  private final List<Xml> children = new ArrayList<>();
+  private String text;
+
+  Xml(String name) {
+    this(name, "");
+  }
+
+  Xml(String name, String text) {
+    this.name = name;
+    this.text = text;
+  }
+
+  /** Parses a document with this root element. Refuses a DTD, and reads nothing external. */
+  static Xml parse(byte[] document, String root) {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+    try {
+      // The JDK's parser would print encoding errors to standard error.
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
+      if (text.contains("<!DOCTYPE")) {
+        throw S3Error.malformedXml("The XML must not have a DTD");
+      }
+      Reader reader = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
+      return read(factory.createXMLStreamReader(reader)).children(root).stream()
+          .findFirst()
+          .orElseThrow(() -> S3Error.malformedXml("The root element must be " + root));
+    } catch (XMLStreamException | CharacterCodingException e) {
+      throw S3Error.malformedXml("The body is not well-formed XML in UTF-8: " + e.getMessage());
+    }
+  }
+
+  private static Xml read(XMLStreamReader reader) throws XMLStreamException {
+    Deque<Xml> open = new ArrayDeque<>(List.of(new Xml("")));
+    StringBuilder text = new StringBuilder();
+    int elements = 0;
+    while (reader.hasNext()) {
+      switch (reader.next()) {
+        case XMLStreamConstants.START_ELEMENT -> {
+          if (open.size() > MAX_DEPTH || ++elements > MAX_ELEMENTS) {
+            throw S3Error.malformedXml("The XML has too many elements or levels");
+          }
+          open.push(new Xml(reader.getLocalName()));
+          text.setLength(0);
+        }
+        case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA ->
+            text.append(reader.getText());
+        case XMLStreamConstants.END_ELEMENT -> {
+          Xml closed = open.pop();
+          closed.text = closed.children.isEmpty() ? text.toString() : "";
+          open.element().add(closed);
+        }
+        default -> {}
+      }
+    }
+    return open.element();
+  }
+
+  static String time(long epochMillis) {
+    return TIME.format(Instant.ofEpochMilli(epochMillis));
+  }
+
+  Xml add(Xml child) {
+    children.add(child);
+    return this;
+  }
+
+  /** Adds a child with this text, unless the value is null. */
+  Xml add(String child, Object value) {
+    return value == null ? this : add(new Xml(child, value.toString()));
+  }
+
+  String name() {
+    return name;
+  }
+
+  List<Xml> children() {
+    return children;
+  }
+
+  List<Xml> children(String child) {
+    return children.stream().filter(element -> element.name.equals(child)).toList();
+  }
+
+  /** Returns the text of the first child with this name, or "" if there is none. */
+  String text(String child) {
+    return children(child).stream().map(element -> element.text).findFirst().orElse("");
+  }
+
+  byte[] toDocument() {
+    StringBuilder out = new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    // S3's errors have no namespace, and botocore does not recognize an error that has one.
+    write(out, name.equals("Error") ? "" : " xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"");
+    return out.toString().getBytes(UTF_8);
+  }
+
+  private void write(StringBuilder out, String attributes) {
+    out.append('<').append(name).append(attributes).append('>');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '<' -> out.append("&lt;");
+        case '>' -> out.append("&gt;");
+        case '&' -> out.append("&amp;");
+        case '"' -> out.append("&quot;");
+        default -> {
+          if (c < ' ') {
+            out.append("&#x").append(Integer.toHexString(c)).append(';');
+          } else {
+            out.append(c);
+          }
+        }
+      }
+    }
+    children.forEach(child -> child.write(out, ""));
+    out.append("</").append(name).append('>');
+  }
+}

@@ -76,6 +76,11 @@ final class ListResult {
     }
   }
 
+  /** The greatest key or common prefix. */
+  String last() {
+    return last;
+  }
+
   int size() {
     return objects.size() + prefixes.size();
   }

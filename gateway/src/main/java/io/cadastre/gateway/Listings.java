@@ -2,13 +2,13 @@ package io.cadastre.gateway;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.cadastre.client.KeyQuery;
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves a page of keys from the cluster if that is exact, and otherwise from the store. */
@@ -36,7 +36,8 @@ record Listings(Mounts mounts, Store store, Metrics metrics) {
               exchange.log().page = page.getOutcome().name().toLowerCase(Locale.ROOT);
               if (page.getOutcome() != KeyPage.Outcome.SERVED) {
                 metrics.counter(MetricNames.GATEWAY_PAGES_FORWARDED, exchange.log().page).inc();
-                return Async.repeat(new Forwarding(store, call, list, target.mount())::next);
+                return Async.repeat(
+                    new Forwarding(store, call, list, target, page.getCheckRange())::next);
               }
               metrics.counter(MetricNames.GATEWAY_PAGES_SERVED).inc();
               ListResult result = new ListResult(list);
@@ -54,15 +55,7 @@ record Listings(Mounts mounts, Store store, Metrics metrics) {
             target -> {
               StoreRequest request = store.forward(call, target.mount());
               return call.exchange()
-                  .onLoop(
-                      Async.all(
-                          target
-                              .aliases()
-                              .map(
-                                  prefix ->
-                                      target
-                                          .cluster()
-                                          .list(KeyQuery.of(prefix).withCheckOnly(true)))))
+                  .onLoop(target.checkListAll())
                   .thenCompose(allowed -> request.fetch())
                   .thenCompose(response -> request.relay());
             });
@@ -73,16 +66,21 @@ record Listings(Mounts mounts, Store store, Metrics metrics) {
     private final Store store;
     private final S3Call call;
     private final ListRequest list;
-    private final Mount mount;
+    private final Target target;
+
+    /** Whether the page may reach a directory that the caller may not list. */
+    private final boolean checkRange;
+
     private final ListResult result;
     private String token = "";
     private int pages;
 
-    Forwarding(Store store, S3Call call, ListRequest list, Mount mount) {
+    Forwarding(Store store, S3Call call, ListRequest list, Target target, boolean checkRange) {
       this.store = store;
       this.call = call;
       this.list = list;
-      this.mount = mount;
+      this.target = target;
+      this.checkRange = checkRange;
       this.result = new ListResult(list);
     }
 
@@ -96,7 +94,7 @@ record Listings(Mounts mounts, Store store, Metrics metrics) {
       query.put("start-after", token.isEmpty() ? list.after() : "");
       query.put("continuation-token", token);
       query.values().removeIf(String::isEmpty);
-      StoreRequest request = new StoreRequest(store, call, mount, query);
+      StoreRequest request = new StoreRequest(store, call, target.mount(), query);
       return request
           .fetch()
           .thenCompose(
@@ -125,7 +123,16 @@ record Listings(Mounts mounts, Store store, Metrics metrics) {
       if (truncated && result.size() == 0) {
         throw S3Error.unavailable("The store's listing returns no keys, and does not end");
       }
-      return call.exchange().respond(result.toXml(truncated)).thenApply(sent -> false);
+      Optional<String> last =
+          truncated ? Optional.of(target.mount().relative(result.last())) : Optional.empty();
+      CompletableFuture<Void> checked =
+          checkRange
+              ? target.cluster().checkListed(list.toQuery(target.mount()), last)
+              : Async.done();
+      return call.exchange()
+          .onLoop(checked)
+          .thenCompose(allowed -> call.exchange().respond(result.toXml(truncated)))
+          .thenApply(sent -> false);
     }
   }
 }

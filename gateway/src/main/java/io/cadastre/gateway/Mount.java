@@ -35,7 +35,7 @@ record Mount(MountEntry entry, String bucket, String prefix) {
 
   Optional<String> option(String name) {
     return entry.getOptionsList().stream()
-        .filter(option -> option.getKey().equals(name))
+        .filter(option -> option.getName().equals(name))
         .map(option -> option.getValue().strip())
         .findFirst();
   }

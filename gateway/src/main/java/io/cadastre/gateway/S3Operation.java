@@ -75,6 +75,10 @@ enum S3Operation {
             + ". Send this call to the store");
   }
 
+  boolean deletes() {
+    return this == DeleteObject || this == DeleteObjects;
+  }
+
   /** Whether the call can change a listing, and so needs a write lease. */
   boolean changesKeys() {
     return switch (this) {

@@ -1,6 +1,7 @@
 package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
+import io.cadastre.client.KeyQuery;
 import io.cadastre.core.api.proto.KeyEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,11 @@ record Target(Mount mount, String key, BucketKeys cluster) {
   CompletableFuture<Optional<KeyEntry>> checkRead() {
     return Async.all(aliases().skip(1).map(cluster::checkRead))
         .thenCompose(allowed -> cluster.checkRead(relative()));
+  }
+
+  CompletableFuture<Void> checkListAll() {
+    return Async.all(
+        aliases().map(prefix -> cluster.checkListed(KeyQuery.of(prefix), Optional.empty())));
   }
 
   CompletableFuture<Void> checkWrite() {

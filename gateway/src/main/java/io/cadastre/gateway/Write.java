@@ -119,8 +119,14 @@ final class Write {
       List<String> keys = ofMount.stream().flatMap(Target::aliases).distinct().toList();
       for (int from = 0; from < keys.size(); from += BucketKeys.MAX_KEYS) {
         List<String> batch = keys.subList(from, Math.min(keys.size(), from + BucketKeys.MAX_KEYS));
+        BucketKeys cluster = ofMount.get(0).cluster();
         begun.add(
-            exchange.onLoop(ofMount.get(0).cluster().beginWrite(batch)).thenAccept(leases::add));
+            exchange
+                .onLoop(
+                    call.operation().deletes()
+                        ? cluster.beginDelete(batch)
+                        : cluster.beginWrite(batch))
+                .thenAccept(leases::add));
       }
     }
     return Async.all(begun.stream());

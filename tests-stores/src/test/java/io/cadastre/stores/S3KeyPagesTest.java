@@ -1,0 +1,201 @@
+package io.cadastre.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.KeyQuery;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.KeyPage.Outcome;
+import io.cadastre.core.api.proto.MountEvents;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.s3.BucketOperation;
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.QueueServer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** When pages of keys are served, and what they cost the store. */
+class S3KeyPagesTest extends AbstractKeysTest {
+  /** Writes a table as s3a does, with a marker for each partition. */
+  private String[] partitions(int count, int files) {
+    String[] prefixes = new String[count];
+    for (int i = 0; i < count; i++) {
+      prefixes[i] = "t/p=%03d/".formatted(i);
+      put(prefixes[i]);
+      for (int file = 0; file < files; file++) {
+        put(prefixes[i] + "part-" + file);
+      }
+    }
+    return prefixes;
+  }
+
+  @Test
+  void aFlatLoadIsServedAcrossItsRangesAndAfterARestart() {
+    String[] partitions = partitions(40, 100);
+    startWith("", "t/");
+    load("/m", ALL);
+    assertServedWithoutRequests(partitions);
+    restart();
+    assertServedWithoutRequests(partitions);
+    assertServedWithoutRequests("", "t", "t/p=01");
+  }
+
+  @Test
+  void aRepeatedScanSendsNoRequestAlsoAfterWrites() {
+    String[] partitions = partitions(20, 2);
+    partitions[19] = "t/absent/";
+    startWith();
+    for (int scan = 0; scan < 2; scan++) {
+      Arrays.stream(partitions).forEach(prefix -> awaitOutcome(prefix, Outcome.SERVED));
+      assertServedWithoutRequests(partitions);
+      leasedPut(keys, partitions[1] + "new");
+      leasedDelete(keys, List.of(partitions[2], partitions[3] + "part-0"));
+      assertServedWithoutRequests(partitions[0]);
+    }
+  }
+
+  @Test
+  void aScanReadsAheadAndKeepsTheMarkers() {
+    String[] partitions = partitions(60, 2);
+    master.with("cadastre.user.file.metadata.sync.interval", "1h");
+    startWith();
+    load("/m/t", LoadOptions.DEFAULT);
+    requests.set(0);
+    Arrays.stream(partitions).forEach(prefix -> awaitOutcome(prefix, Outcome.SERVED));
+    assertThat(requests).hasValueLessThan(30);
+  }
+
+  @Test
+  void aLargeSubtreeIsLoadedAfterItsFirstPage() {
+    partitions(30, 2);
+    startWith();
+    load("/m/t", LoadOptions.DEFAULT);
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    beforeFirst(BucketOperation.LIST_OBJECTS, answered::join);
+    try {
+      assertThat(outcome("t/")).isEqualTo(Outcome.DUE);
+    } finally {
+      answered.complete(null);
+    }
+    awaitOutcome("t/", Outcome.SERVED);
+  }
+
+  @Test
+  void aLargeDirectoryIsListedAgainOnlyAfterAsManyForwardedPages() {
+    String large = partitions(1, 3_500)[0];
+    startWith();
+    load("/m", ALL);
+    leasedPut(keys, large + "new");
+    requests.set(0);
+    assertThat(List.of(outcome(large), outcome(large))).containsOnly(Outcome.DUE);
+    assertThat(requests).hasValue(0);
+    awaitOutcome(large, Outcome.SERVED);
+  }
+
+  @Test
+  void aLookupDoesNotHideAnEventForAMarkerOrAnOddKey() throws Exception {
+    try (QueueServer queues = new QueueServer()) {
+      String queue = queues.make("events");
+      options.put("s3.events.queue", queue);
+      startWith("marked/f", "odd/f");
+      awaitEvents(events -> events.getGaps() == 1);
+      awaitOutcome("", Outcome.SERVED);
+      for (String key : List.of("marked/", "odd//f")) {
+        put(key);
+        queues.send(queue, QueueServer.notification("ObjectCreated:Put", "bucket", ROOT + key));
+      }
+      awaitEvents(events -> events.getChanges() >= 2);
+      client.getStatus("/m/marked");
+      client.getStatus("/m/odd");
+      awaitOutcome("marked/", Outcome.SERVED);
+      awaitOutcome("odd/", Outcome.INEXACT);
+      assertServedWithoutRequests("marked/");
+    }
+  }
+
+  private void awaitEvents(Predicate<MountEvents> condition) {
+    await()
+        .atMost(TestMaster.PATIENCE)
+        .until(() -> client.listMounts().value().getMounts(0).getEvents(), condition);
+  }
+
+  @Test
+  void theDirectoriesOfATableWithALogAreNeverServed() {
+    startWith("t/.hoodie/1.commit", "t/p/f");
+    keys = keysOf(client.withReadOptions(ReadOptions.DEFAULT.withFreshTables(true)), "/m");
+    for (int i = 0; i < 2; i++) {
+      assertThat(List.of(outcome("t/.hoodie/"), outcome("t/p/"))).containsOnly(Outcome.DUE);
+    }
+  }
+
+  @Test
+  void aNamespaceOfAnEarlierReleaseIsListedAgainBeforeItIsServed() {
+    master.withFormatLevel(FormatVersion.KEYS - 1);
+    startWith("a/", "a/f", "b/", "b/f");
+    load("/m", ALL);
+    assertThat(outcome("a/")).isEqualTo(Outcome.FORMAT_LEVEL);
+    assertFails(ErrorCode.UNSUPPORTED, keys.beginWrite(List.of("a/g")));
+    keys.refresh("a/f").join();
+    master.withFormatLevel(FormatVersion.KEYS);
+    restart();
+    awaitOutcome("a/", Outcome.SERVED);
+    load("/m", ALL.withForce(true));
+    assertServedWithoutRequests("");
+  }
+
+  @Test
+  void aFailingStoreIsNotShownAsEmpty() {
+    startWith("a/f");
+    s3.between((request, store) -> MemoryBucket.Answer.error(403, "AccessDenied"));
+    assertThat(List.of(outcome(""), outcome("a/"))).containsOnly(Outcome.DUE);
+  }
+
+  @Test
+  void aPageThatReachesAClosedDirectoryIsDeniedAlsoIfItIsForwarded() {
+    startWith("t/a", "t/closed/f", "t/z");
+    load("/m", ALL);
+    client.setAttributes("/m/t/closed", AttributeChanges.NONE.mode(0700));
+    awaitOutcome("t/", Outcome.SERVED);
+    keys = keysOf(client.withCaller(new CallerIdentity("bob", List.of())), "/m");
+    KeyQuery all = KeyQuery.of("t/");
+    for (KeyQuery open : List.of(all.withLimit(1), all.withDelimiter("/"), all.withAfter("t/d"))) {
+      assertThat(page(open).getOutcome()).isEqualTo(Outcome.SERVED);
+    }
+    for (String prefix : List.of("t/", "t/c", "t/closed/", "t/closed/absent/", "t//closed/")) {
+      assertFails(ErrorCode.PERMISSION_DENIED, keys.list(KeyQuery.of(prefix)));
+    }
+    assertThat(page(all.withCheckOnly(true)).getCheckRange()).isTrue();
+    keys.checkListed(all, Optional.of("t/a")).join();
+    keys.checkListed(all.withAfter("t/d"), Optional.empty()).join();
+    assertFails(ErrorCode.PERMISSION_DENIED, keys.checkListed(all, Optional.of("t/closed/")));
+    assertFails(
+        ErrorCode.PERMISSION_DENIED,
+        keys.checkListed(all.withAfter("t/closed/a"), Optional.empty()));
+  }
+
+  @Test
+  void invalidRequestsAreRefused() {
+    startWith("f");
+    assertFails(ErrorCode.INVALID_ARGUMENT, keys.list(KeyQuery.of("").withLimit(-1)));
+    assertFails(ErrorCode.INVALID_ARGUMENT, keys.list(KeyQuery.of("x".repeat(1_025))));
+    assertFails(ErrorCode.INVALID_ARGUMENT, keys.beginWrite(List.of()));
+    assertFails(ErrorCode.INVALID_ARGUMENT, keys.beginDelete(Collections.nCopies(1_001, "f")));
+    mountKeys("/m/nested");
+    assertThat(outcome("")).isEqualTo(Outcome.INEXACT);
+    assertFails(ErrorCode.PERMISSION_DENIED, keys.checkRead("nested/f"));
+    client.unmount("/m/nested");
+    client.unmount("/m");
+    mountKeys("/m");
+    assertFails(ErrorCode.NOT_FOUND, keys.list(KeyQuery.of("")));
+  }
+}

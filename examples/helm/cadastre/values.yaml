@@ -78,7 +78,23 @@ admin:
     limits:
       memory: 1Gi
 
-# The remaining values apply to the masters and to the admin pod, which reads the backup repository directly.
+# S3 gateways at https://RELEASE-gateway:19890. See ci/gateway-values.yaml, and docs/clients/gateway.md.
+# Without cert-manager, also create the Secret RELEASE-gateway, with a certificate whose common name is `gateway`.
+gateway:
+  enabled: false
+  replicas: 2
+  # A Secret whose entry `keys` is the key file.
+  keysSecret: ""
+  # More names under which clients reach the gateways.
+  extraDnsNames: []
+  resources:
+    requests:
+      cpu: "1"
+      memory: 512Mi
+    limits:
+      memory: 2Gi
+
+# The remaining values apply to the masters, the gateways and the admin pod, which reads the backup repository directly.
 
 serviceAccount:
   create: true

@@ -14,6 +14,8 @@
   "cadastre.master.bind.address" "replicas" "cadastre.master.storage.dir" "storage"
   "cadastre.tls.ca" "tls" "cadastre.tls.certificate" "tls" "cadastre.tls.key" "tls"
   "cadastre.security.authentication" "authentication" "cadastre.security.superuser" "admin"
+  "cadastre.gateway.bind.address" "gateway" "cadastre.gateway.port" "gateway" "cadastre.gateway.keys.file" "gateway.keysSecret"
+  "cadastre.gateway.tls.certificate" "tls" "cadastre.gateway.tls.key" "tls"
   "cadastre.master.backup.repository" "backup.repository" "cadastre.master.backup.options" "backup.options"
   "cadastre.master.backup.interval" "backup.interval" "cadastre.master.backup.keep" "backup.keep" }}
 {{- range $key, $value := .Values.config }}
@@ -55,6 +57,19 @@
     {{- if not (regexMatch "^(env|file):" (toString $value)) }}
       {{- fail (printf "backup.options would put %s into a ConfigMap. Write env:NAME, and provide NAME with env or envFrom." $key) }}
     {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- if (.Values.gateway).enabled }}
+  {{- if not .Values.gateway.keysSecret }}
+    {{- fail "gateway.enabled needs gateway.keysSecret, a Secret whose entry keys has the lines from `cadastre gateway key`." }}
+  {{- else if not (regexMatch "(^|[,; ])gateway *=" (get .Values.config "cadastre.security.impersonation.rules" | toString)) }}
+    {{- fail "Gateways act for the users of their keys. In config, add gateway=USER or gateway=* to cadastre.security.impersonation.rules." }}
+  {{- end }}
+{{- end }}
+{{- range $key, $value := pick .Values.config "cadastre.gateway.s3.access.key.id" "cadastre.gateway.s3.secret.key" }}
+  {{- if not (regexMatch "^(env|file):" (toString $value)) }}
+    {{- fail (printf "config would put %s into a ConfigMap. Write env:NAME, and provide NAME with env or envFrom." $key) }}
   {{- end }}
 {{- end }}
 

@@ -28,7 +28,7 @@ public final class ConfigReference {
       | scope | who reads the key |
       |---|---|
       | MASTER | A master, when it starts. A change takes effect at the next start. |
-      | CLIENT | The command line. The Java client reads no file; it has the same settings in its builder and in the options of its calls. |
+      | CLIENT | The command line and the S3 gateway. The Java client reads no file; it has the same settings in its builder and in the options of its calls. |
       | POLICY | The cluster, for one subtree: `cadastre path-conf set PATH KEY=VALUE`. |
 
       For a POLICY key, the first of these that sets it wins: the call or `-D`, the nearest path policy, the client's file, the master's

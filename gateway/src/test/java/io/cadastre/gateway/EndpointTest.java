@@ -1,0 +1,47 @@
+package io.cadastre.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.config.Configuration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Only computes URLs; nothing is sent. */
+class EndpointTest {
+  private static Endpoint endpoint(String url) {
+    return Endpoint.of(Configuration.defaults(), Map.of("AWS_ENDPOINT_URL", url));
+  }
+
+  private static Mount mount(String bucket, String region) {
+    MountEntry.Builder entry = MountEntry.newBuilder().setStoreUri("s3://" + bucket + "/p");
+    entry.addOptionsBuilder().setName("s3.region").setValue(region);
+    return Mount.of(entry.build()).orElseThrow();
+  }
+
+  @Test
+  void aMountChoosesOnlyTheRegion() {
+    assertThat(endpoint("").bucketUrl(mount("lake", "eu-west-1")))
+        .hasToString("https://lake.s3.eu-west-1.amazonaws.com");
+    assertThat(endpoint("").bucketUrl(mount("a.b", "other.test/")))
+        .hasToString("https://s3.us-east-1.amazonaws.com/a.b");
+    assertThat(endpoint(" HTTP://127.0.0.1:9000/ ").bucketUrl(mount("lake", "eu-west-1")))
+        .hasToString("http://127.0.0.1:9000/lake");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "minio:9000",
+        "http://minio/lake",
+        "http://a:b@minio",
+        "http://minio:99999",
+        "http://a b"
+      })
+  void aWrongUrlNamesItsSetting(String url) {
+    assertThatThrownBy(() -> endpoint(url)).hasMessageContaining("cadastre.gateway.s3.endpoint");
+  }
+}

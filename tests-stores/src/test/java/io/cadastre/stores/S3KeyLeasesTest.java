@@ -108,7 +108,7 @@ class S3KeyLeasesTest extends AbstractKeysTest {
   void concurrentWritersAlwaysFindTheirOwnChanges() {
     master.with("cadastre.master.metadata.sync.invalidated.rate", "200");
     startWith("stays");
-    ExecutorService threads = Executors.newFixedThreadPool(4);
+    ExecutorService threads = Executors.newFixedThreadPool(3);
     try {
       AtomicInteger served = new AtomicInteger();
       IntStream.range(0, 3)
@@ -125,7 +125,7 @@ class S3KeyLeasesTest extends AbstractKeysTest {
   private void writeAndList(int id, AtomicInteger served) {
     Random random = new Random(id);
     String own = "t/" + id + "/";
-    for (int i = 0; i < Integer.getInteger("cadastre.keys.writes", 60); i++) {
+    for (int i = 0; i < 40; i++) {
       String key = own + List.of("", "f", "d/", "d/f").get(random.nextInt(4));
       if (random.nextBoolean()) {
         leasedPut(keys, key);

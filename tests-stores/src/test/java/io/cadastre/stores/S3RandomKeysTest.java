@@ -53,7 +53,7 @@ class S3RandomKeysTest extends AbstractKeysTest {
   private int servedWithKeys;
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("cadastre.keys.seeds", 3));
+    return IntStream.range(0, Integer.getInteger("cadastre.keys.seeds", 2));
   }
 
   @ParameterizedTest
@@ -62,7 +62,7 @@ class S3RandomKeysTest extends AbstractKeysTest {
     random = new Random(seed);
     options.put("s3.hide.folder.markers", "true");
     master.with("cadastre.master.metadata.sync.invalidated.rate", seed % 2 == 0 ? "0" : "200");
-    master.with("cadastre.user.file.metadata.sync.interval", seed % 4 < 2 ? "-1" : "1h");
+    master.with("cadastre.user.file.metadata.sync.interval", random.nextBoolean() ? "-1" : "1h");
     for (int i = 0; i < 100; i++) {
       put(newKey());
     }

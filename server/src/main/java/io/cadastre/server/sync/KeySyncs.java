@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts the syncs that let pages of keys be served. A page waits briefly for small directories.
  * Anything larger is compared in the background, once as many pages have gone to the store as the
- * comparison is expected to take. So a large directory that keeps changing at most doubles the
- * requests of its readers. Thread-safe; used on the leader.
+ * comparison is expected to take. So a large directory that keeps changing is not listed after
+ * every write. Thread-safe; used on the leader.
  */
 public final class KeySyncs {
   private static final Logger LOG = LoggerFactory.getLogger(KeySyncs.class);

@@ -95,7 +95,7 @@ final class S3FlatListing implements UfsFlatListing {
       item.object()
           .note(prefix, lookup.bucket().options())
           .filter(note -> isInRange(key, startAfter) || (key.isEmpty() && startAfter.isEmpty()))
-          .filter(note -> Unmirrored.isPath(note.directory() + "name"))
+          .filter(note -> isValidDirectory(note.directory()))
           .ifPresent(note -> held.add(new Held(null, null, note)));
       if (lookup.bucket().options().hides(item.object())) {
         // A hidden object still implies its directory, which may have no other key.
@@ -139,6 +139,10 @@ final class S3FlatListing implements UfsFlatListing {
       file.open = false;
       open.removeLast();
     }
+  }
+
+  private static boolean isValidDirectory(String key) {
+    return key.isEmpty() || Unmirrored.isPath(key.substring(0, key.length() - 1));
   }
 
   private boolean isInRange(String key, String after) {

@@ -220,6 +220,19 @@ class SyncRulesTest {
   }
 
   @Test
+  void aDirectoryThatIsRenamedBeforeItsRecursiveSyncListsItIsNotMarked() throws Exception {
+    start(false);
+    Gate slow = sync.store.faults().on(StoreOperation.LIST).at("t").times(1).pause();
+    CompletableFuture<?> read = supplyAsync(() -> files("/m/t")).handle((files, error) -> files);
+    slow.awaitArrival();
+    sync.client.rename("/m/t", "/m/moved", false);
+    slow.release();
+    read.get(60, SECONDS);
+
+    assertThat(sync.names("/m/moved")).containsExactly("day", "keep");
+  }
+
+  @Test
   void aFileThatTheSecondLookupFindsDeletedIsNotAnswered() throws Exception {
     start(false);
     sync.names("/m/t");

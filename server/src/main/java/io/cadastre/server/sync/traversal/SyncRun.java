@@ -408,7 +408,10 @@ public final class SyncRun {
     }
     compareQueued();
     long complete = closeGaps(topId.get(), itself.index());
-    if (isRecursive() && isWhole() && writer.isAllSettled()) {
+    if (isRecursive()
+        && isWhole()
+        && writer.isAllSettled()
+        && isInPlace(target.path(), topId.get(), itself.index())) {
       // Each skipped mark, even an old one, was found to be valid after the run began.
       markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
     }
@@ -493,7 +496,8 @@ public final class SyncRun {
   public void mark(Deque<DirectorySync.Listed> listed) {
     if (!context.how().dryRun()) {
       for (DirectorySync.Listed directory : listed) {
-        if (!context.unsettled().contains(directory.id()) && stands(directory)) {
+        if (!context.unsettled().contains(directory.id())
+            && isInPlace(directory.path(), directory.id(), directory.outcome().index())) {
           markLoaded(
               directory.id(),
               PutSyncMark.Depth.CHILDREN,
@@ -506,11 +510,10 @@ public final class SyncRun {
     listed.clear();
   }
 
-  /** Whether the directory that was listed is still at its path. */
-  private boolean stands(DirectorySync.Listed directory) {
+  /** Whether a directory has stayed at its path since an index. Otherwise it gets no mark. */
+  private boolean isInPlace(NamespacePath path, long directoryId, long index) {
     try (AppliedView view = context.leadership().view()) {
-      return PlaceCheck.isInPlace(
-          context, view, target.at(directory.path()), directory.id(), directory.outcome().index());
+      return PlaceCheck.isInPlace(context, view, target.at(path), directoryId, index);
     }
   }
 

@@ -18,7 +18,7 @@
  *   PUBLISH_BEFORE_LOCK  OVERLAP   A sync publishes its response before it checks the lock.
  *   LOCK_BEFORE_ROW      OVERLAP   A sync checks the lock before it reads the row.
  *   HOLD_LOCK            OVERLAP   The lock is held until the write is applied.
- *   AWAIT_SYNC           OVERLAP   A response that agrees with a row that a sync has locked needs a new lookup.
+ *   AWAIT_SYNC           OVERLAP   A response that agrees with a row that a sync has locked is checked again under the lock.
  *   VIEW_AFTER_SYNC      OVERLAP   A read takes its view after its sync.
  *   ROW_CHANGED          CLIENT    A response is discarded if the row has changed since its request.
  *   DEFER_TO_CLIENT      CLIENT    A response that agrees with a row that a client has locked invalidates the entry.
@@ -120,7 +120,7 @@ inline answer(value) {
 inline settle() {
   atomic {
     lock == FREE -> lock = BY_SYNC;
-    needsLookup = (agrees || (rowIndex > since && rule(ROW_CHANGED)) || (rowIsConfirmed && rule(PUBLISH)))
+    needsLookup = (response != row && (agrees || (rowIndex > since && rule(ROW_CHANGED)) || (rowIsConfirmed && rule(PUBLISH))))
   };
   if
   :: needsLookup -> response = stored; publishIf(rule(PUBLISH_LOOKUP))

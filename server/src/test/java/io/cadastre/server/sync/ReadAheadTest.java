@@ -9,7 +9,6 @@ import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
-import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -171,12 +170,10 @@ class ReadAheadTest {
   }
 
   @RepeatedTest(3)
-  void aFileThatAnOverlappingSyncHasLockedNeedsNoLookup() throws Exception {
+  void aBatchThatOverlapsTheSyncOfACallerLooksNoFileUp() throws Exception {
     for (int i = 0; i < 800; i++) {
       sync.store.write(key(3) + "/part-" + i, 1);
     }
-    // The order rule needs lookups of its own if a response arrives just before locks are released.
-    sync.master.withFailpoints(Failpoints.parse("sync-order=skip"));
     start(true);
     Gate own = sync.store.faults().on(StoreOperation.PAGE).at(key(3)).times(1).pauseAfter();
     CompletableFuture<List<String>> fourth = supplyAsync(() -> names(3, AN_HOUR), this::inThread);

@@ -69,8 +69,13 @@ public sealed interface SyncDecision {
     }
   }
 
-  /** Both agree, but another sync is changing the entry. Only a new lookup can decide. */
-  record Verify(String name, long inodeId) implements SyncDecision {}
+  /**
+   * Both agree, but another sync holds the entry's lock. If that sync changes the row, only a new
+   * lookup can decide.
+   *
+   * @param index the state index at which they agreed
+   */
+  record Verify(String name, long inodeId, long index) implements SyncDecision {}
 
   /** Only the namespace has the entry. */
   record Delete(String name, long inodeId, boolean directory) implements SyncDecision {

@@ -84,7 +84,9 @@ final class Overlaps {
         return;
       }
       if (bySync) {
-        SyncDecision verify = new SyncDecision.Verify(path.name(), known.exists() ? known.id() : 0);
+        SyncDecision verify =
+            new SyncDecision.Verify(
+                path.name(), known.exists() ? known.id() : 0, view.stateIndex());
         conflicts
             .lookups()
             .add(new Pending(entry.at(path.parent()), known.parentId(), verify, index));

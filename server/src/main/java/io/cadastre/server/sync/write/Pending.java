@@ -1,8 +1,11 @@
 package io.cadastre.server.sync.write;
 
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.ufs.spi.UfsStatus;
 
 /**
  * A decision about one entry that is not written yet.
@@ -40,6 +43,31 @@ public record Pending(
 
   boolean unannounced() {
     return source == Source.LOOKUP;
+  }
+
+  /**
+   * Whether the namespace now has what the response showed, so that nothing is left to write.
+   *
+   * @param row null if the namespace lacks the entry
+   */
+  boolean agreesWith(byte[] row) {
+    if (decision instanceof SyncDecision.Verify verify) {
+      return row == null
+          ? verify.inodeId() == 0
+          : InodeRow.id(row) == verify.inodeId() && InodeRow.changeIndex(row) <= verify.index();
+    }
+    if (decision instanceof SyncDecision.Create create) {
+      return isSame(create.status(), row);
+    }
+    if (decision instanceof SyncDecision.Update update) {
+      return isSame(update.status(), row);
+    }
+    return decision instanceof SyncDecision.Delete && row == null;
+  }
+
+  private boolean isSame(UfsStatus status, byte[] row) {
+    return row != null
+        && Decider.isSame(status, row, InodeRow.body(row), DecisionRecords.holds(this));
   }
 
   /** The decision of a new lookup, in place of this one. */

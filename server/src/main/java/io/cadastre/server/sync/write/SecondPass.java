@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Settles the entries whose order is in doubt, by a new lookup under the entry's lock. That lookup
@@ -64,12 +63,8 @@ final class SecondPass {
     this.inFlight = inFlight;
   }
 
-  /**
-   * Settles these entries. Those that are skipped are counted in the progress.
-   *
-   * @param needsNoLookup tested under an entry's lock; if true, the entry is skipped
-   */
-  void run(List<Pending> entries, Predicate<Pending> needsNoLookup) throws InterruptedException {
+  /** Settles these entries. Those that are skipped are counted in the progress. */
+  void run(List<Pending> entries) throws InterruptedException {
     List<Pending> locked = new ArrayList<>();
     boolean done = false;
     try {
@@ -80,7 +75,7 @@ final class SecondPass {
                 .locks()
                 .tryAcquire(LockRequest.forWrite(pending.path()), context.run());
         if (locks.isPresent()) {
-          decide(pending, locks.get(), needsNoLookup);
+          decide(pending, locks.get());
         } else {
           locked.add(pending);
         }
@@ -94,7 +89,7 @@ final class SecondPass {
       for (Pending pending : locked) {
         Optional<LockedPaths> locks = await(pending);
         if (locks.isPresent()) {
-          decide(pending, locks.get(), needsNoLookup);
+          decide(pending, locks.get());
           send();
         }
       }
@@ -156,13 +151,13 @@ final class SecondPass {
     }
   }
 
-  private void decide(Pending pending, LockedPaths locks, Predicate<Pending> needsNoLookup) {
+  private void decide(Pending pending, LockedPaths locks) {
     if (held.isEmpty()) {
       heldSinceNanos = System.nanoTime();
     }
     List<JournalRecord> made = List.of();
     try {
-      if (needsNoLookup.test(pending)) {
+      if (agrees(pending)) {
         context.progress().skipped.increment();
       } else {
         made = freshly(pending);
@@ -176,6 +171,14 @@ final class SecondPass {
       held.add(locks);
       records.addAll(made);
       directories.add(pending.directoryId());
+    }
+  }
+
+  /** Overlapping syncs usually receive the same response, and only one of them has to write it. */
+  private boolean agrees(Pending pending) {
+    try (AppliedView view = context.leadership().view()) {
+      byte[] key = KeyLayout.child(pending.directoryId(), pending.decision().name());
+      return places.isInPlace(view, pending) && pending.agreesWith(view.get(Family.CHILDREN, key));
     }
   }
 

@@ -23,10 +23,8 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,8 +63,6 @@ public final class SyncWriter {
   // These hold no locks, because the next page can take long.
   private final List<Pending> batch = new ArrayList<>();
   private final List<Pending> busy = new ArrayList<>();
-  // The entries in `busy` that are there only because they were locked.
-  private final Set<Pending> lockedOut = Collections.newSetFromMap(new IdentityHashMap<>());
   private final PlaceCheck places;
   private final DecisionRecords records;
   private final EntriesInFlight inFlight;
@@ -254,18 +250,7 @@ public final class SyncWriter {
     inFlight.drain();
     List<Pending> again = List.copyOf(busy);
     busy.clear();
-    secondPass.run(again, pending -> lockedOut.remove(pending) && isAlreadyMade(pending));
-    lockedOut.clear();
-  }
-
-  /** The check of the first pass, for a new entry whose lock is now held. */
-  private boolean isAlreadyMade(Pending pending) {
-    try (AppliedView view = context.leadership().view()) {
-      byte[] key = KeyLayout.child(pending.directoryId(), pending.decision().name());
-      return pending.decision() instanceof SyncDecision.Create
-          && places.isInPlace(view, pending)
-          && isSame(pending, view.get(Family.CHILDREN, key));
-    }
+    secondPass.run(again);
   }
 
   private void flushBatch() throws InterruptedException {
@@ -384,7 +369,7 @@ public final class SyncWriter {
       locked.add(new Locked(run, locks.get()));
     } else if (run.size() == 1) {
       busy.addAll(run);
-      lockedOut.addAll(run);
+
     } else {
       run.forEach(pending -> lockRun(List.of(pending), locked));
     }
@@ -451,16 +436,10 @@ public final class SyncWriter {
 
   /** The entry was created meanwhile. */
   private void recheckMade(AppliedView view, Pending pending, byte[] row) {
-    if (isSame(pending, row) || !context.how().refresh()) {
+    if (pending.agreesWith(row) || !context.how().refresh()) {
       context.progress().skipped.increment();
     } else {
       busy.add(pending);
     }
-  }
-
-  private static boolean isSame(Pending create, byte[] row) {
-    UfsStatus status = ((SyncDecision.Create) create.decision()).status();
-    return row != null
-        && Decider.isSame(status, row, InodeRow.body(row), DecisionRecords.holds(create));
   }
 }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.CompleteOptions;
+import io.cadastre.client.FileOptions;
 import io.cadastre.client.KeyQuery;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.ReadOptions;
@@ -62,6 +64,24 @@ class S3KeyPagesTest extends AbstractKeysTest {
       leasedDelete(keys, List.of(partitions[2], partitions[3] + "part-0"));
       assertServedWithoutRequests(partitions[0]);
     }
+  }
+
+  @Test
+  void theOutputOfAJobThatCommitsByRenamesIsServed() {
+    startWith("t/old");
+    for (String file : List.of("tmp/p/a", "tmp/b")) {
+      client.createFile("/m/" + file, FileOptions.DEFAULT.withParents(true));
+      put(file);
+      client.completeFile("/m/" + file, CompleteOptions.DEFAULT);
+      awaitOutcome("", Outcome.SERVED);
+    }
+    for (String name : List.of("p", "b")) {
+      skewSeconds.addAndGet(10);
+      client.rename("/m/tmp/" + name, "/m/t/" + name, false);
+      awaitOutcome("", Outcome.SERVED);
+    }
+    deleteTree("/m/tmp");
+    awaitOutcome("", Outcome.SERVED);
   }
 
   @Test

@@ -52,6 +52,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   private URI uri = URI.create(SCHEME + ":///");
   private Path root;
+  private boolean namesBucket;
   private Path workingDirectory;
   private Cluster cluster;
   private Stores stores;
@@ -69,6 +70,7 @@ public final class CadastreFileSystem extends FileSystem {
     String authority = name.getAuthority() == null ? "" : name.getAuthority();
     uri = URI.create(name.getScheme() + "://" + authority + "/");
     root = new Path(uri);
+    namesBucket = name.getScheme().matches("(?i)s3[an]?");
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     cluster = new Cluster(settings, user);
     stores = new Stores(configuration, user);
@@ -168,9 +170,14 @@ public final class CadastreFileSystem extends FileSystem {
     return Entry.BLOCK_SIZE;
   }
 
-  private String name(Path path) {
+  private String name(Path path) throws IOException {
     checkPath(path);
-    return makeQualified(path).toUri().getPath();
+    Path qualified = makeQualified(path);
+    if (namesBucket) {
+      // Not cached: after a remount, the same path can show another bucket.
+      cluster.mounts().checkMirrors(qualified);
+    }
+    return qualified.toUri().getPath();
   }
 
   private interface Call<T> {

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +45,31 @@ final class Mounts {
             mount ->
                 Stores.below(
                     Stores.path(storeUriByPath.get(mount)), name.substring(mount.length())));
+  }
+
+  /**
+   * Throws unless the namespace shows this URL's own bucket and keys at and below the URL's path.
+   */
+  void checkMirrors(Path url) throws IOException {
+    String bucket = url.toUri().getAuthority();
+    String path = url.toUri().getPath();
+    String remedy =
+        ". Mount the bucket's prefix at the path that it has in the bucket, or use a cadastre:// URL";
+    String owner =
+        containing(url).orElseThrow(() -> new IOException(url + " is not under a mount" + remedy));
+    for (Map.Entry<String, String> mount : storeUriByPath.entrySet()) {
+      String point = mount.getKey();
+      boolean reached = point.equals(owner) || url.isRoot() || point.startsWith(path + "/");
+      if (reached && !Stores.path(mount.getValue()).equals(new Path("s3a", bucket, point))) {
+        throw new IOException(
+            url
+                + " cannot be served, because "
+                + point
+                + " is a mount of "
+                + mount.getValue()
+                + remedy);
+      }
+    }
   }
 
   /** The root of that mount's store. */

@@ -17,9 +17,6 @@ final class ObjectWrite implements Write {
   /** Sends If-None-Match. An option and a path capability of s3a since Hadoop 3.4.2. */
   private static final String IF_ABSENT = "fs.option.create.conditional.overwrite";
 
-  /** What s3a throws for a failed precondition. The class may not be on our class path. */
-  private static final String PRECONDITION_FAILED = "RemoteFileChangedException";
-
   /** What a master gives a new file if the request has no mode. */
   private static final String DEFAULT_MODE = "0644";
 
@@ -80,7 +77,7 @@ final class ObjectWrite implements Write {
     } catch (IOException | RuntimeException e) {
       // The key has another writer's object, or ours if only the response was lost.
       file.yieldToStore(e);
-      if (conditional && e.getClass().getSimpleName().equals(PRECONDITION_FAILED)) {
+      if (conditional && Stores.isFailedPrecondition(e)) {
         throw (IOException)
             new FileAlreadyExistsException(
                     "File exists: " + file.path() + ". Another writer created it concurrently")

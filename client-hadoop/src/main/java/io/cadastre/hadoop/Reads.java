@@ -4,6 +4,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.EtagSource;
@@ -21,9 +23,9 @@ import org.apache.hadoop.util.functional.FutureIO;
  * refreshed. If its length differs, the open fails: the caller may have split the file by that
  * length, and would lose the rest without an error. Thread-safe.
  *
- * <p>That costs one HEAD, as s3a's own {@code open} does. Passing the cached etag instead would not
- * do: s3a sends no request for an empty file or at the cached end, and its change detection can be
- * turned off.
+ * <p>That costs one HEAD, as s3a's own {@code open} does. A caller that passes a status or a length
+ * expects no HEAD, and no error before its first read. It gets a {@link PinnedStream} where s3a can
+ * verify the entry with its first GET.
  */
 final class Reads {
   /** A store treats this length as the end of the file. Hadoop 3.3.4 has no constant for it. */
@@ -40,6 +42,10 @@ final class Reads {
   private final long commitWaitNanos;
   private final boolean checksIceberg;
   private final boolean checksLength;
+  private final boolean opensLazily;
+
+  /** By bucket, from the first file that was opened in it. */
+  private final Map<String, Optional<PinnedStatuses>> pinning = new ConcurrentHashMap<>();
 
   Reads(Cluster cluster, Stores stores, MoveGuard moves, Configuration configuration) {
     this.cluster = cluster;
@@ -48,6 +54,7 @@ final class Reads {
     commitWaitNanos = TimeUnit.MILLISECONDS.toNanos(Settings.commitWaitMillis(configuration));
     checksIceberg = Settings.checksIceberg(configuration);
     checksLength = Settings.checksLength(configuration);
+    opensLazily = Settings.opensLazily(configuration);
   }
 
   /** Returns the entry, or throws if it has no bytes to read. */
@@ -66,6 +73,48 @@ final class Reads {
   FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
     Entry file = readable(cluster.status(path));
     moves.opened(path, file.storeUri());
+    Path place = Stores.path(file.storeUri());
+    Optional<PinnedStatuses> statuses =
+        mayDeferCheck(file, parameters)
+            ? pinning.getOrDefault(place.toUri().getAuthority(), Optional.empty())
+            : Optional.empty();
+    if (!statuses.isPresent()) {
+      return openChecked(file, parameters);
+    }
+    FileStatus listed = statuses.get().of(file, place);
+    // The status makes a changed length an error even if another reader refreshes the entry first.
+    OpenFileParameters planned =
+        new OpenFileParameters()
+            .withMandatoryKeys(parameters.getMandatoryKeys())
+            .withOptions(parameters.getOptions())
+            .withStatus(listed);
+    return new FSDataInputStream(
+        new PinnedStream(
+            openInStore(stores.of(place), place, listed, parameters), () -> reopen(file, planned)));
+  }
+
+  /** An empty file needs the HEAD, because s3a sends no GET for it. */
+  private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) {
+    boolean listed = parameters.getStatus() != null || parameters.getOptions().get(LENGTH) != null;
+    return (listed || opensLazily)
+        && checksLength
+        && file.size() > 0
+        && !file.etag().isEmpty()
+        && plannedLength(parameters, file.size()) == file.size()
+        && !IcebergCheck.appliesTo(file);
+  }
+
+  private FSDataInputStream reopen(Entry file, OpenFileParameters parameters) throws IOException {
+    try {
+      return openChecked(file, parameters);
+    } catch (Refusal e) {
+      throw e.forHadoop(file.path());
+    }
+  }
+
+  private FSDataInputStream openChecked(Entry cached, OpenFileParameters parameters)
+      throws IOException {
+    Entry file = cached;
     for (int attempt = 1; ; attempt++) {
       try {
         if (checksIceberg && IcebergCheck.appliesTo(file)) {
@@ -79,7 +128,7 @@ final class Reads {
           throw e;
         }
         // Waits for a rename that is replacing the file, and fails if the file is gone.
-        file = readable(cluster.refresh(path));
+        file = readable(cluster.refresh(file.path()));
       }
     }
   }
@@ -107,7 +156,18 @@ final class Reads {
     if (planned != length && mustMatch(store, place)) {
       throw replaced(file, planned, length);
     }
-    FutureDataInputStreamBuilder builder = store.openFile(place).withFileStatus(actual);
+    FSDataInputStream opened = openInStore(store, place, actual, parameters);
+    String bucket = place.toUri().getAuthority();
+    if (Stores.isObjectStore(file.storeUri()) && !pinning.containsKey(bucket)) {
+      pinning.put(bucket, PinnedStatuses.like(store, actual, opened));
+    }
+    return opened;
+  }
+
+  private static FSDataInputStream openInStore(
+      FileSystem store, Path place, FileStatus status, OpenFileParameters parameters)
+      throws IOException {
+    FutureDataInputStreamBuilder builder = store.openFile(place).withFileStatus(status);
     for (Map.Entry<String, String> option : parameters.getOptions()) {
       if (option.getKey().equals(LENGTH)) {
         continue;
@@ -140,7 +200,8 @@ final class Reads {
     }
     try {
       // Hadoop 3.3.4 has this method only in DistributedFileSystem.
-      return (Boolean) store.getClass().getMethod("isFileClosed", Path.class).invoke(store, place);
+      FileSystem raw = Stores.unwrapped(store);
+      return (Boolean) raw.getClass().getMethod("isFileClosed", Path.class).invoke(raw, place);
     } catch (ReflectiveOperationException e) {
       if (e.getCause() instanceof IOException) {
         throw (IOException) e.getCause();

@@ -25,6 +25,7 @@ final class Settings {
   static final String LIST_GZIP = "fs.cadastre.list.gzip";
   static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
   static final String LENGTH_CHECK = "fs.cadastre.length.check";
+  static final String LAZY_OPEN = "fs.cadastre.open.lazy";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
   private static final long TIMEOUT_MILLIS = 30_000;
@@ -122,6 +123,11 @@ final class Settings {
 
   static boolean checksLength(Configuration configuration) {
     return configuration.getBoolean(LENGTH_CHECK, true);
+  }
+
+  /** Whether a plain {@code open} may leave the check of an object to the first read. */
+  static boolean opensLazily(Configuration configuration) {
+    return configuration.getBoolean(LAZY_OPEN, false);
   }
 
   /** How long a reader waits for the commit of an object that is newer than its entry. */

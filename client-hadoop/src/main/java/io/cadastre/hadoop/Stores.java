@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FilterFileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.UnsupportedFileSystemException;
@@ -42,6 +43,18 @@ final class Stores implements Closeable {
   /** Whether the store publishes a file whole, when its stream is closed. */
   static boolean isObjectStore(String storeUri) {
     return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
+  }
+
+  /** Whether s3a reports another ETag than expected. Its class may not be on our class path. */
+  static boolean isFailedPrecondition(Exception e) {
+    return e.getClass().getSimpleName().equals("RemoteFileChangedException");
+  }
+
+  /** Removes wrappers such as the one that Trino puts around every file system. */
+  static FileSystem unwrapped(FileSystem store) {
+    return store instanceof FilterFileSystem && !(store instanceof LocalFileSystem)
+        ? unwrapped(((FilterFileSystem) store).getRawFileSystem())
+        : store;
   }
 
   /**
@@ -104,9 +117,17 @@ final class Stores implements Closeable {
       boolean cached =
           !configuration.getBoolean("fs." + uri.getScheme() + ".impl.disable.cache", false);
       FileSystem found = cached ? get(uri) : getOnce(uri);
-      // The other one keeps files of checksums beside the data, which the cluster would then find.
-      return found instanceof LocalFileSystem ? ((LocalFileSystem) found).getRaw() : found;
-    } catch (UnsupportedFileSystemException e) {
+      FileSystem inner = unwrapped(found);
+      if (inner instanceof CadastreFileSystem) {
+        throw new IOException(
+            "fs."
+                + uri.getScheme()
+                + ".impl must name the store's own file system, because Cadastre uses it to access "
+                + uri);
+      }
+      // LocalFileSystem writes .crc files beside the data, which the cluster does not know.
+      return inner instanceof LocalFileSystem ? ((LocalFileSystem) inner).getRaw() : found;
+    } catch (UnsupportedFileSystemException | NoSuchMethodError | NoClassDefFoundError e) {
       throw unsupported(uri, e);
     } catch (RuntimeException e) {
       if (e.getCause() instanceof ClassNotFoundException) {
@@ -150,8 +171,11 @@ final class Stores implements Closeable {
     }
   }
 
-  private static IOException unsupported(URI store, Exception cause) {
-    String jar = store.getScheme().equals("s3a") ? "; add hadoop-aws to the class path" : "";
+  private static IOException unsupported(URI store, Throwable cause) {
+    String jar =
+        store.getScheme().equals("s3a")
+            ? "; add hadoop-aws to the class path (in Trino, trino-s3a.jar: see docs/clients/trino.md)"
+            : "";
     return (IOException)
         new UnsupportedFileSystemException(
                 "The data is in "

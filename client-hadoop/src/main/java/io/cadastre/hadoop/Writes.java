@@ -11,6 +11,9 @@ import org.apache.hadoop.fs.Path;
  * file before the new one is complete. Thread-safe.
  */
 final class Writes {
+  /** Where Trino's Hive connector stages files by default, in the file system of the table. */
+  private static final String TRINO_STAGING = "/tmp/presto-";
+
   private final Cluster cluster;
   private final Stores stores;
   private final MoveGuard moves;
@@ -71,6 +74,10 @@ final class Writes {
   }
 
   private static IOException outsideMounts(String path) {
-    return new IOException(path + " is not under a mount, so no store can hold its data");
+    String remedy =
+        path.startsWith(TRINO_STAGING)
+            ? ". Set hive.temporary-staging-directory-enabled=false in Trino's catalog"
+            : "";
+    return new IOException(path + " is not under a mount, so no store can hold its data" + remedy);
   }
 }

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FilterFileSystem;
+import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +65,25 @@ class HadoopConventionsTest {
     assertThat(files.listStatus(directory))
         .extracting(file -> file.getPermission().toString())
         .containsExactly("rw-r-----", "rw-r-----");
+  }
+
+  /** Trino wraps every file system like this. */
+  static final class WrappedLocal extends FilterFileSystem {
+    WrappedLocal() {
+      super(new LocalFileSystem());
+    }
+  }
+
+  @Test
+  void aWrappedLocalFileSystemLeavesNoChecksumFiles() throws IOException {
+    Configuration configuration = HadoopMaster.configuration();
+    configuration.setClass("fs.file.impl", WrappedLocal.class, FileSystem.class);
+    configuration.setBoolean("fs.file.impl.disable.cache", true);
+    try (FileSystem trino = FileSystem.newInstance(files.getUri(), configuration)) {
+      trino.create(new Path("/data/wrapped/f")).close();
+    }
+
+    assertThat(HadoopMaster.store().resolve("wrapped").toFile().list()).containsExactly("f");
   }
 
   @Test

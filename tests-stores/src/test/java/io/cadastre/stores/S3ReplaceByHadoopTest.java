@@ -4,26 +4,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountChanges;
+import io.cadastre.client.MountOptions;
+import io.cadastre.hadoop.CadastreFileSystem;
 import io.cadastre.ufs.s3.S3Server;
+import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
+import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Objects in a bucket, written and read by Hadoop's s3a. */
 class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
+  private final List<String> requests = new CopyOnWriteArrayList<>();
   private S3StoreFixture bucket;
+  private HttpFaultProxy proxy;
 
   @BeforeAll
   void mount(@TempDir java.nio.file.Path directory) throws Exception {
     bucket = new S3StoreFixture(directory.resolve("secrets"));
+    proxy = new HttpFaultProxy(bucket.server().address());
+    proxy.on(request -> requests.add(request.method())).delay(Duration.ZERO);
     configuration.set("fs.s3a.endpoint", bucket.server().endpoint().toString());
     configuration.set("fs.s3a.endpoint.region", "us-east-1");
     configuration.setBoolean("fs.s3a.path.style.access", true);
@@ -38,6 +54,7 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
 
   @Override
   void closeStore() {
+    proxy.close();
     bucket.close();
   }
 
@@ -56,6 +73,128 @@ class S3ReplaceByHadoopTest extends AbstractReplaceByHadoopTest {
     bucket.removeKey("deleted/f");
     assertThatThrownBy(() -> files.open(file)).isInstanceOf(FileNotFoundException.class);
     assertThat(files.exists(file)).isFalse();
+  }
+
+  /** A client whose requests are recorded, and which has opened its first file in the bucket. */
+  private FileSystem recorded(String key, String value) throws Exception {
+    Configuration changed = new Configuration(configuration);
+    changed.set("fs.s3a.endpoint", proxy.endpoint().toString());
+    changed.set("fs.cadastre.commit.wait", "0ms");
+    changed.set(key, value);
+    FileSystem client = asAdmin(() -> FileSystem.newInstance(CADASTRE, changed));
+    write(new Path("/m/first"), 1);
+    read(client, new Path("/m/first"));
+    requests.clear();
+    return client;
+  }
+
+  @Test
+  void aListedFileIsReadWithoutAHead() throws Exception {
+    Path file = new Path("/m/listed/f");
+    write(file, 8);
+    try (FileSystem client = recorded("fs.cadastre.open.lazy", "false");
+        FSDataInputStream in =
+            client.openFile(file).withFileStatus(files.listStatus(file)[0]).build().get()) {
+      assertThat(in.readAllBytes()).isEqualTo(version(8));
+      assertThat(requests).containsExactly("GET");
+
+      List<FileRange> ranges =
+          List.of(FileRange.createFileRange(0, 2), FileRange.createFileRange(4, 3));
+      in.readVectored(ranges, ByteBuffer::allocate);
+      assertThat(ranges.get(1).getData().get()).isEqualTo(ByteBuffer.wrap(version(8), 4, 3));
+      assertThat(requests).as("s3a merges the ranges").containsExactly("GET", "GET");
+    }
+  }
+
+  @Test
+  void everyKindOfFirstReadDetectsAChangedLength() throws Exception {
+    Path file = new Path("/m/lazy/f");
+    List<ThrowingConsumer<FSDataInputStream>> reads =
+        List.of(
+            FSDataInputStream::readByte,
+            FSDataInputStream::readAllBytes,
+            in -> in.readFully(6, new byte[2]),
+            in -> in.readFully(8, new byte[2]),
+            in -> in.readVectored(List.of(FileRange.createFileRange(0, 2)), ByteBuffer::allocate));
+    try (FileSystem lazy = recorded("fs.cadastre.open.lazy", "true")) {
+      for (ThrowingConsumer<FSDataInputStream> read : reads) {
+        for (int size : new int[] {3, 18}) {
+          write(file, 8);
+          writeInStore(file, size);
+          try (FSDataInputStream first = lazy.open(file);
+              FSDataInputStream second = lazy.open(file)) {
+            for (FSDataInputStream in : List.of(first, second, first)) {
+              assertThatThrownBy(() -> read.acceptThrows(in))
+                  .hasMessageContaining("was listed with 8 bytes and has " + size);
+            }
+          }
+          assertThat(read(lazy, file)).isEqualTo(size);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFirstReadFindsNewContentOfTheSameLengthOrADeletion() throws Exception {
+    Path file = new Path("/m/same-length/f");
+    write(file, 8);
+    try (FileSystem lazy = recorded("fs.cadastre.open.lazy", "true")) {
+      bucket.write("same-length/f", 8);
+      try (FSDataInputStream in = lazy.open(file)) {
+        in.seek(5);
+        assertThat(in.readAllBytes()).containsExactly(0, 0, 0);
+      }
+      bucket.removeKey("same-length/f");
+      assertThatThrownBy(() -> read(lazy, file)).isInstanceOf(FileNotFoundException.class);
+      assertThat(files.exists(file)).isFalse();
+    }
+  }
+
+  @Test
+  void withoutChangeDetectionAListedFileIsCheckedWithAHead() throws Exception {
+    Path file = new Path("/m/undetected/f");
+    write(file, 8);
+    writeInStore(file, 18);
+    String mode = "fs.s3a.bucket." + S3Server.BUCKET + ".change.detection.mode";
+    try (FileSystem client = recorded(mode, "warn")) {
+      assertThat(client.openFile(file).withFileStatus(files.getFileStatus(file)).build())
+          .isCompletedExceptionally();
+    }
+  }
+
+  @Test
+  void aBucketUrlReachesOnlyItsOwnBucketAndKeys(@TempDir java.nio.file.Path disk) throws Exception {
+    String url = "s3://" + S3Server.BUCKET;
+    MountOptions options = MountOptions.DEFAULT.withWritable(true).withProperties(bucket.options());
+    master.client().mount("/own", url + "/own", options);
+    write(new Path("/own/f"), 8);
+    Configuration aliased = new Configuration(configuration);
+    aliased.setClass("fs.s3.impl", CadastreFileSystem.class, FileSystem.class);
+    try (FileSystem own = asAdmin(() -> FileSystem.newInstance(URI.create(url), aliased));
+        FileSystem other =
+            asAdmin(() -> FileSystem.newInstance(URI.create("s3://other"), aliased))) {
+      assertThatThrownBy(() -> other.delete(new Path("s3://other/own/f"), false))
+          .hasMessageContaining("/own is a mount of " + url + "/own");
+      assertThatThrownBy(() -> own.rename(new Path("/own/f"), new Path("/m/f")))
+          .hasMessageContaining("/m is a mount of " + bucket.uri());
+      assertThatThrownBy(() -> own.exists(new Path("/unmounted")))
+          .hasMessageContaining("is not under a mount");
+
+      assertThat(own.listStatus(new Path("/own"))).hasSize(1);
+      master.client().mount("/own/disk", "file://" + disk, MountOptions.DEFAULT);
+      assertThatThrownBy(() -> own.listFiles(new Path("/own"), true))
+          .hasMessageContaining("/own/disk is a mount of file:");
+      assertThat(read(own, new Path(url + "/own/f"))).isEqualTo(8);
+    }
+  }
+
+  @Test
+  void cadastreCannotBeTheFileSystemOfItsOwnStore() throws Exception {
+    write(new Path("/m/loop"), 1);
+    try (FileSystem looping = with("fs.s3a.impl", CadastreFileSystem.class.getName())) {
+      assertThatThrownBy(() -> looping.open(new Path("/m/loop")))
+          .hasMessageContaining("fs.s3a.impl must name the store's own file system");
+    }
   }
 
   @Test

@@ -1,12 +1,16 @@
-# The Python engines and the MinIO server of scripts/test --engines:
+# The Python engines, the S3 tools and the MinIO server of scripts/test --engines:
 #   micromamba create -y -p tests-engines/target/python -f tests-engines/environment.yml
 channels:
   - conda-forge
 dependencies:
   - python=3.12
+  - awscli>=2
+  - boto3
   - minio-server
   - pandas
+  - polars
   - pyarrow
   - python-duckdb
+  - rclone
   - requests
   - s3fs>=2025

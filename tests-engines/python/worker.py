@@ -1,7 +1,8 @@
 """Runs the jobs of one Python engine for PythonEngine.java: worker.py ENGINE MASTERS
 
-Both sides send lines of tab-separated fields. The worker first prints the names of its jobs. For each request
-"JOB URL STORE_URL" it prints "result VALUE..." or "error MESSAGE". Before that it may print "kill" and wait for an empty line.
+Both sides send lines of tab-separated fields. The worker first prints the names in JOBS, and those in GATEWAY_JOBS.
+A request is "fsspec JOB URL STORE_URL" or "s3 JOB URL ENDPOINT KEY SECRET". The worker replies with "result VALUE..." or
+"error MESSAGE". Before that it may print "kill" and wait for an empty line.
 """
 
 import getpass
@@ -13,6 +14,7 @@ import traceback
 import fsspec
 from fsspec.implementations.webhdfs import WebHDFS
 from cadastre_fsspec import CadastreFileSystem
+from s3_place import S3Place
 
 
 def s3_options(store_url: str) -> dict[str, object]:
@@ -74,12 +76,15 @@ class Place(Directory):
 def main(engine, masters):
     fsspec.register_implementation("cadastre", CadastreFileSystem, clobber=True)
     fsspec.register_implementation("hdfs", Hdfs, clobber=True)
-    jobs = importlib.import_module(engine + "_jobs").JOBS
+    module = importlib.import_module(engine + "_jobs")
+    jobs, gateway_jobs = getattr(module, "JOBS", {}), getattr(module, "GATEWAY_JOBS", {})
     send(*jobs)
+    send(*gateway_jobs)
     while request := sys.stdin.readline():
-        name, url, store_url = request.rstrip("\n").split("\t")
+        kind, name, *where = request.rstrip("\n").split("\t")
         try:
-            send("result", *map(repr, jobs[name](Place(url, store_url, masters))))
+            results = gateway_jobs[name](S3Place(*where)) if kind == "s3" else jobs[name](Place(*where, masters))
+            send("result", *map(repr, results))
         except Exception as error:
             traceback.print_exc()
             send("error", repr(error))

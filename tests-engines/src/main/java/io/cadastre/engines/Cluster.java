@@ -15,19 +15,24 @@ import java.util.List;
 record Cluster(Path checkout, Path directory, String masters) {
   /** Sends SIGKILL to the leader, and returns when its process is gone. */
   void killLeader() {
-    local("kill", "--leader");
+    run("local", "kill", "--leader", "--dir", directory.toString());
   }
 
   /** Starts the masters that are down, and waits until the cluster serves. */
   void restart() {
-    local("start");
+    run("local", "start", "--dir", directory.toString());
   }
 
-  private void local(String... arguments) {
+  /** Loads a tree that another program has written. */
+  void load(String path) {
+    run("fs", "load-metadata", "-R", "-F", path);
+  }
+
+  private void run(String... arguments) {
     List<String> command = new ArrayList<>();
-    command.addAll(List.of(checkout.resolve("scripts/cadastre").toString(), "local"));
+    command.add(checkout.resolve("scripts/cadastre").toString());
     command.addAll(List.of(arguments));
-    command.addAll(List.of("--dir", directory.toString(), "--timeout", "4m"));
+    command.addAll(List.of("--timeout", "4m"));
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -36,24 +36,33 @@ public final class Main {
     Cluster cluster = new Cluster(checkout, Path.of(property("cluster")), property("masters"));
     Manual manual = new Manual(checkout.resolve("docs/clients/hadoop-spark.md"), cluster.masters());
     Matrix matrix = new Matrix(cluster, Arrays.stream(mounts).map(Store::parse).toList(), results);
-    String wanted = property("job");
     for (String name : property("names").split(" ")) {
-      try (Engine engine = start(name, manual, cluster)) {
-        matrix.run(name, engine.jobs().stream().filter(j -> j.name().contains(wanted)).toList());
+      try (Engine engine = start(name, manual, cluster, results)) {
+        matrix.run(name, engine, property("job"));
       }
     }
     return matrix.report();
   }
 
-  private static Engine start(String name, Manual manual, Cluster cluster) throws IOException {
+  private static Engine start(String name, Manual manual, Cluster cluster, PrintStream results)
+      throws IOException {
     return switch (name) {
       case "parquet" -> new ParquetEngine(manual);
       case "delta" -> new DeltaEngine(manual);
       case "iceberg" -> new IcebergEngine(manual);
       case "shell" -> new ShellEngine(manual);
       case "distcp" -> new DistCpEngine(manual);
+      case "s3a" -> new S3aEngine();
+      case "trino" -> new TrinoEngine(trino(), cluster, manual, results);
       default -> new PythonEngine(property("python"), name, cluster);
     };
+  }
+
+  private static TrinoCluster trino() {
+    return new TrinoCluster(
+        Path.of(property("trino.jdk")),
+        Path.of(property("trino.home")),
+        Integer.parseInt(property("trino.port")));
   }
 
   private static String property(String name) {

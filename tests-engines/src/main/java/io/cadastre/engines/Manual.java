@@ -8,19 +8,18 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The examples of {@code docs/clients/hadoop-spark.md}, with the test's masters in place of the
- * page's.
- */
+/** The examples of a page of the manual, with the test's masters in place of the page's. */
 final class Manual {
   static final String EXAMPLE_MOUNT = "cadastre:///lake";
 
   private static final String EXAMPLE_MASTERS =
       "m1.example:19872,m2.example:19872,m3.example:19872";
 
+  private final Path page;
   private final String text;
 
   Manual(Path page, String masters) throws IOException {
+    this.page = page;
     text = Files.readString(page).replace(EXAMPLE_MASTERS, masters);
   }
 
@@ -37,11 +36,7 @@ final class Manual {
       }
     }
     throw new IllegalStateException(
-        "docs/clients/hadoop-spark.md has no "
-            + language
-            + " block in the section '"
-            + heading
-            + "'");
+        page + " has no " + language + " block in the section '" + heading + "'");
   }
 
   /** A section's lines for {@code spark-defaults.conf}. */

@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * job passes only if both runs succeed with the same result: two equal failures are a failure.
  */
 final class Matrix {
+  static final String DIRECTORY_PREFIX = "job-";
+
   private final Cluster cluster;
   private final List<Store> stores;
   private final PrintStream out;
@@ -31,16 +33,19 @@ final class Matrix {
     this.out = out;
   }
 
-  void run(String engine, List<Job> jobs) {
+  /** Runs the jobs whose names contain the wanted text. */
+  void run(String name, Engine engine, String wanted) {
     List<Cell> row = new ArrayList<>();
     for (Store store : stores) {
+      List<Job> all = store.usesGateway() ? engine.gatewayJobs() : engine.jobs();
+      List<Job> jobs = all.stream().filter(job -> job.name().contains(wanted)).toList();
       int passed = 0;
       for (Job job : jobs) {
-        passed += passes(engine + " on " + store.name() + ": " + job.name(), job, store) ? 1 : 0;
+        passed += passes(name + " on " + store.name() + ": " + job.name(), job, store) ? 1 : 0;
       }
       row.add(new Cell(passed, jobs.size()));
     }
-    rows.put(engine, row);
+    rows.put(name, row);
   }
 
   private boolean passes(String title, Job job, Store store) {
@@ -53,7 +58,7 @@ final class Matrix {
       stage = "through Cadastre";
       List<String> actual = runMounted(job, store);
       if (!actual.equals(expected)) {
-        out.printf("  WRONG %s%n    expected %s%n    but got  %s%n", title, expected, actual);
+        out.printf("  WRONG %s%n%s", title, differences(expected, actual));
         return false;
       }
       System.err.println("Result: " + actual);
@@ -63,6 +68,30 @@ final class Matrix {
       e.printStackTrace();
       out.printf("  WRONG %s%n    failed %s: %s%n", title, stage, rootCause(e));
       return false;
+    }
+  }
+
+  private static String differences(List<String> expected, List<String> actual) {
+    String format = "    expected %s%n    but got  %s%n";
+    if (expected.size() != actual.size()) {
+      return format.formatted(expected, actual);
+    }
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < expected.size(); i++) {
+      if (!expected.get(i).equals(actual.get(i))) {
+        lines.append(format.formatted(i + ": " + expected.get(i), i + ": " + actual.get(i)));
+      }
+    }
+    return lines.toString();
+  }
+
+  private static void checkGatewayListing(Place place) {
+    List<String> listed = S3Endpoint.gateway().objects(place.url());
+    List<String> stored = S3Endpoint.bare().objects(place.url());
+    if (!listed.equals(stored)) {
+      throw new IllegalStateException(
+          "After the job, the gateway's listing differs from the bucket's:\n"
+              + differences(stored, listed));
     }
   }
 
@@ -79,8 +108,11 @@ final class Matrix {
           }
         };
     try {
-      List<String> result =
-          job.body().run(store.mounted(newDirectory(), job.atStorePath(), killOnce));
+      Place place = store.mounted(newDirectory(), job.atStorePath(), killOnce);
+      List<String> result = job.body().run(place);
+      if (store.usesGateway()) {
+        checkGatewayListing(place);
+      }
       if (job.killsLeader() && !killed.get()) {
         throw new IllegalStateException("The job ended without killing the leader");
       }
@@ -93,7 +125,7 @@ final class Matrix {
   }
 
   private static String newDirectory() {
-    return "job-" + UUID.randomUUID();
+    return DIRECTORY_PREFIX + UUID.randomUUID();
   }
 
   static String rootCause(Throwable failure) {
@@ -109,7 +141,7 @@ final class Matrix {
     rows.forEach(this::printRow);
     List<Cell> cells = rows.values().stream().flatMap(List::stream).toList();
     if (cells.stream().allMatch(cell -> cell.jobs() == 0)) {
-      out.println("\nNo job's name contains the text of --job.");
+      out.println("\nNo job matches --engine, --store and --job.");
       return false;
     }
     return cells.stream().allMatch(cell -> cell.passed() == cell.jobs());

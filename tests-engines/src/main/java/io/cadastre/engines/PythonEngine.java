@@ -13,6 +13,7 @@ final class PythonEngine implements Engine {
   private final PrintStream requests;
   private final BufferedReader replies;
   private final List<String> names;
+  private final List<String> gatewayNames;
 
   PythonEngine(String python, String engine, Cluster cluster) throws IOException {
     String script = cluster.checkout().resolve("tests-engines/python/worker.py").toString();
@@ -22,15 +23,30 @@ final class PythonEngine implements Engine {
     requests = new PrintStream(worker.getOutputStream(), true, StandardCharsets.UTF_8);
     replies = worker.inputReader(StandardCharsets.UTF_8);
     names = reply();
+    gatewayNames = reply();
   }
 
   @Override
   public List<Job> jobs() {
-    return names.stream().map(name -> new Job(name, place -> run(name, place))).toList();
+    return names.stream()
+        .map(
+            name ->
+                new Job(name, place -> run(place, "fsspec", name, place.url(), place.storeUrl())))
+        .toList();
   }
 
-  private List<String> run(String name, Place place) throws IOException {
-    requests.println(String.join("\t", name, place.url(), place.storeUrl()));
+  @Override
+  public List<Job> gatewayJobs() {
+    return gatewayNames.stream().map(name -> new Job(name, place -> runS3(name, place))).toList();
+  }
+
+  private List<String> runS3(String name, Place place) throws IOException {
+    S3Endpoint s3 = place.endpoint();
+    return run(place, "s3", name, place.url(), s3.url(), s3.accessKey(), s3.secret());
+  }
+
+  private List<String> run(Place place, String... request) throws IOException {
+    requests.println(String.join("\t", request));
     List<String> reply = reply();
     while (reply.get(0).equals("kill")) {
       try {
@@ -55,7 +71,7 @@ final class PythonEngine implements Engine {
     if (line == null) {
       throw new IOException("Python exited with code " + worker.onExit().join().exitValue());
     }
-    return Arrays.asList(line.split("\t"));
+    return line.isEmpty() ? List.of() : Arrays.asList(line.split("\t"));
   }
 
   @Override

@@ -15,13 +15,20 @@ record Store(String name, String url, String samePathUrl) {
     return new Store(parts[0], parts[1], parts[2]);
   }
 
+  /** Whether jobs reach this store through the gateway, at its own URLs. */
+  boolean usesGateway() {
+    return name.equals("gateway");
+  }
+
   Place bare(String directory, Runnable killLeader) {
-    return new Place(url + "/" + directory, url + "/" + directory, killLeader);
+    return new Place(url + "/" + directory, url + "/" + directory, "", killLeader);
   }
 
   Place mounted(String directory, boolean atStorePath, Runnable killLeader) {
     String mount = atStorePath ? URI.create(samePathUrl).getPath() : "/" + name;
     String root = atStorePath ? samePathUrl : url;
-    return new Place("cadastre://" + mount + "/" + directory, root + "/" + directory, killLeader);
+    String through = usesGateway() ? root.replace("s3a:", "s3:") : "cadastre://" + mount;
+    String below = "/" + directory;
+    return new Place(through + below, root + below, mount + below, killLeader);
   }
 }

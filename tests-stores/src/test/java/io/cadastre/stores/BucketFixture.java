@@ -62,6 +62,10 @@ abstract class BucketFixture implements ReadableStore {
             .build();
   }
 
+  final S3Client client() {
+    return client;
+  }
+
   /** The encryption that the fixture requests for its writes; null for none. */
   String encryption() {
     return null;

@@ -4,6 +4,7 @@ import io.cadastre.core.net.FreePorts;
 import io.cadastre.ufs.s3.S3Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,17 +16,29 @@ import software.amazon.awssdk.core.exception.SdkException;
  * A bucket in MinIO, which checks signatures and checksums. {@code CADASTRE_TEST_MINIO} names the
  * program. It listens on loopback, with its console, update check and call-home turned off.
  */
-final class MinioStoreFixture extends BucketFixture {
+class MinioStoreFixture extends BucketFixture {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
 
   private final Process server;
+  private final int port;
+  private final Path log;
 
-  private MinioStoreFixture(Path directory, String address) throws IOException {
-    super(directory, URI.create("http://" + address), "minio-bucket");
+  /** Starts the server with these additional variables. Call {@link #awaitBuckets} next. */
+  MinioStoreFixture(Path directory, String bucket, Map<String, String> environment)
+      throws IOException {
+    this(directory, bucket, environment, FreePorts.find(1).get(0));
+  }
+
+  private MinioStoreFixture(
+      Path directory, String bucket, Map<String, String> environment, int port) throws IOException {
+    super(directory, URI.create("http://127.0.0.1:" + port), bucket);
+    this.port = port;
+    log = directory.resolve("log");
     String program = System.getenv().getOrDefault("CADASTRE_TEST_MINIO", "minio");
     ProcessBuilder builder =
-        new ProcessBuilder(program, "server", "--quiet", "--address", address, "data");
+        new ProcessBuilder(program, "server", "--quiet", "--address", "127.0.0.1:" + port, "data");
     builder.environment().clear();
+    builder.environment().putAll(environment);
     builder
         .environment()
         .putAll(
@@ -43,36 +56,39 @@ final class MinioStoreFixture extends BucketFixture {
                 "MINIO_CALLHOME_ENABLE",
                 "off"));
     builder.directory(directory.toFile()).redirectErrorStream(true);
-    server = builder.redirectOutput(directory.resolve("log").toFile()).start();
+    server = builder.redirectOutput(log.toFile()).start();
   }
 
   static MinioStoreFixture start(Path directory) {
     try {
-      MinioStoreFixture store =
-          new MinioStoreFixture(directory, "127.0.0.1:" + FreePorts.find(1).get(0));
-      try {
-        store.createBucketWhenReady();
-        return store;
-      } catch (SdkException e) {
-        store.close();
-        throw new IOException(
-            "MinIO did not start: " + Files.readString(directory.resolve("log")), e);
-      }
+      MinioStoreFixture store = new MinioStoreFixture(directory, "minio-bucket", Map.of());
+      store.awaitBuckets();
+      return store;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
+  final InetSocketAddress address() {
+    return new InetSocketAddress("127.0.0.1", port);
+  }
+
+  /** Creates the buckets. It is repeated until the server is ready. */
+  void prepare() {
+    makeBucket(Map.of());
+  }
+
   /** The SDK's own backoff paces the attempts. */
-  private void createBucketWhenReady() {
+  final void awaitBuckets() throws IOException {
     long start = System.nanoTime();
     while (true) {
       try {
-        makeBucket(Map.of());
+        prepare();
         return;
       } catch (SdkException e) {
         if (!server.isAlive() || System.nanoTime() - start > START_TIMEOUT.toNanos()) {
-          throw e;
+          close();
+          throw new IOException("MinIO did not start: " + Files.readString(log), e);
         }
       }
     }

@@ -16,8 +16,9 @@ import java.util.function.Supplier;
  * closes.
  *
  * <p>It prints `STORE uri URI` and `STORE option NAME=VALUE` for each store, `hdfs webhdfs-port
- * PORT` for HDFS, `entry PATH` for each entry of the tree, and `ready`. Each input line is one of
- * the {@link BucketCommands}; the reply is printed as `reply TEXT`.
+ * PORT` for HDFS, `gateway control URL` and `gateway queue URL` for {@link GatewayStoreFixture},
+ * `entry PATH` for each entry of the tree, and `ready`. Each input line is one of the {@link
+ * BucketCommands}; the reply is printed as `reply TEXT`.
  */
 final class StoresMain {
   private static final List<String> NAMES =
@@ -40,6 +41,7 @@ final class StoresMain {
         "limited",
         () -> new DemandingStoreFixture(directory.resolve("limited"), DemandingBucket.LIMITED));
     known.put("minio", () -> MinioStoreFixture.start(directory.resolve("minio")));
+    known.put("gateway", () -> GatewayStoreFixture.start(directory.resolve("gateway")));
     List<String> wanted = List.of(arguments).subList(1, arguments.length);
     known.keySet().retainAll(wanted.isEmpty() ? List.of("s3", "hdfs") : wanted);
     Map<String, ReadableStore> stores = new TreeMap<>();
@@ -83,6 +85,9 @@ final class StoresMain {
     if (store instanceof HdfsStoreFixture hdfs) {
       int port = hdfs.cluster().cluster().getNameNode().getHttpAddress().getPort();
       System.out.println(name + " webhdfs-port " + port);
+    } else if (store instanceof GatewayStoreFixture gateway) {
+      System.out.println(name + " control " + gateway.controlUrl());
+      System.out.println(name + " queue " + gateway.queue());
     }
   }
 }

@@ -1,0 +1,127 @@
+package io.cadastre.engines;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A Trino coordinator that only plans and a worker that reads and writes, each in its own process.
+ * They start with the first statement, and log to the directory of the installation.
+ */
+final class TrinoCluster implements AutoCloseable {
+  private static final String JVM_OPTIONS =
+      "-Xmx1500m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m"
+          + " --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED"
+          + " --sun-misc-unsafe-memory-access=allow -Dconfig=config.properties";
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final ObjectMapper json = new ObjectMapper();
+  private final List<Node> nodes = new ArrayList<>();
+  private final Path jdk;
+  private final Path home;
+  private final int port;
+
+  private record Node(Process process, Path log) {
+    boolean isReady() throws IOException {
+      if (!process.isAlive()) {
+        throw new IOException("Trino has exited; see " + log);
+      }
+      return Files.readString(log).contains("SERVER STARTED");
+    }
+  }
+
+  /** The worker listens on the port after the coordinator's. */
+  TrinoCluster(Path jdk, Path home, int port) {
+    this.jdk = jdk;
+    this.home = home;
+    this.port = port;
+  }
+
+  private synchronized void startOnce() throws Exception {
+    if (nodes.isEmpty()) {
+      nodes.add(start(true));
+      nodes.add(start(false));
+      for (Node node : nodes) {
+        Await.until("Trino has started", node::isReady);
+      }
+    }
+  }
+
+  private Node start(boolean coordinator) throws IOException {
+    String name = coordinator ? "coordinator" : "worker";
+    Path directory = Files.createDirectories(Path.of("trino", name).toAbsolutePath());
+    Files.writeString(
+        directory.resolve("config.properties"),
+        """
+        coordinator=%s
+        node.environment=test
+        node.bind-ip=127.0.0.1
+        node.internal-address=127.0.0.1
+        node-scheduler.include-coordinator=false
+        http-server.http.port=%d
+        discovery.uri=http://127.0.0.1:%d
+        plugin.dir=%s/plugin
+        catalog.management=dynamic
+        """
+            .formatted(coordinator, coordinator ? port : port + 1, port, home));
+    List<String> command =
+        new ArrayList<>(List.of(jdk + "/bin/java", "-Djava.io.tmpdir=" + directory));
+    command.addAll(List.of(JVM_OPTIONS.split(" ")));
+    command.addAll(List.of("-cp", home + "/main:" + home + "/lib/*", "TrinoMain"));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    if (S3Endpoint.isGatewayRunning()) {
+      // For the manual's catalog in which only the coordinator uses the gateway.
+      S3Endpoint endpoint = coordinator ? S3Endpoint.gateway() : S3Endpoint.bare();
+      builder.environment().put("S3_ENDPOINT", endpoint.url());
+      builder.environment().put("S3_ACCESS_KEY", endpoint.accessKey());
+      builder.environment().put("S3_SECRET_KEY", endpoint.secret());
+    }
+    Path log = home.resolve(name + ".log");
+    return new Node(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+  }
+
+  /** Runs a statement with these headers, and returns its rows as {@code [1,2][3,4]}. */
+  String execute(String statement, String... headers) throws Exception {
+    startOnce();
+    HttpRequest.Builder post =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/statement"))
+            .POST(HttpRequest.BodyPublishers.ofString(statement));
+    JsonNode page = send(headers.length == 0 ? post : post.headers(headers));
+    StringBuilder rows = new StringBuilder();
+    while (page.has("nextUri")) {
+      page = send(HttpRequest.newBuilder(URI.create(page.get("nextUri").asText())));
+      page.path("data").forEach(rows::append);
+    }
+    if (page.has("error")) {
+      JsonNode failure = page.get("error").path("failureInfo");
+      System.err.println(failure.toPrettyString());
+      throw new IOException(failure.findValuesAsText("message") + " in " + statement);
+    }
+    return rows.toString();
+  }
+
+  private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    request.header("X-Trino-User", System.getProperty("user.name"));
+    HttpResponse<String> response =
+        http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
+      throw new IOException(
+          "Trino responded with " + response.statusCode() + ": " + response.body());
+    }
+    return json.readTree(response.body());
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(node -> node.process().destroyForcibly().onExit().join());
+  }
+}

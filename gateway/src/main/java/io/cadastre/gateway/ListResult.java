@@ -50,6 +50,7 @@ final class ListResult {
     page.children("CommonPrefixes").stream()
         .map(common -> decode.apply(common.text("Prefix")))
         .filter(this::isRequested)
+        .sorted(NamespacePath::compareNames)
         .forEach(this::addPrefix);
   }
 

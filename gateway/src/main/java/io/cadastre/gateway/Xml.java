@@ -6,14 +6,13 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -27,9 +26,7 @@ final class Xml {
   /** Enough for a multipart upload of 10,000 parts with checksums. */
   private static final int MAX_ELEMENTS = 60_000;
 
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
-          .withZone(ZoneOffset.UTC);
+  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f]");
 
   private final String name;
   private final List<Xml> children = new ArrayList<>();
@@ -90,8 +87,10 @@ final class Xml {
     return open.element();
   }
 
+  /** Formats whole seconds. A DateTimeFormatter would take much of the time of a listing. */
   static String time(long epochMillis) {
-    return TIME.format(Instant.ofEpochMilli(epochMillis));
+    LocalDateTime time = LocalDateTime.ofEpochSecond(epochMillis / 1_000, 0, ZoneOffset.UTC);
+    return time + (time.getSecond() == 0 ? ":00.000Z" : ".000Z");
   }
 
   Xml add(Xml child) {
@@ -130,23 +129,24 @@ final class Xml {
 
   private void write(StringBuilder out, String attributes) {
     out.append('<').append(name).append(attributes).append('>');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '<' -> out.append("&lt;");
-        case '>' -> out.append("&gt;");
-        case '&' -> out.append("&amp;");
-        case '"' -> out.append("&quot;");
-        default -> {
-          if (c < ' ') {
-            out.append("&#x").append(Integer.toHexString(c)).append(';');
-          } else {
-            out.append(c);
-          }
-        }
-      }
-    }
+    out.append(escaped(text));
     children.forEach(child -> child.write(out, ""));
     out.append("</").append(name).append('>');
+  }
+
+  private static String escaped(String text) {
+    String safe =
+        text.replace("&", "&amp;")
+            .replace("<", "&lt;")
+            .replace(">", "&gt;")
+            .replace("\"", "&quot;");
+    for (int i = 0; i < safe.length(); i++) {
+      if (safe.charAt(i) < ' ') {
+        return CONTROL
+            .matcher(safe)
+            .replaceAll(found -> "&#" + (int) found.group().charAt(0) + ";");
+      }
+    }
+    return safe;
   }
 }

@@ -57,8 +57,17 @@ class TextFormatsTest {
             .getBytes(UTF_8);
     assertThat(
             RandomInput.refusals(
-                random -> list(new String(RandomInput.damage(query, random), ISO_8859_1).replaceAll("[\\p{Cntrl} ]", "+"))))
+                random ->
+                    list(
+                        new String(RandomInput.damage(query, random), ISO_8859_1)
+                            .replaceAll("[\\p{Cntrl} ]", "+"))))
         .isPositive();
+  }
+
+  @Test
+  void timesHaveOneFormat() {
+    assertThat(Xml.time(0)).isEqualTo("1970-01-01T00:00:00.000Z");
+    assertThat(Xml.time(61_000)).isEqualTo("1970-01-01T00:01:01.000Z");
   }
 
   @Test

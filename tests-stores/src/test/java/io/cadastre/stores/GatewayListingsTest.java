@@ -3,9 +3,11 @@ package io.cadastre.stores;
 import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.path.NamespacePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -143,7 +145,7 @@ class GatewayListingsTest {
         random.nextInt(15) == 0 ? any(List.of("-", "a/", "ü")) : any(List.of("", "/"));
     int limit = random.nextInt(200) == 0 ? 1_000 : any(List.of(1, 2, 3, 7, 20));
     boolean endsAPrefix = after != null && !delimiter.isEmpty() && after.endsWith(delimiter);
-return new Query(endsAPrefix || random.nextInt(4) > 0, ROOT + prefix, delimiter, after, limit);
+    return new Query(endsAPrefix || random.nextInt(4) > 0, ROOT + prefix, delimiter, after, limit);
   }
 
   /** Returns the number of pages. */
@@ -164,7 +166,7 @@ return new Query(endsAPrefix || random.nextInt(4) > 0, ROOT + prefix, delimiter,
 
   private Listed page(S3Client client, Query query, String token) {
     // In version 1, this store repeats the common prefix that ended a page, and never finishes.
-if (query.v2() || client == lake.bare) {
+    if (query.v2() || client == lake.bare) {
       ListObjectsV2Response page =
           client.listObjectsV2(
               r ->
@@ -175,8 +177,12 @@ if (query.v2() || client == lake.bare) {
                       .continuationToken(token)
                       .maxKeys(query.limit())
                       .encodingType("url"));
-      return listed(
-          page.contents(), page.commonPrefixes(), page.isTruncated(), page.nextContinuationToken());
+      List<CommonPrefix> prefixes = new ArrayList<>(page.commonPrefixes());
+      if (client == lake.bare) {
+        // Unlike S3, s3proxy sorts the common prefixes of a page as UTF-16.
+        prefixes.sort(Comparator.comparing(CommonPrefix::prefix, NamespacePath::compareNames));
+      }
+      return listed(page.contents(), prefixes, page.isTruncated(), page.nextContinuationToken());
     }
     ListObjectsResponse page =
         client.listObjects(

@@ -24,6 +24,7 @@ import org.gaul.s3proxy.blobstore.ForwardingBlobStore;
 import org.gaul.s3proxy.blobstore.S3Exceptions;
 import org.gaul.s3proxy.blobstore.SdkResponses;
 import org.gaul.s3proxy.blobstore.domain.MultipartUpload;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.BucketCannedACL;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
@@ -50,6 +51,7 @@ import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
 import software.amazon.awssdk.services.s3.model.Part;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.StorageClass;
 import software.amazon.awssdk.services.s3.model.UploadPartCopyRequest;
@@ -368,6 +370,12 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
       int size = bytes.length;
       boolean last = range[0].isEmpty();
       int from = last ? size - Integer.parseInt(range[1]) : Integer.parseInt(range[0]);
+      if (from >= size) {
+        throw S3Exception.builder()
+            .statusCode(416)
+            .awsErrorDetails(AwsErrorDetails.builder().errorCode("InvalidRange").build())
+            .build();
+      }
       int to = last || range[1].isEmpty() ? size : Math.min(size, Integer.parseInt(range[1]) + 1);
       response =
           response.toBuilder()

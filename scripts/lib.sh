@@ -85,6 +85,13 @@ build_bench() {
   touch "$BENCH_JAR"
 }
 
+build_peer() { # alluxio or zookeeper
+  is_outdated "$ROOT/bench/peers/target/$1/class-path" || return 0
+  say "Building the adapter for $1 (the first build downloads it)"
+  maven -q -B -f bench/peers/pom.xml -P "$1" compile
+  touch "$ROOT/bench/peers/target/$1/class-path"
+}
+
 # Builds the installation, the bench, and the programs of tests-distributed.
 build_checks() {
   check_tools

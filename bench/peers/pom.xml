@@ -65,6 +65,7 @@
         <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-core-server-master</artifactId><version>${alluxio.version}</version></dependency>
         <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-core-client-fs</artifactId><version>${alluxio.version}</version></dependency>
         <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-underfs-local</artifactId><version>${alluxio.version}</version></dependency>
+        <dependency><groupId>org.alluxio</groupId><artifactId>alluxio-underfs-s3a</artifactId><version>${alluxio.version}</version></dependency>
       </dependencies>
     </profile>
     <profile>

@@ -120,7 +120,8 @@ public final class LakeCommand {
           int tablesPerRound,
       @Parameters(paramLabel = "PATH", description = "The mount point.") String mount)
       throws IOException, InterruptedException {
-    try (QueryPlanner planner = new QueryPlanner(bucket, master, mount, shape.filesPerPartition)) {
+    try (QueryPlanner planner =
+        new QueryPlanner(bucket, QueryPlanner.overHttp(master, mount), shape.filesPerPartition)) {
       PlanningCases cases = new PlanningCases(planner, shape.keys());
       if (tablesPerRound > 0) {
         cases.planTwoLevels(tablesPerRound);

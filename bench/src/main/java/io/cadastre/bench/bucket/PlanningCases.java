@@ -9,13 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
  * Plans queries on the bare bucket, and through a master in each state of its metadata. Prints a
  * Markdown table with the median of the last rounds; the earlier ones warm the JVMs up.
  */
-final class PlanningCases {
+public final class PlanningCases {
   private static final int MEASURED_ROUNDS = 3;
 
   /**
@@ -23,16 +24,33 @@ final class PlanningCases {
    */
   private static final Duration INTERVAL = Duration.ofSeconds(8);
 
+  private static final Duration AN_HOUR = Duration.ofHours(1);
+
   private final QueryPlanner planner;
   private final ComputedKeys keys;
   private final Map<String, List<Cost>> bare = new LinkedHashMap<>();
   private final Map<Row, List<Cost>> rows = new LinkedHashMap<>();
+  private final List<Synced> synced = new ArrayList<>();
 
   private record Row(String query, String state) {}
+
+  private record Synced(String query, List<List<String>> levels, long nanos) {}
 
   PlanningCases(QueryPlanner planner, ComputedKeys keys) {
     this.planner = planner;
     this.keys = keys;
+  }
+
+  /** Runs the cases with one level of partitions through another system, on equal tables. */
+  public static void planTables(
+      Lister master, String bucket, long files, int tables, int filesPerPartition)
+      throws IOException, InterruptedException {
+    try (QueryPlanner planner = new QueryPlanner(bucket, master, filesPerPartition)) {
+      PlanningCases cases =
+          new PlanningCases(planner, new ComputedKeys(files, tables, filesPerPartition, 0));
+      cases.planTables();
+      cases.print();
+    }
   }
 
   /**
@@ -45,12 +63,13 @@ final class PlanningCases {
       List<String> top = List.of(ComputedKeys.table(table + 1));
       int count = Math.max(1, few.size() / 100);
       List<String> scattered = IntStream.range(0, count).mapToObj(i -> few.get(i * 100)).toList();
-      planner.onMaster(List.of(top, List.of()), "1h");
+      planner.onMaster(List.of(top, List.of()), AN_HOUR);
       notLoaded("1% of the partitions, scattered", List.of(top, scattered));
       notLoaded("1% of the partitions, in a row", List.of(top, few.subList(1, count + 1)));
       inEachState(
           "all partitions", List.of(List.of(ComputedKeys.table(table)), keys.partitions(table)));
     }
+    planExpired();
   }
 
   /** Each round takes this many tables, which stand for the first of two levels of partitions. */
@@ -64,24 +83,32 @@ final class PlanningCases {
       }
       inEachState("two levels of partitions", List.of(upper, lower));
     }
+    planExpired();
   }
 
   private void notLoaded(String query, List<List<String>> levels)
       throws IOException, InterruptedException {
     bare.computeIfAbsent(query, unused -> new ArrayList<>()).add(planner.onBucket(levels));
-    measure(new Row(query, "not loaded"), levels, "1h");
+    measure(new Row(query, "not loaded"), levels, AN_HOUR);
   }
 
   private void inEachState(String query, List<List<String>> levels)
       throws IOException, InterruptedException {
     notLoaded(query, levels);
-    measure(new Row(query, "fresh"), levels, "1h");
-    measure(new Row(query, "interval 0"), levels, "0");
-    Thread.sleep(INTERVAL.toMillis());
-    measure(new Row(query, "interval expired"), levels, INTERVAL.toSeconds() + "s");
+    measure(new Row(query, "fresh"), levels, AN_HOUR);
+    measure(new Row(query, "interval 0"), levels, Duration.ZERO);
+    synced.add(new Synced(query, levels, System.nanoTime()));
   }
 
-  private void measure(Row row, List<List<String>> levels, String interval)
+  /** Comes last, so that the intervals of the earlier rounds expire during the later ones. */
+  private void planExpired() throws IOException, InterruptedException {
+    for (Synced round : synced) {
+      TimeUnit.NANOSECONDS.sleep(round.nanos() + INTERVAL.toNanos() - System.nanoTime());
+      measure(new Row(round.query(), "interval expired"), round.levels(), INTERVAL);
+    }
+  }
+
+  private void measure(Row row, List<List<String>> levels, Duration interval)
       throws IOException, InterruptedException {
     rows.computeIfAbsent(row, unused -> new ArrayList<>()).add(planner.onMaster(levels, interval));
   }

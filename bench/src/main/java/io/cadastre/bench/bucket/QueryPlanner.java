@@ -7,20 +7,24 @@ import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.UnaryOperator;
 
 /**
- * Plans a query over HTTP as an engine does: it lists directories level by level, many at a time.
- * Used by one thread.
+ * Plans a query as an engine does: it lists directories level by level, many at a time. Used by one
+ * thread.
  */
 final class QueryPlanner implements AutoCloseable {
   private static final int CALLERS = 64;
+
+  /** What the Hadoop client requests for each entry. */
+  private static final String FIELDS =
+      "path,type,size,mode,owner,group,modifiedMillis,linkTarget,incomplete,acl,aclUnreadable";
 
   static {
     System.setProperty("http.maxConnections", Integer.toString(CALLERS));
@@ -28,8 +32,7 @@ final class QueryPlanner implements AutoCloseable {
 
   private final ExecutorService callers = Executors.newFixedThreadPool(CALLERS);
   private final String bucket;
-  private final String master;
-  private final String mount;
+  private final Lister master;
   private final int filesPerPartition;
 
   /** The time of a plan, and the requests that the bucket has received for it. */
@@ -37,12 +40,11 @@ final class QueryPlanner implements AutoCloseable {
 
   /**
    * @param bucket the bucket's URL, without a path
-   * @param master a master's URL, without a path
    */
-  QueryPlanner(String bucket, String master, String mount, int filesPerPartition) {
+  QueryPlanner(String bucket, Lister master, int filesPerPartition) {
     this.bucket = bucket;
     this.master = master;
-    this.mount = mount;
+
     this.filesPerPartition = filesPerPartition;
   }
 
@@ -50,23 +52,29 @@ final class QueryPlanner implements AutoCloseable {
    * @param levels directories relative to the bucket; the last level has the partitions
    */
   Cost onBucket(List<List<String>> levels) throws IOException, InterruptedException {
+    String url = bucket + "/lake?list-type=2&delimiter=/&prefix=";
     return plan(
         levels,
-        path -> bucket + "/lake?list-type=2&delimiter=/&prefix=" + encode(path + "/"),
-        ".parquet</Key>");
+        (path, interval) -> count(url + encode(path + "/"), ".parquet</Key>"),
+        Duration.ZERO);
   }
 
   /** As {@link #onBucket}, through the master with a sync interval. */
-  Cost onMaster(List<List<String>> levels, String interval)
+  Cost onMaster(List<List<String>> levels, Duration interval)
       throws IOException, InterruptedException {
-    return plan(
-        levels,
-        path ->
-            master + "/v1/list?syncInterval=" + interval + "&path=" + encode(mount + "/" + path),
-        "\"type\":\"file\"");
+    return plan(levels, master, interval);
   }
 
-  private Cost plan(List<List<String>> levels, UnaryOperator<String> url, String file)
+  /** Lists a mount over HTTP, at a master's URL without a path. */
+  static Lister overHttp(String master, String mount) {
+    String url = master + "/v1/list?fields=" + FIELDS + "&syncInterval=";
+    return (path, interval) ->
+        count(
+            url + interval.toSeconds() + "s&path=" + encode(mount + "/" + path),
+            "\"type\":\"file\"");
+  }
+
+  private Cost plan(List<List<String>> levels, Lister lister, Duration interval)
       throws IOException, InterruptedException {
     long before = requests();
     long start = System.nanoTime();
@@ -74,7 +82,7 @@ final class QueryPlanner implements AutoCloseable {
       int files = depth == levels.size() - 1 ? filesPerPartition : 0;
       List<Callable<Void>> listings =
           levels.get(depth).stream()
-              .<Callable<Void>>map(path -> () -> list(url.apply(path), file, files))
+              .<Callable<Void>>map(path -> () -> check(path, lister.files(path, interval), files))
               .toList();
       for (Future<Void> listing : callers.invokeAll(listings)) {
         try {
@@ -87,14 +95,18 @@ final class QueryPlanner implements AutoCloseable {
     return new Cost((System.nanoTime() - start) / 1_000_000, requests() - before);
   }
 
-  private static Void list(String url, String file, int expected) throws IOException {
+  private static int count(String url, String file) throws IOException {
     String body = get(url);
     int files = 0;
     for (int at = body.indexOf(file); at >= 0; at = body.indexOf(file, at + 1)) {
       files++;
     }
+    return files;
+  }
+
+  private static Void check(String path, int files, int expected) throws IOException {
     if (files != expected) {
-      throw new IOException(url + " lists " + files + " files instead of " + expected);
+      throw new IOException(path + " lists " + files + " files instead of " + expected);
     }
     return null;
   }

@@ -90,6 +90,8 @@ public final class CadastreSubject implements Subject {
   public LoadResult send(Workload workload, Load load) throws IOException, InterruptedException {
     if (workload.client() == Client.HTTP_TO_LEADER) {
       return sendHttp(leaderFirst().subList(0, 1), load);
+    } else if (workload.client() == Client.HTTP_TO_FOLLOWER) {
+      return sendHttp(leaderFirst().subList(1, 2), load);
     } else if (workload.client() == Client.HTTP_TO_ALL) {
       return sendHttp(cluster.names(), load);
     } else if (workload.kind() == Kind.LIST) {

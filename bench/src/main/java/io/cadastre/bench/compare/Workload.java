@@ -37,6 +37,7 @@ public record Workload(String name, Kind kind, Place place, Client client, int c
     /** The system's Java client, with a thread for each caller. */
     JAVA_THREADS,
     HTTP_TO_LEADER,
+    HTTP_TO_FOLLOWER,
     HTTP_TO_ALL
   }
 
@@ -44,6 +45,8 @@ public record Workload(String name, Kind kind, Place place, Client client, int c
 
   /** The number of HTTP listings that the masters of every release serve concurrently. */
   static final int LISTERS = 16;
+
+  private static final String LIST = "list " + Lake.FILES_PER_PARTITION + " files on a mount";
 
   /** In the order of a round: a create precedes the changes to its files. */
   static final List<Workload> ALL = all();
@@ -54,6 +57,15 @@ public record Workload(String name, Kind kind, Place place, Client client, int c
     addReads(all, "HTTP: ", Client.HTTP_TO_LEADER);
     Place lake = Place.READ_ONLY_MOUNT;
     all.add(of("HTTP: stat on a mount, all masters", Kind.STAT, lake, Client.HTTP_TO_ALL));
+    all.add(of("HTTP: stat on a mount, one follower", Kind.STAT, lake, Client.HTTP_TO_FOLLOWER));
+    all.add(
+        new Workload(
+            "HTTP: " + LIST + ", one follower",
+            Kind.LIST,
+            lake,
+            Client.HTTP_TO_FOLLOWER,
+            LISTERS,
+            1));
     String crowd = "HTTP: stat on a mount, 2,000 connections";
     all.add(new Workload(crowd, Kind.STAT, lake, Client.HTTP_TO_LEADER, 2_000, 2));
     // Two turns leave enough files for a system that renames much faster than it creates.
@@ -69,8 +81,7 @@ public record Workload(String name, Kind kind, Place place, Client client, int c
     all.add(of(prefix + "stat outside mounts", Kind.STAT, Place.OUTSIDE_MOUNTS, client));
     all.add(of(prefix + "stat on a mount", Kind.STAT, lake, client));
     all.add(of(prefix + "absent path on a mount", Kind.ABSENT, lake, client));
-    String list = "list " + Lake.FILES_PER_PARTITION + " files on a mount";
-    all.add(new Workload(prefix + list, Kind.LIST, lake, client, LISTERS, 1));
+    all.add(new Workload(prefix + LIST, Kind.LIST, lake, client, LISTERS, 1));
   }
 
   private static void addChanges(
@@ -95,7 +106,7 @@ public record Workload(String name, Kind kind, Place place, Client client, int c
   }
 
   public boolean isHttp() {
-    return client == Client.HTTP_TO_LEADER || client == Client.HTTP_TO_ALL;
+    return client != Client.JAVA && client != Client.JAVA_THREADS;
   }
 
   private boolean createsFilesFor(Workload other) {

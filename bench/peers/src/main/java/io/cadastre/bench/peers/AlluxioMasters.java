@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Three Alluxio masters with the embedded journal and the RocksDB metastore, and no workers. */
+/** Alluxio masters with the embedded journal and the RocksDB metastore, and no workers. */
 final class AlluxioMasters {
   private static final int RPC_PORT = 0;
   private static final int WEB_PORT = 1;
@@ -37,15 +37,15 @@ final class AlluxioMasters {
   private final Path directory;
   private final Servers servers;
 
-  AlluxioMasters(Path directory, int basePort) {
+  AlluxioMasters(Path directory, int basePort, int count) {
     this.directory = directory;
-    this.servers = new Servers(directory, basePort);
+    this.servers = new Servers(directory, basePort, count);
   }
 
   /** Starts the masters on empty journals, and waits until one serves. */
   void start() throws Exception {
     Files.createDirectories(directory.resolve("root-store"));
-    for (int i = 0; i < Servers.COUNT; i++) {
+    for (int i = 0; i < servers.count(); i++) {
       // This is all that `alluxio formatJournal` does for an embedded journal.
       Files.createDirectories(servers.home(i).resolve("journal"));
       servers.start(i, options(i), "alluxio.master.AlluxioMaster");

@@ -57,7 +57,7 @@ public final class AlluxioSubject implements Subject {
 
   @Override
   public void start(Plan plan) throws Exception {
-    masters = new AlluxioMasters(plan.servers(), plan.basePort());
+    masters = new AlluxioMasters(plan.servers(), plan.basePort(), Servers.COUNT);
     masters.start();
     client = FileSystem.Factory.create(masters.clientConfiguration());
     AlluxioURI root = new AlluxioURI(Place.READ_ONLY_MOUNT.root());

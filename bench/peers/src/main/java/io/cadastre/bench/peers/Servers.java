@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The three server processes of a peer, numbered from 0. They have this JVM's class path. */
+/** The server processes of a peer, numbered from 0. They have this JVM's class path. */
 final class Servers {
   static final int COUNT = 3;
   static final String HOST = "127.0.0.1";
@@ -34,11 +34,16 @@ final class Servers {
 
   private final Path directory;
   private final int basePort;
-  private final Process[] processes = new Process[COUNT];
+  private final Process[] processes;
 
-  Servers(Path directory, int basePort) {
+  Servers(Path directory, int basePort, int count) {
+    this.processes = new Process[count];
     this.directory = directory;
     this.basePort = basePort;
+  }
+
+  int count() {
+    return processes.length;
   }
 
   /** Creates the server's directory if it is missing. */
@@ -53,7 +58,7 @@ final class Servers {
 
   /** That port of all servers, as a list of HOST:PORT. */
   String addresses(int offset) {
-    return IntStream.range(0, COUNT)
+    return IntStream.range(0, count())
         .mapToObj(server -> HOST + ":" + port(server, offset))
         .collect(Collectors.joining(","));
   }

@@ -63,7 +63,7 @@ public final class ZooKeeperSubject implements Subject {
 
   @Override
   public void start(Plan plan) throws Exception {
-    servers = new Servers(plan.servers(), plan.basePort());
+    servers = new Servers(plan.servers(), plan.basePort(), Servers.COUNT);
     for (int i = 0; i < Servers.COUNT; i++) {
       Path home = servers.home(i);
       Files.writeString(home.resolve("myid"), Integer.toString(i + 1));

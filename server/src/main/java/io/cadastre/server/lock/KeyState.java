@@ -50,6 +50,10 @@ final class KeyState {
         && sharedWaiters.iterator().next().ticket < ticket;
   }
 
+  boolean isHeldExclusively() {
+    return heldExclusively;
+  }
+
   void hold(boolean exclusive) {
     if (heldExclusively || (exclusive && sharedHolders > 0)) {
       throw new IllegalStateException("granted a key that is held: " + key);

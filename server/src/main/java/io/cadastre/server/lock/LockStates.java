@@ -90,12 +90,21 @@ final class LockStates {
     handles--;
   }
 
-  /** The granted requests of all other owners; empty if the key is not in use. */
-  List<LockedPaths> grantedToOthers(String key, Object owner) {
+  /** Whether a lock is held or awaited at or below a path, or held exclusively above it. */
+  boolean isContended(LockRequest write) {
+    for (int i = 0; i < write.size(); i++) {
+      KeyState state = states.get(write.key(i));
+      if (state != null && (write.isExclusive(i) || state.isHeldExclusively())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The granted requests of all other owners. */
+  List<LockedPaths> grantedToOthers(Object owner) {
     List<LockedPaths> granted = new ArrayList<>(0);
-    for (LockedPaths held = states.containsKey(key) ? newest : null;
-        held != null;
-        held = held.next) {
+    for (LockedPaths held = newest; held != null; held = held.next) {
       if (held.owner != owner) {
         granted.add(held);
       }

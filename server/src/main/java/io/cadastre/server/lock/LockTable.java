@@ -182,10 +182,13 @@ public class LockTable implements AutoCloseable {
     }
   }
 
-  /** The locks of all but this owner, including at least those that are held at or below a path. */
+  /**
+   * The locks of all but this owner, including at least those that would block a write of the path.
+   */
   public List<LockedPaths> heldByOthers(NamespacePath path, Object owner) {
+    LockRequest write = LockRequest.forWrite(path);
     synchronized (mutex) {
-      return states.grantedToOthers(path.toString(), owner);
+      return states.isContended(write) ? states.grantedToOthers(owner) : List.of();
     }
   }
 

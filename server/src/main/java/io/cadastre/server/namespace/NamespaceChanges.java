@@ -160,7 +160,7 @@ final class NamespaceChanges {
 
   /**
    * A change is planned against the store's contents, so its paths and their parents are synced if
-   * they are due.
+   * they are due. The sync of a path looks up its missing ancestors by itself.
    */
   private CompletableFuture<String> syncBefore(
       Leadership leadership,
@@ -170,7 +170,7 @@ final class NamespaceChanges {
       long deadlineNanos) {
     CompletableFuture<String> synced = CompletableFuture.completedFuture("");
     for (NamespacePath path : paths) {
-      if (!path.isRoot()) {
+      if (sync.hasKnownParent(leadership, path)) {
         synced =
             then(synced, () -> syncSelf(leadership, user, path.parent(), options, deadlineNanos));
       }

@@ -150,7 +150,9 @@ final class ReadAhead {
             target,
             walk,
             flat,
-            path -> (own || !path.equals(target.path())) && isDue(listing, path),
+            path -> isDue(listing, path),
+            // A caller's miss shows that what the finished batches have read may be due again.
+            own ? walk::isReading : id -> id == target.id() || walk.batchOf(id).isPresent(),
             id -> freshness.listing(view, id).exists())) {
       boolean more = own || walk.hasRoom();
       while (more) {

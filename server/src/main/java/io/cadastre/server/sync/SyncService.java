@@ -391,6 +391,15 @@ public final class SyncService {
         .thenApply(Checked::staleReason);
   }
 
+  /** Whether the parent of a path is an entry of a mount that the namespace has. */
+  public boolean hasKnownParent(Leadership leadership, NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      return !path.isRoot()
+          && view.mounts().resolve(path).isPresent()
+          && runs.resolved(view, path.parent()).map(Resolution::exists).orElse(true);
+    }
+  }
+
   /** Only a superuser has the share of an operator. */
   private static boolean isSuperuser(User user) {
     return user.operator();

@@ -34,6 +34,7 @@ public final class NextSiblings implements AutoCloseable {
   private final Walk walk;
   private final boolean flat;
   private final Predicate<NamespacePath> isDue;
+  private final LongPredicate isTaken;
   private final LongPredicate wasListed;
   private final RowCursor rows;
   private int passed;
@@ -41,6 +42,7 @@ public final class NextSiblings implements AutoCloseable {
   /**
    * @param first the first directory that may be picked
    * @param flat whether a batch is one flat listing; otherwise it is one directory
+   * @param isTaken whether another batch has a directory
    * @param wasListed whether a directory's totals say how large it is
    */
   public NextSiblings(
@@ -49,12 +51,14 @@ public final class NextSiblings implements AutoCloseable {
       Walk walk,
       boolean flat,
       Predicate<NamespacePath> isDue,
+      LongPredicate isTaken,
       LongPredicate wasListed) {
     this.view = view;
     this.parent = first.path().parent();
     this.walk = walk;
     this.flat = flat;
     this.isDue = isDue;
+    this.isTaken = isTaken;
     this.wasListed = wasListed;
     this.rows =
         from(view, first.parentId(), KeyLayout.child(first.parentId(), first.path().name()));
@@ -83,18 +87,21 @@ public final class NextSiblings implements AutoCloseable {
     int limit = flat ? MAX_BATCH_DIRECTORIES : 1;
     for (; rows.valid() && passed < MAX_PASSED && batch.size() < limit; rows.next()) {
       byte[] row = rows.value();
+      long id = InodeRow.id(row);
+      boolean taken = isTaken.test(id);
+      if (taken && batch.isEmpty()) {
+        continue;
+      }
       long keys = keys(row);
       // A flat listing includes the entries between the picked ones, and ends at a further key.
       if (!batch.isEmpty() && batchKeys + keys >= MAX_KEYS) {
         break;
       }
-      if (!walk.isReading(InodeRow.id(row))) {
+      if (!taken) {
         NamespacePath path = candidate(row, keys);
         passed = path == null ? passed + 1 : 0;
         if (path != null) {
-          batch.add(new Directory(path, InodeRow.id(row)));
-        } else if (walk.batchOf(InodeRow.id(row)).isPresent()) {
-          passed--;
+          batch.add(new Directory(path, id));
         }
       }
       batchKeys += batch.isEmpty() ? 0 : keys;

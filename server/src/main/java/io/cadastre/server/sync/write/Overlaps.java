@@ -58,8 +58,7 @@ final class Overlaps {
     }
     context.publish(observation);
     NamespacePath subject = observation.subject();
-    for (LockedPaths held :
-        context.leadership().locks().heldByOthers(any.mount().path(), context.run())) {
+    for (LockedPaths held : context.leadership().locks().heldByOthers(subject, context.run())) {
       for (NamespacePath locked : held.request().exclusiveAround(subject)) {
         if (subject.isPrefixOf(locked) || held.hasOwner()) {
           SyncTarget entry = any.at(subject.isPrefixOf(locked) ? locked : subject);

@@ -189,9 +189,14 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     if (disks.mayBeElsewhere()) {
       ServerView.refresh(file);
     }
+    FileAttributes attributes = null;
     try {
-      FileAttributes attributes = FileAttributes.of(file);
+      attributes = FileAttributes.of(file);
       return reader.status(UfsPath.name(path), attributes, file);
+    } catch (NoSuchFileException e) {
+      // Every create looks up an absent name, so its ancestors are not checked a second time.
+      boolean parentFound = attributes == null && path.indexOf('/') >= 0;
+      throw parentFound ? tree.absent(path, e) : tree.explain("read", path, e);
     } catch (UnreadableException e) {
       throw new UfsException(
           Kind.UNSUPPORTED, uriOf(path) + " is not synced: " + e.getMessage(), e);
@@ -224,21 +229,21 @@ final class LocalUnderFileSystem implements UnderFileSystem {
 
   @Override
   public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    change(path, "create", deadline);
+    checkChangeable(path, "create", deadline);
     creator.create(path, true, attributes);
     return afterChange(path);
   }
 
   @Override
   public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    change(path, "create", deadline);
+    checkChangeable(path, "create", deadline);
     creator.create(path, false, attributes);
     return afterChange(path);
   }
 
   @Override
   public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    change(path, "delete", deadline);
+    checkChangeable(path, "delete", deadline);
     try (PinnedEntry parent = pinParent(path, "delete")) {
       Path file = parent.resolve(UfsPath.name(path));
       FileAttributes attributes = FileAttributes.of(file);
@@ -282,7 +287,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
   }
 
   private UfsStep.Result deleteTree(String path, TreeDeleter deleter, StoreDeadline deadline) {
-    change(path, "delete", deadline);
+    checkChangeable(path, "delete", deadline);
     try (PinnedEntry parent = pinParent(path, "delete")) {
       return deleter.delete(parent.resolve(UfsPath.name(path)));
     }
@@ -317,8 +322,8 @@ final class LocalUnderFileSystem implements UnderFileSystem {
       boolean replaces,
       String replacedFingerprint,
       StoreDeadline deadline) {
-    change(source, "rename", deadline);
-    change(destination, "rename to", deadline);
+    checkChangeable(source, "rename", deadline);
+    checkChangeable(destination, "rename to", deadline);
     if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
       throw new UfsException(
           Kind.REFUSED, "Cannot move " + uriOf(source) + " into itself: " + uriOf(destination));
@@ -395,7 +400,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     }
   }
 
-  private void change(String path, String action, StoreDeadline deadline) {
+  private void checkChangeable(String path, String action, StoreDeadline deadline) {
     UfsPath.check(path);
     begin(deadline);
     if (path.isEmpty()) {

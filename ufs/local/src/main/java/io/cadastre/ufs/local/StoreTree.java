@@ -158,9 +158,7 @@ final class StoreTree {
     try {
       attributes = FileAttributes.of(pathOf(path));
     } catch (NoSuchFileException e) {
-      // Check the root first: if it is gone, every path seems absent.
-      rootAttributes();
-      return new UfsException(Kind.ABSENT, "No such file or directory: " + uriOf(path), e);
+      return absent(path, e);
     } catch (IOException e) {
       return StoreErrors.failed("stat", uriOf(path), e);
     }
@@ -170,6 +168,16 @@ final class StoreTree {
     return attributes.isSymlink()
         ? throughLink(path)
         : new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + uriOf(path));
+  }
+
+  /**
+   * Explains "no such file" for a path whose parent has just been found.
+   *
+   * @throws UfsException UNKNOWN if the root is gone, because every path then seems absent
+   */
+  UfsException absent(String path, NoSuchFileException failure) {
+    rootAttributes();
+    return new UfsException(Kind.ABSENT, "No such file or directory: " + uriOf(path), failure);
   }
 
   /** All components exist now, so a concurrent change caused the "no such file". */

@@ -150,9 +150,13 @@ final class S3UnderFileSystem implements UnderFileSystem {
   private void checkFree(String path, StoreDeadline deadline) {
     refuseRoot(path, "create");
     if (!lookup.findForChange(path, deadline).absent()) {
-      throw new UfsException(Kind.EXISTS, bucket.uriOf(path) + " already exists");
+      throw exists(path);
     }
     lookup.requireDirectory(UfsPath.parent(path), deadline);
+  }
+
+  private UfsException exists(String path) {
+    return new UfsException(Kind.EXISTS, bucket.uriOf(path) + " already exists");
   }
 
   private void create(String path, String key, StoreDeadline deadline) {
@@ -292,13 +296,17 @@ final class S3UnderFileSystem implements UnderFileSystem {
   /** Returns the file that the rename replaces; null if there is none. */
   private ObjectStatus checkDestination(
       Found source, String destination, String replaced, StoreDeadline deadline) {
-    Found old =
-        replaced == null || source.path().equals(destination)
-            ? null
-            : lookup.findForChange(destination, deadline);
-    if (old == null || old.absent()) {
-      checkFree(destination, deadline);
+    Found old = lookup.findForChange(destination, deadline);
+    if (old.absent()) {
+      String parent = UfsPath.parent(destination);
+      // The source proves that its own ancestors exist.
+      if (!UfsPath.isPrefix(parent, UfsPath.parent(source.path()))) {
+        lookup.requireDirectory(parent, deadline);
+      }
       return null;
+    }
+    if (replaced == null || source.path().equals(destination)) {
+      throw exists(destination);
     }
     boolean expected =
         old.directory()

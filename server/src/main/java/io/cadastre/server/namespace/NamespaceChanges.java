@@ -12,6 +12,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.namespace.operation.OperationFactory;
+import io.cadastre.server.sync.ChangeSyncs;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Applied;
@@ -31,7 +32,7 @@ final class NamespaceChanges {
   private final LeadershipSource leaderships;
   private final Transactions transactions;
   private final OperationFactory.Parts parts;
-  private final SyncService sync;
+  private final ChangeSyncs sync;
   private final ResponseFilter filter;
 
   NamespaceChanges(
@@ -43,7 +44,7 @@ final class NamespaceChanges {
     this.leaderships = leaderships;
     this.transactions = transactions;
     this.parts = parts;
-    this.sync = sync;
+    this.sync = sync.changes();
     this.filter = filter;
   }
 
@@ -160,7 +161,7 @@ final class NamespaceChanges {
 
   /**
    * A change is planned against the store's contents, so its paths and their parents are synced if
-   * they are due. The sync of a path looks up its missing ancestors by itself.
+   * they are due.
    */
   private CompletableFuture<String> syncBefore(
       Leadership leadership,
@@ -170,11 +171,8 @@ final class NamespaceChanges {
       long deadlineNanos) {
     CompletableFuture<String> synced = CompletableFuture.completedFuture("");
     for (NamespacePath path : paths) {
-      if (sync.hasKnownParent(leadership, path)) {
-        synced =
-            then(synced, () -> syncSelf(leadership, user, path.parent(), options, deadlineNanos));
-      }
-      synced = then(synced, () -> syncSelf(leadership, user, path, options, deadlineNanos));
+      synced =
+          then(synced, () -> sync.beforeChange(leadership, user, path, options, deadlineNanos));
     }
     return synced;
   }
@@ -193,15 +191,6 @@ final class NamespaceChanges {
         delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
         request.getChangeSync(),
         deadlineNanos);
-  }
-
-  private CompletableFuture<String> syncSelf(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    return sync.beforeChange(leadership, user, path, options, deadlineNanos);
   }
 
   private static CompletableFuture<String> then(

@@ -67,9 +67,10 @@ public final class SyncCommands {
     NamespacePath top = NamespacePath.of(path);
     long deadlineNanos = System.nanoTime() + Loads.WITHOUT_END_NANOS;
     return dryRun
-        ? sync.beforeAccess(
-            leadership, caller.share(), top, SyncOptions.getDefaultInstance(), deadlineNanos)
-        : sync.beforeLoad(leadership, caller.share(), top, deadlineNanos);
+        ? sync.changes()
+            .beforeAccess(
+                leadership, caller.share(), top, SyncOptions.getDefaultInstance(), deadlineNanos)
+        : sync.changes().beforeLoad(leadership, caller.share(), top, deadlineNanos);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -80,7 +79,7 @@ public final class SyncService {
   private final StaleMounts staleMounts = new StaleMounts();
 
   /** Why a path is checked. */
-  private enum Access {
+  enum Access {
     CHANGE,
     /** A read that the directories above its path have to authorize, so they are checked first. */
     AUTHORIZED_READ,
@@ -164,6 +163,10 @@ public final class SyncService {
 
   public KeySyncs keys() {
     return keys;
+  }
+
+  public ChangeSyncs changes() {
+    return new ChangeSyncs(this, runs, needs, ancestors);
   }
 
   public AncestorSyncs ancestors() {
@@ -296,129 +299,15 @@ public final class SyncService {
         .orElse(StoreNeed.NOTHING);
   }
 
-  /**
-   * Syncs or loads what a mutation of this path needs, before it is planned. A cached absence is
-   * not trusted: if the store has the path by now, it would refuse the change and every retry. A
-   * stale result is never accepted, whatever the options say.
-   */
-  public CompletableFuture<String> beforeChange(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    return before(
-            leadership, user, path, SyncDepth.SELF, strict(options), Access.CHANGE, deadlineNanos)
-        .thenApply(Checked::staleReason);
-  }
-
-  /**
-   * Compares the permissions of the due directories on the way to a path, including the path
-   * itself, before they authorize a change or a command. A superuser needs none of them.
-   */
-  public CompletableFuture<String> beforeAccess(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    List<Ancestor> due =
-        isSuperuser(user) ? List.of() : ancestors.ofChange(leadership, path, options);
-    return beforeAccess(leadership, user, due, options, deadlineNanos);
-  }
-
-  private CompletableFuture<String> beforeAccess(
-      Leadership leadership,
-      User user,
-      List<Ancestor> due,
-      SyncOptions options,
-      long deadlineNanos) {
-    return (due.isEmpty() ? FRESH : compare(leadership, user, due, strict(options), deadlineNanos))
-        .thenApply(Checked::staleReason);
-  }
-
-  /**
-   * As {@link #beforeAccess}, for a new file with missing parents. These can inherit their mode
-   * from the nearest ancestor, so a superuser needs that one.
-   */
-  public CompletableFuture<String> beforeParents(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    return isSuperuser(user)
-        ? beforeAccess(
-            leadership,
-            user,
-            ancestors.ofMissingParent(leadership, path, options),
-            options,
-            deadlineNanos)
-        : beforeAccess(leadership, user, path, options, deadlineNanos);
-  }
-
-  /**
-   * Loads the directories above the path of a load, because an unknown directory would let every
-   * caller pass. A superuser needs none of them.
-   */
-  public CompletableFuture<String> beforeLoad(
-      Leadership leadership, User user, NamespacePath path, long deadlineNanos) {
-    if (isSuperuser(user) || path.isRoot()) {
-      return FRESH.thenApply(Checked::staleReason);
-    }
-    SyncOptions loading = SyncOptions.newBuilder().setLoadType(LoadType.ONCE).build();
-    return beforeAccess(leadership, user, path.parent(), loading, deadlineNanos)
-        .thenCompose(
-            unused -> beforeChange(leadership, user, path.parent(), loading, deadlineNanos));
-  }
-
-  /**
-   * Syncs the entries that a delete would remove from a directory, if a sync interval makes them
-   * due. Without an interval nothing is loaded, so the delete refuses entries that were never seen.
-   */
-  public CompletableFuture<String> beforeDelete(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncDepth depth,
-      SyncOptions options,
-      long deadlineNanos) {
-    try (AppliedView view = leadership.view()) {
-      Optional<StoreNeeds.Read> due =
-          needs
-              .read(view, path, depth, options)
-              .filter(read -> read.mount().mount().writable() && read.interval() >= 0)
-              .filter(read -> read.target() != null && read.target().isDirectory());
-      if (due.isEmpty()) {
-        return CompletableFuture.completedFuture("");
-      }
-    }
-    return before(leadership, user, path, depth, strict(options), Access.CHANGE, deadlineNanos)
-        .thenApply(Checked::staleReason);
-  }
-
-  /** Whether the parent of a path is an entry of a mount that the namespace has. */
-  public boolean hasKnownParent(Leadership leadership, NamespacePath path) {
-    try (AppliedView view = leadership.view()) {
-      return !path.isRoot()
-          && view.mounts().resolve(path).isPresent()
-          && runs.resolved(view, path.parent()).map(Resolution::exists).orElse(true);
-    }
-  }
-
   /** Only a superuser has the share of an operator. */
-  private static boolean isSuperuser(User user) {
+  static boolean isSuperuser(User user) {
     return user.operator();
-  }
-
-  private static SyncOptions strict(SyncOptions options) {
-    return options.getAllowStale() ? options.toBuilder().setAllowStale(false).build() : options;
   }
 
   /**
    * @param untilNanos when the caller stops waiting for the store
    */
-  private CompletableFuture<Checked> before(
+  CompletableFuture<Checked> before(
       Leadership leadership,
       User user,
       NamespacePath path,
@@ -447,6 +336,9 @@ public final class SyncService {
               memory.freshness(leadership),
               access == Access.CHANGE ? null : memory.absent(leadership),
               now);
+      if (need.needed() && memory.marks(leadership).isAheadOf(view)) {
+        return before(leadership, user, path, depth, given, access, untilNanos);
+      }
       if (due.isEmpty() && access != Access.CHANGE && readAhead.concerns(read)) {
         ahead = readAhead(new ReadAhead.Listing(leadership, view, read, untilNanos), need, access);
       }
@@ -494,7 +386,7 @@ public final class SyncService {
   }
 
   /** Starts or joins the runs for the directories above a path. */
-  private CompletableFuture<Checked> compare(
+  CompletableFuture<Checked> compare(
       Leadership leadership, User user, List<Ancestor> due, SyncOptions options, long untilNanos) {
     return ask(
         due.get(0).mount(),

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,20 @@ class LockTableTest {
     assertThat(third).isCompleted();
     locks.release(third.join());
     locks.assertNothingIsLeft();
+  }
+
+  @Test
+  void anotherOwnerSeesALockAtAboveOrBelowItsPath() {
+    Object owner = new Object();
+    LockedPaths held = locks.table.tryAcquire(write("/a/x"), owner).orElseThrow();
+
+    for (String path : List.of("/", "/a", "/a/x", "/a/x/y/z")) {
+      assertThat(locks.table.heldByOthers(NamespacePath.of(path), this))
+          .as(path)
+          .containsExactly(held);
+      assertThat(locks.table.heldByOthers(NamespacePath.of(path), owner)).as(path).isEmpty();
+    }
+    assertThat(locks.table.heldByOthers(NamespacePath.of("/a/xy"), this)).isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MountOptions;
@@ -230,6 +231,17 @@ class SyncRulesTest {
     read.get(60, SECONDS);
 
     assertThat(sync.names("/m/moved")).containsExactly("day", "keep");
+  }
+
+  @Test
+  void aChangeLooksUpAMissingParentOnce() {
+    start(true);
+    sync.names("/m/t");
+    long before = sync.store.requests(StoreOperation.STATUS);
+
+    sync.client.createDirectory("/m/t/new/day", DirectoryOptions.DEFAULT.withParents(true));
+
+    assertThat(sync.store.requests(StoreOperation.STATUS) - before).isEqualTo(1);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.freshness;
 
 import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.KeyMark;
@@ -32,6 +33,8 @@ public final class MarkBuffer {
   private final Map<Key, Mark> waiting = new ConcurrentHashMap<>();
   // Removed without the lock, by the thread that completes the append.
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
+  // The state index of the last applied marks, set before they leave `underWay`.
+  private volatile long appliedIndex;
 
   /**
    * Identifies a buffered mark.
@@ -124,6 +127,13 @@ public final class MarkBuffer {
     return mark != null ? mark : underWay.get(key);
   }
 
+  /**
+   * Whether marks were applied after a view was taken, and so are in neither it nor this buffer.
+   */
+  public boolean isAheadOf(AppliedView view) {
+    return appliedIndex > view.stateIndex();
+  }
+
   /** Journals the buffered marks. */
   public synchronized void flush() {
     if (waiting.isEmpty()) {
@@ -144,6 +154,9 @@ public final class MarkBuffer {
         .append(records)
         .whenComplete(
             (index, failure) -> {
+              if (failure == null) {
+                appliedIndex = index;
+              }
               arrived(marks);
               if (failure == null) {
                 journaled.inc(marks.size());

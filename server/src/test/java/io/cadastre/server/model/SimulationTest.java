@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fixed seeds of the simulation. {@code scripts/simulate} runs any number of others. */
 class SimulationTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = 12;
   private static final int FRESHNESS_SEEDS = 3;
 
   /** The search stops at the first seed that finds the bug. */

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 /**
  * What a sync must do to the namespace: the missing directories above a path and the path itself by
  * lookup, then directories breadth first, removals last and only if the store as a whole seemed to
- * be well. A directory with a file that is being written stays, with all it holds. Ids and extended
- * attributes of what stays are kept.
+ * be well. A directory with a file that is being written stays, and loses its other entries. Ids
+ * and extended attributes of what stays are kept.
  */
 final class SyncModel {
   /** How far a sync goes. */
@@ -130,15 +130,24 @@ final class SyncModel {
       trusted = directories(path, depth == Depth.ALL);
     }
     if (trusted) {
-      for (Removal removal : removals) {
-        if (removal.parent().children.get(removal.name()) == removal.node()
-            && !removal.node().holdsIncomplete()) {
-          removal.parent().children.remove(removal.name());
-          if (removal.replacement() != null) {
-            removal.parent().children.put(removal.name(), removal.replacement());
-          }
-          removal.parent().changeIndexKnown = false;
-        }
+      removals.forEach(SyncModel::remove);
+    }
+  }
+
+  private static void remove(Removal removal) {
+    Inode node = removal.node();
+    if (removal.parent().children.get(removal.name()) != node) {
+      return;
+    }
+    if (!node.holdsIncomplete()) {
+      removal.parent().children.remove(removal.name());
+      if (removal.replacement() != null) {
+        removal.parent().children.put(removal.name(), removal.replacement());
+      }
+      removal.parent().changeIndexKnown = false;
+    } else if (node.directory) {
+      for (String name : List.copyOf(node.children.keySet())) {
+        remove(new Removal(node, name, node.children.get(name), null));
       }
     }
   }

@@ -82,8 +82,8 @@ public final class BucketKeys {
    * Fails with PERMISSION_DENIED unless the caller may read the key, which need not exist. Sends no
    * request to the store.
    *
-   * @return the file that a listing may have shown; empty if none is known, or if the key has a
-   *     write lease or is invalidated
+   * @return the file that a served page may have shown; empty if the pages of its directory are not
+   *     served, or if the key has a write lease or is invalidated
    */
   public CompletableFuture<Optional<KeyEntry>> checkRead(String key) {
     return check(key, false)

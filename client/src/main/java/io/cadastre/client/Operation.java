@@ -133,7 +133,7 @@ public final class Operation<T> {
   static Operation<KeyStatus> checkKey(CheckKey check, ReadOptions options) {
     return read(
         Answerer.ANY_LEADER_SOONEST,
-        reading(options).setCheckKey(check),
+        reading(options).setCheckKey(check.toBuilder().setSync(options.toProto())),
         CallResponse.ResultCase.KEY,
         CallResponse::getKey);
   }

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +144,27 @@ class S3KeyPagesTest extends AbstractKeysTest {
     }
   }
 
+  @Test
+  void anOlderResponseDoesNotRemoveAMarker() {
+    master.with("cadastre.master.metadata.sync.mark.delay", "1m");
+    startWith("d/f");
+    client.getStatus("/m/d/f");
+    Runnable sync = () -> load("/m/d", LoadOptions.DEFAULT.withForce(true));
+    AtomicBoolean first = new AtomicBoolean(true);
+    s3.between(
+        (request, store) -> {
+          MemoryBucket.Answer older = store.get();
+          if (request.query().containsKey("delimiter") && first.getAndSet(false)) {
+            put("d/");
+            sync.run();
+          }
+          return older;
+        });
+    sync.run();
+    assertThat(first).isFalse();
+    awaitOutcome("d/", Outcome.SERVED);
+  }
+
   private void awaitEvents(Predicate<MountEvents> condition) {
     await()
         .atMost(TestMaster.PATIENCE)
@@ -156,6 +178,7 @@ class S3KeyPagesTest extends AbstractKeysTest {
     for (int i = 0; i < 2; i++) {
       assertThat(List.of(outcome("t/.hoodie/"), outcome("t/p/"))).containsOnly(Outcome.DUE);
     }
+    assertThat(keys.checkRead("t/.hoodie/1.commit").join()).isEmpty();
   }
 
   @Test
@@ -165,7 +188,7 @@ class S3KeyPagesTest extends AbstractKeysTest {
     load("/m", ALL);
     assertThat(outcome("a/")).isEqualTo(Outcome.FORMAT_LEVEL);
     assertFails(ErrorCode.UNSUPPORTED, keys.beginWrite(List.of("a/g")));
-    keys.refresh("a/f").join();
+    assertThat(keys.checkRead("a/f").join()).isEmpty();
     master.withFormatLevel(FormatVersion.KEYS);
     restart();
     awaitOutcome("a/", Outcome.SERVED);

@@ -7,7 +7,6 @@ import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.api.proto.KeyStatus;
 import io.cadastre.core.api.proto.ListKeys;
 import io.cadastre.core.api.proto.ListedRange;
-import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
@@ -85,9 +84,8 @@ final class KeyReads {
     }
     Optional<Resolution> file = places.stream().map(access::checkRead).toList().get(0);
     KeyFreshness freshness =
-        syncs.freshness(
-            pass.leadership(), access, SyncOptions.getDefaultInstance(), pass.nowMillis(view));
-    if (file.isPresent() && freshness.isSettled(mount, file.get())) {
+        syncs.freshness(pass.leadership(), access, request.getSync(), pass.nowMillis(view));
+    if (file.isPresent() && !syncs.isStale(mount) && freshness.mayHaveServed(mount, file.get())) {
       InodeBody body = file.get().body();
       status.setEntry(
           KeyWalk.entry(

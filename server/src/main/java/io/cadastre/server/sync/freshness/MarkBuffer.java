@@ -3,6 +3,7 @@ package io.cadastre.server.sync.freshness;
 import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.KeyMark;
@@ -88,10 +89,30 @@ public final class MarkBuffer {
     put(new Key(directoryId, depth), new Mark(millis, index, completeIndex, 0, ""));
   }
 
+  /**
+   * Drops a key mark that disagrees with that of an overlapping listing, because it may hold the
+   * older response.
+   */
   public synchronized void keys(long directoryId, KeyMark keys) {
+    KeyMark other = keyMark(directoryId);
+    if (other.getAppliedIndex() >= keys.getStateIndex()
+        && (other.getInexact() != keys.getInexact()
+            || !other.getMarker().equals(keys.getMarker()))) {
+      return;
+    }
     put(
         new Key(directoryId, PutSyncMark.Depth.KEYS),
         new Mark(keys.getMillis(), keys.getStateIndex(), 0, 0, "", keys));
+  }
+
+  private KeyMark keyMark(long directoryId) {
+    Mark buffered = find(directoryId, PutSyncMark.Depth.KEYS);
+    if (buffered != null) {
+      return buffered.keys();
+    }
+    try (AppliedView view = leadership.view()) {
+      return KeyRows.of(view, directoryId).getMark();
+    }
   }
 
   /** Records that an invalid entry was compared, whether it exists or not. */

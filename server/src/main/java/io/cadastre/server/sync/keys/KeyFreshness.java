@@ -34,7 +34,7 @@ import java.util.Optional;
  * fresh by the usual rules, and nothing has changed or outdated it since its {@link KeyMark}. Reads
  * one view.
  *
- * @param marks null on a follower, which may only call {@link #isSettled}
+ * @param marks null on a follower
  */
 public record KeyFreshness(
     AppliedView view,
@@ -64,11 +64,7 @@ public record KeyFreshness(
     StoreNeeds.Read read = needs.read(view, path, SyncDepth.CHILDREN, options).orElseThrow();
     Resolution directory = read.target();
     DirectoryKeys row = KeyRows.of(view, directory.id());
-    MarkBuffer.Mark buffered = marks.find(directory.id(), PutSyncMark.Depth.KEYS);
-    KeyMark mark =
-        buffered != null && buffered.index() >= row.getMark().getStateIndex()
-            ? buffered.keys()
-            : row.getMark();
+    KeyMark mark = newestMark(directory.id(), row);
     if (view.mounts().holdsMountBelow(path)) {
       return new Verdict(KeyPage.Outcome.INEXACT, mark, null);
     }
@@ -99,6 +95,18 @@ public record KeyFreshness(
     return index;
   }
 
+  private KeyMark newestMark(long directoryId, DirectoryKeys row) {
+    MarkBuffer.Mark buffered =
+        marks == null ? null : marks.find(directoryId, PutSyncMark.Depth.KEYS);
+    return buffered != null && buffered.index() >= row.getMark().getStateIndex()
+        ? buffered.keys()
+        : row.getMark();
+  }
+
+  private boolean isAlwaysDue(StoreNeeds.Read read) {
+    return read.interval() == 0 || rules.loadType(view, read.path(), options) == LoadType.ALWAYS;
+  }
+
   private static long subtreeIndex(DirectoryState state) {
     return Math.max(
         state.reparentIndex(), Math.max(state.invalidatedIndex(), state.outdatedSubtreeIndex()));
@@ -124,11 +132,10 @@ public record KeyFreshness(
   }
 
   private Due due(StoreNeeds.Read read, StoreNeed need, KeyMark mark) {
-    LoadType type = rules.loadType(view, read.path(), options);
-    boolean alwaysDue = read.interval() == 0 || type == LoadType.ALWAYS;
+
     boolean marked = mark.getStateIndex() > 0;
     // A log is always due, but its first listing makes its table known.
-    if (marked ? alwaysDue : type == LoadType.NEVER) {
+    if (marked ? isAlwaysDue(read) : rules.loadType(view, read.path(), options) == LoadType.NEVER) {
       return null;
     }
     // With the caller's own interval, the sync may read the next directories ahead.
@@ -161,9 +168,14 @@ public record KeyFreshness(
         > state.covering().index();
   }
 
-  /** Whether no write or invalidation of a file has been announced since it was compared. */
-  public boolean isSettled(MountPoint mount, Resolution file) {
-    return !file.body().getIncomplete()
+  /** Whether a page can have shown this file, and no change of it has been announced since. */
+  public boolean mayHaveServed(MountPoint mount, Resolution file) {
+    KeyMark mark = newestMark(file.parentId(), KeyRows.of(view, file.parentId()));
+    return mark.getStateIndex() > 0
+        && !mark.getInexact()
+        && !isAlwaysDue(
+            needs.read(view, file.path().parent(), SyncDepth.CHILDREN, options).orElseThrow())
+        && !file.body().getIncomplete()
         && !WriteLeases.isHeld(view, file.path())
         && !freshness.covering(view, file, mount.path(), SyncDepth.SELF).invalidated();
   }

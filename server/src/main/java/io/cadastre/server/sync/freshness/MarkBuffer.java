@@ -2,6 +2,8 @@ package io.cadastre.server.sync.freshness;
 
 import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.KeyMark;
@@ -32,6 +34,8 @@ public final class MarkBuffer {
   private final Map<Key, Mark> waiting = new ConcurrentHashMap<>();
   // Removed without the lock, by the thread that completes the append.
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
+  // The state index of the last applied marks, set before they leave `underWay`.
+  private volatile long appliedIndex;
 
   /**
    * Identifies a buffered mark.
@@ -85,10 +89,30 @@ public final class MarkBuffer {
     put(new Key(directoryId, depth), new Mark(millis, index, completeIndex, 0, ""));
   }
 
+  /**
+   * Drops a key mark that disagrees with that of an overlapping listing, because it may hold the
+   * older response.
+   */
   public synchronized void keys(long directoryId, KeyMark keys) {
+    KeyMark other = keyMark(directoryId);
+    if (other.getAppliedIndex() >= keys.getStateIndex()
+        && (other.getInexact() != keys.getInexact()
+            || !other.getMarker().equals(keys.getMarker()))) {
+      return;
+    }
     put(
         new Key(directoryId, PutSyncMark.Depth.KEYS),
         new Mark(keys.getMillis(), keys.getStateIndex(), 0, 0, "", keys));
+  }
+
+  private KeyMark keyMark(long directoryId) {
+    Mark buffered = find(directoryId, PutSyncMark.Depth.KEYS);
+    if (buffered != null) {
+      return buffered.keys();
+    }
+    try (AppliedView view = leadership.view()) {
+      return KeyRows.of(view, directoryId).getMark();
+    }
   }
 
   /** Records that an invalid entry was compared, whether it exists or not. */
@@ -124,6 +148,13 @@ public final class MarkBuffer {
     return mark != null ? mark : underWay.get(key);
   }
 
+  /**
+   * Whether marks were applied after a view was taken, and so are in neither it nor this buffer.
+   */
+  public boolean isAheadOf(AppliedView view) {
+    return appliedIndex > view.stateIndex();
+  }
+
   /** Journals the buffered marks. */
   public synchronized void flush() {
     if (waiting.isEmpty()) {
@@ -144,6 +175,9 @@ public final class MarkBuffer {
         .append(records)
         .whenComplete(
             (index, failure) -> {
+              if (failure == null) {
+                appliedIndex = index;
+              }
               arrived(marks);
               if (failure == null) {
                 journaled.inc(marks.size());

@@ -5,6 +5,7 @@ import random
 import re
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -33,6 +34,8 @@ class S3Place:
             file = self.local / directory / name
             file.parent.mkdir(parents=True, exist_ok=True)
             file.write_bytes(content)
+            # A sync compares this time with the upload's, which AWS and the gateway list in whole seconds.
+            os.utime(file, (time.time() - 60,) * 2)
 
     def read_tree(self, directory: str) -> dict[Path, bytes]:
         root = self.local / directory

@@ -5,7 +5,6 @@ import io.cadastre.engines.TrinoCatalogs.Session;
 import java.io.PrintStream;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.SparkSession;
@@ -16,7 +15,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 final class TrinoPlanning {
   private static final int PARTITIONS = 1_000;
   private static final int LATENCY_MILLIS = 40;
-  private static final int TIMED_SCANS = 3;
 
   /** The result of {@link #SCAN} for the table of {@link #writePartitions}. */
   private static final String SUMS = "[1000,499500]";
@@ -127,34 +125,31 @@ final class TrinoPlanning {
   /** Prints the times, and returns the distinct results of the scans. */
   private List<String> times(Place place) throws Exception {
     writePartitions(place);
-    Map<Route, Session> sessions = new EnumMap<>(Route.class);
-    for (Route route :
-        List.of(Route.GATEWAY, Route.COORDINATOR_ONLY, Route.BARE, Route.BARE_WITH_CACHE)) {
-      sessions.put(route, catalogs.hive(route, place));
+    for (Route route : List.of(Route.BARE, Route.GATEWAY)) {
+      Session hive = catalogs.hive(route, place);
+      createTable(hive, "TEXTFILE", place.url());
+      timed("partition discovery, " + route, hive, DISCOVER, place);
     }
     List<String> results = new ArrayList<>();
-    StoreProxy.setLatency(LATENCY_MILLIS);
-    try {
-      for (Route route : List.of(Route.BARE, Route.GATEWAY)) {
-        createTable(sessions.get(route), "TEXTFILE", place.url());
-        print("partition discovery", route, Run.of(sessions.get(route), DISCOVER, place));
-      }
-      // The first round warms up the JVMs, and fills Trino's cache.
-      for (int round = 1; round <= TIMED_SCANS; round++) {
-        for (Route route : sessions.keySet()) {
-          Run run = Run.of(sessions.get(route), SCAN, place);
-          print("scan " + round, route, run);
-          results.add(run.rows());
-        }
-      }
-    } finally {
-      StoreProxy.setLatency(0);
+    for (Route route : List.of(Route.BARE_WITH_CACHE, Route.BARE, Route.GATEWAY)) {
+      Session hive = catalogs.hive(route, place);
+      // Warms up the JVMs, and fills Trino's cache.
+      results.add(hive.execute(SCAN));
+      results.add(timed("scan, " + route, hive, SCAN, place));
     }
     return results.stream().distinct().toList();
   }
 
-  private void print(String work, Route route, Run run) {
-    figures.printf("        %-20s %-17s %6d ms  %s%n", work, route, run.millis(), run.requests());
+  private String timed(String title, Session session, String statement, Place place)
+      throws Exception {
+    StoreProxy.setLatency(LATENCY_MILLIS);
+    try {
+      Run run = Run.of(session, statement, place);
+      figures.printf("        %-30s %6d ms  %s%n", title, run.millis(), run.requests());
+      return run.rows();
+    } finally {
+      StoreProxy.setLatency(0);
+    }
   }
 
   /** Writes one file with one row for each partition, and loads the table. */

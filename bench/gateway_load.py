@@ -7,8 +7,10 @@ import os
 import re
 import socket
 import time
+from contextlib import suppress
 from pathlib import Path
 from statistics import median
+from threading import Thread
 from urllib.parse import quote, urlencode
 
 CALLERS = 64
@@ -127,9 +129,21 @@ def reads(store: int, gateway: int, count: int) -> None:
     target(through >= bare / 2, f"a GET of 256 MiB has half the direct rate: bare {bare:.0f} MB/s, gateway {through:.0f} MB/s")
 
 
-def slow_readers(gateway: int, pid: int, count: int) -> None:
+def serve_large(server: socket.socket) -> None:
+    """Stands in for MinIO, whose send buffers for 1,000 readers would exhaust the TCP memory of this machine."""
+    with server.accept()[0] as connection, suppress(ConnectionError):
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 64 << 10)
+        connection.recv(8192)
+        connection.sendall(f"HTTP/1.1 200 OK\r\ncontent-length: {LARGE_BYTES}\r\n\r\n".encode())
+        for _ in range(LARGE_BYTES // len(BUFFER)):
+            connection.sendall(BUFFER)
+
+
+def slow_readers(store: int, gateway: int, pid: int, count: int) -> None:
+    server = socket.create_server(("127.0.0.1", store))
     readers = [socket.create_connection(("127.0.0.1", gateway)) for _ in range(count)]
     for reader in readers:
+        Thread(target=serve_large, args=[server], daemon=True).start()
         begin(reader, signed(gateway, "/objects/large", {}))
     for _ in range(10):
         time.sleep(1)
@@ -137,11 +151,13 @@ def slow_readers(gateway: int, pid: int, count: int) -> None:
             discard(reader, 32 << 10)
     peak = int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) >> 10
     target(peak <= 512, f"{count} slow readers fit in 512 MiB: peak resident memory {peak} MiB")
+    pages = int(re.findall(r"TCP:.* mem (\d+)", Path("/proc/net/sockstat").read_text())[0])
+    print(f"  kernel buffers of the store, the gateway and the readers: {pages * os.sysconf('SC_PAGE_SIZE') >> 20} MiB")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("step", choices=["listings", "fill", "reads"])
+    parser.add_argument("step", choices=["listings", "fill", "reads", "slow"])
     for option in "--store", "--gateway", "--pid", "--count":
         parser.add_argument(option, type=int, required=True)
     given = parser.parse_args()
@@ -150,9 +166,10 @@ def main() -> None:
         listings(given.store, given.gateway, given.count)
     elif given.step == "fill":
         fill(given.store)
-    else:
+    elif given.step == "reads":
         reads(given.store, given.gateway, given.count)
-        slow_readers(given.gateway, given.pid, given.count)
+    else:
+        slow_readers(given.store, given.gateway, given.pid, given.count)
 
 
 if __name__ == "__main__":

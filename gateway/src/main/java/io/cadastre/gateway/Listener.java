@@ -84,7 +84,7 @@ final class Listener implements AutoCloseable {
             Runtime.getRuntime().availableProcessors(),
             new DefaultThreadFactory("gateway-io", true),
             NioIoHandler.newFactory());
-    port = bind(address);
+    port = bind(address, Peer.socketBuffer(configuration));
   }
 
   private static InetSocketAddress address(Configuration configuration, boolean encrypted) {
@@ -105,11 +105,13 @@ final class Listener implements AutoCloseable {
     return address;
   }
 
-  private Channel bind(InetSocketAddress address) {
+  private Channel bind(InetSocketAddress address, Integer socketBuffer) {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
             .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_RCVBUF, socketBuffer)
+            .childOption(ChannelOption.SO_SNDBUF, socketBuffer)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<Channel>() {

@@ -38,6 +38,7 @@ final class Monitor {
     try {
       int count = mounts.reload().join().size();
       if (state != State.READY) {
+        // `cadastre local start --gateway` waits for this text.
         LOG.info("Connected to the cluster, s3Mounts={}", count);
       }
       state = State.READY;

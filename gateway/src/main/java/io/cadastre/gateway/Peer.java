@@ -3,6 +3,7 @@ package io.cadastre.gateway;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -64,6 +65,12 @@ final class Peer extends ChannelInboundHandlerAdapter {
             .eventLoop()
             .scheduleWithFixedDelay(this::checkTimeout, period, period, TimeUnit.NANOSECONDS);
     channel.closeFuture().addListener(closed -> timer.cancel(false));
+  }
+
+  /** The value for SO_SNDBUF and SO_RCVBUF; null leaves them to the kernel. */
+  static Integer socketBuffer(Configuration configuration) {
+    int bytes = configuration.get(ConfigKeys.GATEWAY_SOCKET_BUFFER).intValue();
+    return bytes == 0 ? null : bytes;
   }
 
   Channel channel() {

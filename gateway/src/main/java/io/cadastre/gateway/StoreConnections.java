@@ -43,11 +43,13 @@ final class StoreConnections {
   private final Map<Route, Deque<Idle>> pools = new ConcurrentHashMap<>();
   private final SslContext tls;
   private final Duration timeout;
+  private final Integer socketBuffer;
   private final Executor blocking;
 
   StoreConnections(Configuration configuration, Executor blocking) {
     this.tls = Tls.forStore(configuration);
     this.timeout = configuration.get(ConfigKeys.GATEWAY_IDLE_TIMEOUT);
+    this.socketBuffer = Peer.socketBuffer(configuration);
     this.blocking = blocking;
   }
 
@@ -102,6 +104,8 @@ final class StoreConnections {
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
+            .option(ChannelOption.SO_RCVBUF, socketBuffer)
+            .option(ChannelOption.SO_SNDBUF, socketBuffer)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             // After a failed write, the store's response may still be readable.
             .option(ChannelOption.AUTO_CLOSE, false)

@@ -148,12 +148,19 @@ final class StoreRequest {
             message -> {
               HttpContent content = ((HttpContent) message).retain();
               responseRead = content instanceof LastHttpContent;
-              if (responseRead && finished && !interrupted && HttpUtil.isKeepAlive(response)) {
+              if (responseRead && isReusable()) {
                 store.connections().release(peer, url);
                 peer = null;
               }
               return content;
             });
+  }
+
+  /** A store that refuses a body may close the connection without announcing that. */
+  private boolean isReusable() {
+    boolean refusedBody =
+        response.status().code() >= 300 && call.forwarded().contains("content-length");
+    return finished && !interrupted && !refusedBody && HttpUtil.isKeepAlive(response);
   }
 
   CompletableFuture<byte[]> readAll() {

@@ -113,23 +113,17 @@ final class Write {
           renewals.cancel(false);
           endLeases();
         });
-    List<CompletableFuture<Void>> begun = new ArrayList<>();
-    for (List<Target> ofMount :
-        targets.stream().collect(Collectors.groupingBy(Target::mount)).values()) {
-      List<String> keys = ofMount.stream().flatMap(Target::aliases).distinct().toList();
-      for (int from = 0; from < keys.size(); from += BucketKeys.MAX_KEYS) {
-        List<String> batch = keys.subList(from, Math.min(keys.size(), from + BucketKeys.MAX_KEYS));
-        BucketKeys cluster = ofMount.get(0).cluster();
-        begun.add(
-            exchange
-                .onLoop(
-                    call.operation().deletes()
-                        ? cluster.beginDelete(batch)
-                        : cluster.beginWrite(batch))
-                .thenAccept(leases::add));
-      }
-    }
-    return Async.all(begun.stream());
+    return Async.all(
+        targets.stream().collect(Collectors.groupingBy(Target::mount)).values().stream()
+            .map(this::beginLease));
+  }
+
+  private CompletableFuture<Void> beginLease(List<Target> ofOneMount) {
+    BucketKeys cluster = ofOneMount.get(0).cluster();
+    List<String> keys = ofOneMount.stream().map(Target::relative).distinct().toList();
+    return exchange
+        .onLoop(call.operation().deletes() ? cluster.beginDelete(keys) : cluster.beginWrite(keys))
+        .thenAccept(leases::add);
   }
 
   private void renewLeases() {

@@ -64,6 +64,15 @@ public interface GatewayKeys {
               "The number of open client connections. The gateway closes further ones"
                   + " immediately.");
 
+  ConfigKey<Long> GATEWAY_SOCKET_BUFFER =
+      key("cadastre.gateway.socket.buffer", ByteSizeType.between("0", "1GB"))
+          .scopes(CLIENT)
+          .defaultValue("256KB")
+          .doc(
+              "The size of each socket's send and receive buffer, which bounds the kernel memory"
+                  + " of a slow transfer. With 0, the kernel sizes them, which is faster over long"
+                  + " distances.");
+
   ConfigKey<Duration> GATEWAY_IDLE_TIMEOUT =
       key("cadastre.gateway.idle.timeout", DurationType.between("1s", "24h"))
           .scopes(CLIENT)

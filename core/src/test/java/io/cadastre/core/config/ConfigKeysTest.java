@@ -147,6 +147,7 @@ class ConfigKeysTest {
       cadastre.gateway.tls.certificate =
       cadastre.gateway.tls.key =
       cadastre.gateway.connections.max = 4096
+      cadastre.gateway.socket.buffer = 256KB
       cadastre.gateway.idle.timeout = 2m
       cadastre.gateway.s3.endpoint =
       cadastre.gateway.s3.region = us-east-1

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,6 +39,26 @@ final class LocalGateway {
 
   /** What a gateway logs when it is ready. */
   private static final String READY = "Connected to the cluster";
+
+  private static final String INSTRUCTIONS =
+      """
+
+        For the aws cli:
+          aws configure set --profile cadastre endpoint_url %1$s
+          aws configure set --profile cadastre aws_access_key_id %2$s
+          aws configure set --profile cadastre aws_secret_access_key %3$s
+          aws --profile cadastre s3 ls
+
+        For a Trino catalog:
+          fs.s3.enabled=true
+          s3.endpoint=%1$s
+          s3.region=us-east-1
+          s3.path-style-access=true
+          s3.aws-access-key=%2$s
+          s3.aws-secret-key=%4$s
+
+        The gateway serves mounted buckets: cadastre fs mount --writable /lake s3://BUCKET/
+        """;
 
   private final LocalDirectory cluster;
   private final MasterDirectory directory;
@@ -186,25 +207,13 @@ final class LocalGateway {
     return firstKey()
         .map(
             key ->
-                """
-
-        For the aws cli:
-          aws configure set --profile cadastre endpoint_url %1$s
-          aws configure set --profile cadastre aws_access_key_id %2$s
-          aws configure set --profile cadastre aws_secret_access_key %3$s
-          aws --profile cadastre s3 ls
-
-        For a Trino catalog:
-          fs.s3.enabled=true
-          s3.endpoint=%1$s
-          s3.region=us-east-1
-          s3.path-style-access=true
-          s3.aws-access-key=%2$s
-          s3.aws-secret-key=%4$s
-
-        The gateway serves mounted buckets: cadastre fs mount --writable /lake s3://BUCKET/
-        """
-                    .formatted(url(), key.id(), ShellWords.quote(key.secret()), key.secret()))
+                String.format(
+                    Locale.ROOT,
+                    INSTRUCTIONS,
+                    url(),
+                    key.id(),
+                    ShellWords.quote(key.secret()),
+                    key.secret()))
         .orElse("Add a key: cadastre gateway key --rw '*' --file " + ShellWords.quote(keyFile()))
         .lines()
         .toList();

@@ -59,7 +59,7 @@ class GatewayListingsTest {
           "odd/c/../d",
           "odd/d/./e",
           "odd/e/" + "n".repeat(300),
-          "odd/f/\u0001\r\n",
+          "odd/f/\t\nx",
           "odd/g_$folder$");
 
   private record Query(boolean v2, String prefix, String delimiter, String after, int limit) {}

@@ -156,7 +156,9 @@ public final class Invalidations {
 
   /**
    * Follows the rename of a directory, which stays invalid or outdated if a subtree above it was.
-   * What the directory and its subtree record themselves moves with them.
+   * What the directory and its subtree record themselves moves with them. Write leases stay at
+   * their paths, although the rename may take an uploaded object along, so they invalidate the
+   * directory.
    */
   public static List<JournalRecord> ofMoved(AppliedView view, Resolution moved) {
     SyncRow own = SyncRow.of(view, moved.id());
@@ -168,10 +170,14 @@ public final class Invalidations {
       outdated = Math.max(outdated, above.evidence().subtreeIndex());
     }
     List<JournalRecord> records = new ArrayList<>();
-    if (invalidated > own.invalidatedIndex()) {
+    boolean leased = WriteLeases.isHeldBelow(view, moved.path());
+    if (leased || invalidated > own.invalidatedIndex()) {
       records.add(subtree(view, moved.id()));
     }
-    if (outdated > own.evidence().subtreeIndex()) {
+    if (leased) {
+      // Without an index, this also overrides the syncs that run during the rename.
+      records.add(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, moved.id(), 0, 0));
+    } else if (outdated > own.evidence().subtreeIndex()) {
       records.add(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, moved.id(), 0, outdated));
     }
     return records;

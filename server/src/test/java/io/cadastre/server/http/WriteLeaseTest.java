@@ -98,6 +98,18 @@ class WriteLeaseTest {
   }
 
   @Test
+  void anUncommittedObjectIsFoundAfterARenameOfItsDirectory() throws Exception {
+    start();
+    post("create", "t/d/old");
+    assertThat(bytes("/b")).isEqualTo(1);
+    bucket.write("t/d/old", 10);
+
+    client.rename("/b/t", "/b/moved", false);
+
+    assertThat(client.getStatus("/b/moved/d/old").value().getSize()).isEqualTo(10);
+  }
+
+  @Test
   void theLeaseEndsWithTheLastOfTwoWriters() throws Exception {
     start();
     post("create", "t/d/old");

@@ -357,10 +357,32 @@ public final class SyncService {
               unused ->
                   before(leadership, user, path, depth, given, Access.REPEATED_READ, untilNanos));
     }
-    return need.needed()
-        ? sync(leadership, user, read, need, untilNanos)
-        : CompletableFuture.completedFuture(
-            new Checked(need.staleReason(), need.state(), need.covered()));
+    if (!need.needed()) {
+      return CompletableFuture.completedFuture(
+          new Checked(need.staleReason(), need.state(), need.covered()));
+    }
+    CompletableFuture<Checked> synced = sync(leadership, user, read, need, untilNanos);
+    return need.refresh() || access == Access.CHANGE
+        ? synced
+        : synced.thenCompose(
+            loaded ->
+                !loaded.covered().isEmpty() && isDueAfterLoad(leadership, read)
+                    ? before(leadership, user, path, depth, given, Access.READ, untilNanos)
+                    : synced);
+  }
+
+  /** A load compares no known entry, but a rename may have brought in entries that are due. */
+  private boolean isDueAfterLoad(Leadership leadership, StoreNeeds.Read loaded) {
+    try (AppliedView view = leadership.view()) {
+      long now = leadership.clock().millis();
+      return needs
+          .read(view, loaded.path(), loaded.depth(), loaded.options())
+          .map(read -> needs.of(view, read, memory.freshness(leadership), null, now))
+          .filter(need -> need.refresh() && need.state() != null)
+          // The lookup of a new _SUCCESS outdates its directory, and need not be repeated for that.
+          .filter(need -> loaded.depth() != SyncDepth.SELF || need.state().covering().invalidated())
+          .isPresent();
+    }
   }
 
   /** Returns the end of a run that a listing should wait for, instead of starting its own. */

@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
@@ -231,6 +232,23 @@ class SyncRulesTest {
     read.get(60, SECONDS);
 
     assertThat(sync.names("/m/moved")).containsExactly("day", "keep");
+  }
+
+  @Test
+  void aFirstLoadDoesNotCoverTheInvalidEntriesOfADirectoryThatIsRenamedIntoIt() throws Exception {
+    start(false);
+    sync.client.mount(
+        "/other", sync.store.uri(), MountOptions.DEFAULT.withShared(true).withWritable(true));
+    files("/m/next");
+    sync.client.delete("/other/next/deep/new", DeleteOptions.DEFAULT);
+    Gate slow = holdResponse(StoreOperation.PAGE, "t/day");
+    CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t"));
+    slow.awaitArrival();
+
+    sync.client.rename("/m/next", "/m/t/next", false);
+    slow.release();
+
+    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old");
   }
 
   @Test

@@ -252,6 +252,27 @@ class SyncRulesTest {
   }
 
   @Test
+  void theSourceOfARunningRenameDoesNotShowWhatAnotherProgramWroteAtItsDestination()
+      throws Exception {
+    sync.store.setStepEntries(100);
+    start(true);
+    files("/m");
+    Gate copied = sync.store.faults().on(StoreOperation.LIST_FLAT).at("moved").times(1).pause();
+    CompletableFuture<?> rename = supplyAsync(() -> sync.client.rename("/m/t", "/m/moved", false));
+    copied.awaitArrival();
+    sync.store.write("moved/keep", 7);
+    Gate deleting = sync.store.faults().on(StoreOperation.DELETE).times(1).pause();
+    copied.release();
+    deleting.awaitArrival();
+
+    assertThat(sync.stat("/m/t/keep").getSize()).isEqualTo(1);
+
+    deleting.release();
+    rename.get(60, SECONDS);
+    assertThat(sync.stat("/m/moved/keep").getSize()).isEqualTo(7);
+  }
+
+  @Test
   void aChangeLooksUpAMissingParentOnce() {
     start(true);
     sync.names("/m/t");

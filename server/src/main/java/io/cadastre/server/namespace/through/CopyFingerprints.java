@@ -25,9 +25,15 @@ final class CopyFingerprints {
 
   private String lastKey;
   private boolean finished;
+  private boolean foundOthers;
 
   boolean isFinished() {
     return finished;
+  }
+
+  /** Whether an object has another size than its row, and so is not a copy of the known file. */
+  boolean hasFoundOthers() {
+    return foundOthers;
   }
 
   /** Returns the updates for the next page, or for as much of it as fits into the journal. */
@@ -44,11 +50,15 @@ final class CopyFingerprints {
         SubtreeRows.Entry known = rows.find(view, copy.path()).orElse(null);
         if (known != null
             && differs(known.row(), copy.status(), store.raw().supportsModificationTimes())) {
-          byte[] row = StoreRows.row(known.row(), copy.status(), false);
-          JournalRecord update =
-              Records.update(known.parentId(), known.name(), InodeRow.id(row), row);
-          updates.add(update);
-          bytes += update.getSerializedSize();
+          if (InodeRow.body(known.row()).getSize() != copy.status().size()) {
+            foundOthers = true;
+          } else {
+            byte[] row = StoreRows.row(known.row(), copy.status(), false);
+            JournalRecord update =
+                Records.update(known.parentId(), known.name(), InodeRow.id(row), row);
+            updates.add(update);
+            bytes += update.getSerializedSize();
+          }
         }
         lastKey = copy.key();
       }

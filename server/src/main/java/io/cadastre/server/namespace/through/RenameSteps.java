@@ -2,10 +2,12 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.IntentProgress.Phase;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -107,6 +109,12 @@ final class RenameSteps extends SubtreeSteps {
       statuses = Map.of(RenameLook.id(intent()), copy.get());
     }
     List<JournalRecord> effect = effect(statuses, store.raw().supportsOwnership());
+    if (fingerprints.hasFoundOthers()) {
+      effect = new ArrayList<>(effect);
+      try (AppliedView view = store.call().view()) {
+        effect.add(Invalidations.ofDirectory(view, RenameLook.id(intent())));
+      }
+    }
     if (progress.getKept() == 0) {
       return done(store.call(), effect);
     }

@@ -272,6 +272,46 @@ class SyncRulesTest {
     assertThat(sync.stat("/m/moved/keep").getSize()).isEqualTo(7);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLookupAtTheOldPathOfARenamedDirectoryLeavesItsEntryInvalid(boolean applied)
+      throws Exception {
+    start(false);
+    sync.client.mount(
+        "/other", sync.store.uri(), MountOptions.DEFAULT.withShared(true).withWritable(true));
+    files("/m");
+    sync.client.rename("/other/t/keep", "/other/t/day/added", false);
+    Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/day/added").times(1).pause();
+    Gate renamed = sync.store.faults().on(StoreOperation.RENAME).times(1).pauseAfter();
+    CompletableFuture<?> read = sync.client.async().exists("/m/t/day/added", ReadOptions.DEFAULT);
+    lookup.awaitArrival();
+    CompletableFuture<?> rename = supplyAsync(() -> sync.client.rename("/m/t", "/m/moved", false));
+    renamed.awaitArrival();
+
+    (applied ? renamed : lookup).release();
+    (applied ? rename : read).get(60, SECONDS);
+    (applied ? lookup : renamed).release();
+    CompletableFuture.allOf(read, rename).get(60, SECONDS);
+
+    assertThat(sync.names("/m/moved/day")).containsExactly("added", "old");
+  }
+
+  @Test
+  void aListingOfAHalfRenamedDirectoryDoesNotMarkItAsEmpty() throws Exception {
+    sync.store.setStepEntries(100);
+    start(true);
+    sync.stat("/m/t/day");
+    Gate emptied = holdResponse(StoreOperation.DELETE, "t/day/old");
+    CompletableFuture<?> rename = supplyAsync(() -> sync.client.rename("/m/t", "/m/moved", false));
+    emptied.awaitArrival();
+
+    assertThat(sync.names("/m/t/day")).isEmpty();
+    emptied.release();
+    rename.get(60, SECONDS);
+
+    assertThat(sync.names("/m/moved/day")).containsExactly("old");
+  }
+
   @Test
   void aChangeLooksUpAMissingParentOnce() {
     start(true);

@@ -15,6 +15,7 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteCollector;
 import io.cadastre.server.sync.write.Pending;
+import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.WriteLeases;
@@ -166,7 +167,9 @@ public final class PathSync {
     }
     if (before.stale() && (context.how().refresh() || row == null)) {
       writer.finish();
-      if (writer.isSettled(known.parentId()) && !context.how().dryRun()) {
+      if (writer.isSettled(known.parentId())
+          && !context.how().dryRun()
+          && PlaceCheck.mayMark(context, directory, known.parentId(), before.index())) {
         context.marks().entry(known.parentId(), target.path().name(), before.index());
       }
     }

@@ -383,7 +383,8 @@ public final class SyncRun {
       if (known.exists()
           && !target.path().isRoot()
           && target.isOn(view.mounts())
-          && writer.isSettled(known.parentId())) {
+          && writer.isSettled(known.parentId())
+          && (target.isRoot() || mayMark(target.path().parent(), known.parentId(), index))) {
         context.marks().self(known.parentId(), target.path().name(), known.id(), millis, index);
       }
     }
@@ -416,7 +417,7 @@ public final class SyncRun {
     if (isRecursive()
         && isWhole()
         && writer.isAllSettled()
-        && isInPlace(target.path(), topId.get(), itself.index())) {
+        && mayMark(target.path(), topId.get(), itself.index())) {
       // Each skipped mark, even an old one, was found to be valid after the run began.
       markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
     }
@@ -502,7 +503,7 @@ public final class SyncRun {
     if (!context.how().dryRun()) {
       for (DirectorySync.Listed directory : listed) {
         if (!context.unsettled().contains(directory.id())
-            && isInPlace(directory.path(), directory.id(), directory.outcome().index())) {
+            && mayMark(directory.path(), directory.id(), directory.outcome().index())) {
           if (marksKeys) {
             markKeys(directory.id(), directory.outcome());
           }
@@ -529,11 +530,8 @@ public final class SyncRun {
     }
   }
 
-  /** Whether a directory has stayed at its path since an index. Otherwise it gets no mark. */
-  private boolean isInPlace(NamespacePath path, long directoryId, long index) {
-    try (AppliedView view = context.leadership().view()) {
-      return PlaceCheck.isInPlace(context, view, target.at(path), directoryId, index);
-    }
+  private boolean mayMark(NamespacePath directory, long directoryId, long index) {
+    return PlaceCheck.mayMark(context, target.at(directory), directoryId, index);
   }
 
   /**

@@ -8,6 +8,8 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.Resolution;
@@ -73,6 +75,25 @@ public final class PlaceCheck {
       return false;
     }
     return stayed(view, found.directories(), index) && reparentIndex(view, directoryId) <= index;
+  }
+
+  /**
+   * Whether the responses since an index were about this directory, so that it or its entries may
+   * get a mark. A client's rename reaches the store before the namespace, and meanwhile only its
+   * lock shows it.
+   */
+  public static boolean mayMark(
+      SyncContext context, SyncTarget directory, long directoryId, long index) {
+    for (LockedPaths held :
+        context.leadership().locks().heldByOthers(directory.path(), context.run())) {
+      if (!held.hasOwner() && held.request().excludes(LockRequest.forRead(directory.path()))) {
+        return false;
+      }
+    }
+    // Taken after the check of the locks, so it shows a rename that has just freed them.
+    try (AppliedView view = context.leadership().view()) {
+      return isInPlace(context, view, directory, directoryId, index);
+    }
   }
 
   /**

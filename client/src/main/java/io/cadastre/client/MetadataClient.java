@@ -115,6 +115,11 @@ public final class MetadataClient implements AutoCloseable {
     return new BucketKeys(this, mount);
   }
 
+  /** Returns the calls that create and watch change feeds. */
+  public Feeds feeds() {
+    return new Feeds(this, call.timeout());
+  }
+
   /** Returns the calls for operators: membership, the journal and reports. */
   public AdminClient admin() {
     return new AdminClient(engine, call);

@@ -9,6 +9,7 @@ import io.cadastre.core.api.proto.CompleteFile;
 import io.cadastre.core.api.proto.Count;
 import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.CreateDirectory;
+import io.cadastre.core.api.proto.CreateFeed;
 import io.cadastre.core.api.proto.CreateFile;
 import io.cadastre.core.api.proto.CreateToken;
 import io.cadastre.core.api.proto.Delete;
@@ -16,12 +17,15 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.EffectivePolicy;
 import io.cadastre.core.api.proto.EffectiveProperties;
 import io.cadastre.core.api.proto.Exists;
+import io.cadastre.core.api.proto.FeedList;
+import io.cadastre.core.api.proto.FeedPage;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.GetReadOnly;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.Identity;
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.api.proto.KeyStatus;
+import io.cadastre.core.api.proto.ListFeeds;
 import io.cadastre.core.api.proto.ListKeys;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.ListPolicies;
@@ -32,7 +36,9 @@ import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.Property;
+import io.cadastre.core.api.proto.ReadFeed;
 import io.cadastre.core.api.proto.ReadOnlyStatus;
+import io.cadastre.core.api.proto.RemoveFeed;
 import io.cadastre.core.api.proto.Rename;
 import io.cadastre.core.api.proto.RestoreEntries;
 import io.cadastre.core.api.proto.RevokeToken;
@@ -140,6 +146,30 @@ public final class Operation<T> {
 
   static Operation<Done> writeKeys(WriteKeys write) {
     return mutation(CallRequest.newBuilder().setWriteKeys(write));
+  }
+
+  static Operation<Done> createFeed(CreateFeed create) {
+    return mutation(CallRequest.newBuilder().setCreateFeed(create));
+  }
+
+  static Operation<Done> removeFeed(String path) {
+    return mutation(CallRequest.newBuilder().setRemoveFeed(RemoveFeed.newBuilder().setPath(path)));
+  }
+
+  static Operation<FeedList> listFeeds(ReadOptions options) {
+    return read(
+        Answerer.ANY_LEADER_SOONEST,
+        reading(options).setListFeeds(ListFeeds.getDefaultInstance()),
+        CallResponse.ResultCase.FEEDS,
+        CallResponse::getFeeds);
+  }
+
+  static Operation<FeedPage> readFeed(ReadFeed.Builder feed, ReadOptions options) {
+    return read(
+        Answerer.ANY,
+        CallRequest.newBuilder().setReadFeed(feed.setSync(options.toProto())),
+        CallResponse.ResultCase.FEED_PAGE,
+        CallResponse::getFeedPage);
   }
 
   public static Operation<CountResult> count(String path, ReadOptions options) {

@@ -39,6 +39,7 @@ final class HttpExamples {
       HttpExamples examples = new HttpExamples(master, api, schemas);
       examples.files();
       examples.policies();
+      examples.feeds();
       examples.mounts(Files.createDirectory(directory.resolve("store")));
       examples.cluster();
     }
@@ -59,6 +60,14 @@ final class HttpExamples {
     post("/v1/delete", "{'path':'/d/g'}");
     send(request("/v1/status?path=/d/g"), 404);
     send(change("/v1/mkdir", "{'path':'/d'}"), 409);
+  }
+
+  private void feeds() throws Exception {
+    post("/v1/feeds", "{'path':'/d','maxAge':'1h','maxSize':'1MB'}");
+    post("/v1/rename", "{'source':'/d/e','destination':'/d/renamed'}");
+    get("/v1/changes?path=/d&from=oldest");
+    get("/v1/feeds");
+    post("/v1/feeds/remove", "{'path':'/d'}");
   }
 
   private void policies() throws Exception {

@@ -67,6 +67,7 @@ public enum ExitCodes {
           OUT_OF_SYNC,
           OPERATION_ID_REUSED,
           VIEW_EXPIRED,
+          POSITION_EXPIRED,
           EPOCH_CHANGED,
           CANCELLED,
           STORE_ROOT_CHANGED ->

@@ -3,6 +3,8 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CommandGroup;
 import io.cadastre.cli.base.HadoopWords;
 import io.cadastre.cli.base.Subcommands;
+import io.cadastre.cli.feed.FeedCommand;
+import io.cadastre.cli.feed.WatchCommand;
 import io.cadastre.cli.xattr.XattrCommand;
 import picocli.CommandLine.Command;
 
@@ -40,7 +42,9 @@ import picocli.CommandLine.Command;
   SyncStatusCommand.class,
   SyncCancelCommand.class,
   CancelCommand.class,
-  DiffCommand.class
+  DiffCommand.class,
+  WatchCommand.class,
+  FeedCommand.class
 })
 @Command(
     name = "fs",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
  * given with -D; a value of the client's file yields to a path's own setting, which only the master
  * knows, so it is not sent.
  */
-final class ReadMixin extends ReadingOptions {
+public final class ReadMixin extends ReadingOptions {
   private static final String NEVER_AGAIN = "-1";
 
   @Option(
@@ -39,7 +39,7 @@ final class ReadMixin extends ReadingOptions {
               + " warning.")
   private boolean allowStale;
 
-  ReadOptions options(Configuration configuration) {
+  public ReadOptions options(Configuration configuration) {
     ReadOptions options =
         withLevel(SyncSettings.of(configuration).withAllowStale(allowStale), configuration);
     if (loadType != null) {

@@ -48,7 +48,7 @@ public final class StatusMapper {
           PARTIAL ->
           Status.Code.FAILED_PRECONDITION;
       case OPERATION_ID_EXPIRED, OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;
-      case VIEW_EXPIRED, LOCK_TIMEOUT -> Status.Code.ABORTED;
+      case VIEW_EXPIRED, POSITION_EXPIRED, LOCK_TIMEOUT -> Status.Code.ABORTED;
       case NOT_LEADER, UNAVAILABLE, STORE_UNAVAILABLE -> Status.Code.UNAVAILABLE;
       case CANCELLED -> Status.Code.CANCELLED;
       case BUSY -> Status.Code.RESOURCE_EXHAUSTED;

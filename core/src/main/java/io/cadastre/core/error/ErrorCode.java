@@ -57,6 +57,8 @@ public enum ErrorCode {
 
   /** A user has cancelled the call. A change was undone. */
   CANCELLED(Fault.CALLER, Retry.NEVER),
+  /** A feed no longer has all changes after the position. List the directory again. */
+  POSITION_EXPIRED(Fault.CALLER, Retry.NEVER),
 
   /** This master is not the leader; the context may name the leader. Nothing was done. */
   NOT_LEADER(Fault.CLUSTER, Retry.ELSEWHERE),

@@ -38,6 +38,10 @@ public final class ApplyEngine implements AutoCloseable {
   private static final int QUEUE_ENTRIES = 256;
   private static final int BATCH_ENTRIES = 64;
   private static final long BATCH_BYTES = 8L << 20;
+
+  /** Also ends a batch, because a small entry can derive many rows for a feed. */
+  private static final long BATCH_ROW_BYTES = 16L << 20;
+
   private static final int QUEUE_BYTES = 32 << 20;
   private static final long WAIT_MILLIS = 100;
   private static final long STOP_MILLIS = 30_000;
@@ -282,7 +286,9 @@ public final class ApplyEngine implements AutoCloseable {
           items.add(next);
           cut = endsBatch(next);
         }
-        applyBatch(items, entries, fenced);
+        for (int done = 0; done < items.size(); ) {
+          done += applyBatch(items.subList(done, items.size()), entries, fenced);
+        }
       }
     } catch (Throwable e) {
       running = false;
@@ -318,12 +324,15 @@ public final class ApplyEngine implements AutoCloseable {
     return item instanceof Entry entry && entry.entry().getChecksState();
   }
 
-  private void applyBatch(List<Item> items, List<Entry> entries, List<Boolean> fenced) {
+  /** Applies the first items as one batch, and returns their number. */
+  private int applyBatch(List<Item> items, List<Entry> entries, List<Boolean> fenced) {
     long start = System.nanoTime();
     entries.clear();
     fenced.clear();
     int operations = 0;
-    for (Item item : items) {
+    int taken = 0;
+    while (taken < items.size() && batch.bytes() < BATCH_ROW_BYTES) {
+      Item item = items.get(taken++);
       if (item instanceof Entry entry) {
         boolean stale = fence.isStale(entry.entry().getPlannedTerm(), entry.term());
         moveTo(entry.term(), entry.index());
@@ -372,6 +381,7 @@ public final class ApplyEngine implements AutoCloseable {
       }
       entry.done().complete(null);
     }
+    return taken;
   }
 
   private void moveTo(long term, long index) {

@@ -47,6 +47,7 @@ final class RecordApplier {
   private final PeerRows peers;
   private final PlaceMarks placeMarks;
   private final DirectoryTotals totals;
+  private final FeedLog feeds;
   private final TreeRows tree;
   private AppliedChanges changes = new AppliedChanges();
   private MountTable mounts;
@@ -73,7 +74,10 @@ final class RecordApplier {
     this.peers = new PeerRows(batch, state);
     this.placeMarks = new PlaceMarks(batch, state, marks);
     this.totals = new DirectoryTotals(batch, state);
-    List<TreeObserver> observers = List.of(totals);
+    this.feeds = new FeedLog(batch, state);
+    // The feeds read the totals of a moved directory, so the totals come first.
+    List<TreeObserver> observers =
+        List.of(totals, new FeedObserver(batch, state, feeds, this::mounts));
     this.tree = new TreeRows(batch, state, marks, observers, () -> changes);
   }
 
@@ -170,6 +174,9 @@ final class RecordApplier {
       case WRITE_LEASE -> LeaseRows.apply(batch, state, record.getWriteLease());
       case PUT_KEY_LEASE -> LeaseRows.apply(batch, state, record.getPutKeyLease());
       case REMOVE_KEY_LEASE -> LeaseRows.apply(batch, state, record.getRemoveKeyLease());
+      case PUT_FEED -> feeds.put(record.getPutFeed());
+      case DROP_FEED -> feeds.drop(record.getDropFeed().getId());
+      case TRIM_FEED -> feeds.trim(record.getTrimFeed());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"

@@ -15,7 +15,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 9;
+  public static final int LEVEL = 10;
 
   /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
@@ -91,6 +91,9 @@ public final class FormatVersion {
 
   /** From this level on, directories of buckets have key marks, and keys can be leased. */
   public static final int KEYS = 9;
+
+  /** From this level on, a directory can have a change feed. */
+  public static final int FEEDS = 10;
 
   private FormatVersion() {}
 }

@@ -21,6 +21,8 @@ public enum Family {
   LEASES("leases", 7),
   KEYS("keys", 9),
   KEY_LEASES("key-leases", 9),
+  FEEDS("feeds", 10),
+  FEED_CHANGES("feed-changes", 10),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

@@ -112,9 +112,14 @@ public final class StoreBatch {
    * visitor returns false. The visitor must not change this family or the arrays.
    */
   public void scan(Family family, byte[] from, BiPredicate<byte[], byte[]> visitor) {
+    scan(family, from, null, visitor);
+  }
+
+  /** As above, for the keys before `to`; null for no limit. */
+  public void scan(Family family, byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
     SortedRows changes = rows.get(family);
     byte[] changed = changes.ceilingKey(from);
-    try (RowCursor cursor = store.scan(family, from, null)) {
+    try (RowCursor cursor = store.scan(family, from, to)) {
       while (cursor.valid() || changed != null) {
         byte[] key = cursor.valid() ? cursor.key() : null;
         byte[] value;
@@ -128,6 +133,9 @@ public final class StoreBatch {
           key = changed;
           value = changes.get(key, null);
           changed = changes.ceilingKey(KeyLayout.after(key));
+        }
+        if (to != null && Arrays.compareUnsigned(key, to) >= 0) {
+          return;
         }
         if (value != null && !visitor.test(key, value)) {
           return;

@@ -114,6 +114,7 @@ final class StoreVerify {
       }
     }
     verifyMarks();
+    new FeedVerify(store, findings).verify();
     totals.finish();
     if (largestId >= state.nextInodeId()) {
       findings.error(

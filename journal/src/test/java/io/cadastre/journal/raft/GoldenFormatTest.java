@@ -11,11 +11,13 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
+import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.FeedChangeRow;
 import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalEntry;
@@ -34,6 +36,7 @@ import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RocksInodeStore;
+import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.journal.testing.RandomJournal;
 import io.cadastre.journal.testing.TestFiles;
@@ -109,7 +112,8 @@ class GoldenFormatTest {
         "6",
         "7",
         "8",
-        "9");
+        "9",
+        "10");
   }
 
   private static int level(String format) {
@@ -291,7 +295,7 @@ class GoldenFormatTest {
     Files.writeString(target.resolve("state-hash"), hash.hash() + " " + hash.rows() + "\n");
   }
 
-  /** A history that starts at level 4, and ends while the totals are still being counted. */
+  /** A history that starts at level 4, and counts its totals after the upgrade. */
   private static List<PlannedOperation> upgradedHistory(UUID group) {
     int before = FormatVersion.TOTALS - 1;
     RandomJournal journal = new RandomJournal(1, before);
@@ -340,7 +344,49 @@ class GoldenFormatTest {
     history.add(evidenceAndLeases());
     history.add(acls());
     history.add(keys());
+    history.add(feed());
     return history;
+  }
+
+  /** Each kind of change in the random journal's feed of the root. */
+  private static PlannedOperation feed() {
+    byte[] directory = RandomJournal.row(93_000, true, 1, "o");
+    byte[] file = RandomJournal.row(93_001, false, 1, "o");
+    byte[] incomplete =
+        InodeRow.encode(1, 1, InodeRow.body(file).toBuilder().setIncomplete(true).build());
+    byte[] closed =
+        InodeRow.encode(1, 1, InodeRow.body(directory).toBuilder().setMode(0750).build());
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.countRows(10_000, 500))
+        .addRecords(Records.create(91_000, "staging", directory, 0))
+        .addRecords(Records.create(93_000, "file", incomplete, 0))
+        .addRecords(Records.update(93_000, "file", 93_001, file))
+        .addRecords(Records.update(91_000, "staging", 93_000, closed))
+        .addRecords(Records.of(Records.rename(91_000, "staging", 92_000, "table", 93_000, closed)))
+        .addRecords(Records.detach(92_000, "table", 93_000, 0))
+        .addRecords(FeedRows.trim(1, 1))
+        .build();
+  }
+
+  @Test
+  void theStoredFeedHasEachKindOfChange() throws Exception {
+    copy("10");
+    List<String> changes = new ArrayList<>();
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS);
+        RowCursor rows = FeedRows.changesAfter(store, FeedRows.all(store).get(0), 0)) {
+      for (; rows.valid(); rows.next()) {
+        FeedChangeRow row = FeedRows.change(rows.value());
+        changes.add(row.getKind() + " " + (row.hasTo() ? row.getTo() : row.getFrom()).getPath());
+      }
+    }
+    assertThat(changes)
+        .containsSequence(
+            "CREATED /acl-access/staging/file",
+            "COMPLETED /acl-access/staging/file",
+            "CHANGED /acl-access/staging",
+            "RENAMED /bucket/table",
+            "CARRIED /bucket/table/file",
+            "DELETED /bucket/table");
   }
 
   private static PlannedOperation keys() {

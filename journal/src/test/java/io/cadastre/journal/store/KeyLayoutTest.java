@@ -125,6 +125,8 @@ class KeyLayoutTest {
             "leases",
             "keys",
             "key-leases",
+            "feeds",
+            "feed-changes",
             "tasks",
             "totals",
             "incomplete",

@@ -8,6 +8,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
@@ -22,6 +23,7 @@ import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.PolicyMove;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutFeed;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
@@ -95,6 +97,8 @@ public final class RandomJournal {
 
   private final Random random;
   private final Random attributes;
+  private final Random feedDice;
+  private long feedId;
   private int formatLevel;
   private boolean counts;
   private final Node root = new Node(InodeRow.ROOT_ID, true, null, "");
@@ -127,6 +131,7 @@ public final class RandomJournal {
   public RandomJournal(long seed, int formatLevel) {
     this.random = new Random(seed);
     this.attributes = new Random(~seed);
+    this.feedDice = new Random(seed * 31);
     this.formatLevel = formatLevel;
   }
 
@@ -288,6 +293,9 @@ public final class RandomJournal {
     int records = random.nextInt(1, 4);
     for (int i = 0; i < records; i++) {
       plan().forEach(operation::addRecords);
+      if (formatLevel >= FormatVersion.FEEDS && feedDice.nextInt(20) == 0) {
+        feed().forEach(operation::addRecords);
+      }
       if (counts && attributes.nextInt(6) == 0) {
         operation.addRecords(
             Records.countRows(attributes.nextInt(1, 16), attributes.nextInt(1, 6)));
@@ -541,6 +549,20 @@ public final class RandomJournal {
                 ? PutSyncMark.Depth.ALL
                 : dice == 3 ? PutSyncMark.Depth.INVALIDATED : PutSyncMark.Depth.SUBTREE;
     return Records.mark(depth, directory, millis, at);
+  }
+
+  /** Trims the one feed, or rarely replaces it. */
+  private List<JournalRecord> feed() {
+    if (feedId > 0 && feedDice.nextInt(40) > 0) {
+      return List.of(FeedRows.trim(feedId, feedDice.nextInt(20)));
+    }
+    String path =
+        feedId % 2 == 0 ? "" : directories.get(feedDice.nextInt(directories.size())).path();
+    JournalRecord drop = FeedRows.drop(feedId++);
+    return List.of(
+        drop,
+        FeedRows.put(
+            PutFeed.newBuilder().setId(feedId).setPath(path.isEmpty() ? "/" : path).build()));
   }
 
   private JournalRecord keys(long at) {

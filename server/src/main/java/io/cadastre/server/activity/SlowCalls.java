@@ -22,7 +22,7 @@ final class SlowCalls {
 
   /** These operations are expected to take long. */
   private static final Set<String> LONG_OPERATIONS =
-      Set.of("load_metadata", "diff", "checkpoint", "check_state", "change_members");
+      Set.of("load_metadata", "diff", "checkpoint", "check_state", "change_members", "read_feed");
 
   private final long thresholdNanos;
   private final Consumer<Json> log;

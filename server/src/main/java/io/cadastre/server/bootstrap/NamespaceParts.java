@@ -4,23 +4,29 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
+import io.cadastre.server.namespace.FeedReads;
 import io.cadastre.server.namespace.NamespaceReads;
 import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.namespace.SyncCommands;
+import io.cadastre.server.namespace.feed.FeedSources;
+import io.cadastre.server.namespace.feed.FeedWaiters;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.ListViews;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.sync.task.SyncOverview;
+import io.cadastre.server.transaction.Failpoints;
 
 /** The entry points for reads, mutations and sync commands, which all protocols share. */
 record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews views) {
   static NamespaceParts of(
       Configuration configuration,
       MasterRole role,
+      ApplyEngine engine,
       ReplicaReads replica,
       UfsParts ufs,
       ChangeParts changes,
@@ -49,14 +55,24 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             listings,
             configuration,
             executors.scans);
+    FeedSources feedSources = new FeedSources(configuration, ufs.mounted());
+    FeedReads feeds =
+        new FeedReads(
+            reads,
+            feedSources,
+            new FeedWaiters(engine, executors.timer),
+            executors.planner,
+            Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)));
     SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());
     return new NamespaceParts(
         new NamespaceService(
             role,
             replica,
             reads,
+            feeds,
             changes.transactions(),
-            new OperationFactory.Parts(changes.resolver(), ufs.access(), ufs.mounted()),
+            new OperationFactory.Parts(
+                changes.resolver(), ufs.access(), ufs.mounted(), feedSources),
             syncs.sync(),
             overview),
         new SyncCommands(role, changes.resolver(), syncs.sync(), overview),

@@ -40,7 +40,7 @@ final class HttpStatus {
           STORE_ROOT_CHANGED,
           GUARDED ->
           409;
-      case OPERATION_ID_EXPIRED, VIEW_EXPIRED -> 410;
+      case OPERATION_ID_EXPIRED, VIEW_EXPIRED, POSITION_EXPIRED -> 410;
       case INODE_CHANGED -> 412;
       case TOO_LARGE -> 413;
       case BUSY -> 429;

@@ -20,6 +20,7 @@ final class Routes {
             FileRoutes.of(sources, calls),
             SyncRoutes.of(sources, calls),
             MountRoutes.of(calls),
+            new FeedRoutes(sources, calls).routes(),
             ClusterRoutes.of(sources, recent),
             List.of(WhoAmIResource.route(calls)),
             new TopRoutes(sources.top(), calls).routes())

@@ -47,7 +47,8 @@ public final class EventSourceLimit {
     }
   }
 
-  private static Optional<String> sourceOf(MountedFileSystems stores, MountPoint mount) {
+  /** The name of a mount's event source, if it has a usable one. */
+  public static Optional<String> sourceOf(MountedFileSystems stores, MountPoint mount) {
     try {
       return mount.inactive()
           ? Optional.empty()

@@ -33,7 +33,8 @@ public final class CallSpec {
   }
 
   /** The components that run calls. */
-  record Services(NamespaceReads reads, LeaderReads leader, NamespaceChanges changes) {}
+  record Services(
+      NamespaceReads reads, FeedReads feeds, LeaderReads leader, NamespaceChanges changes) {}
 
   /** Runs a call on a planner thread. May throw a {@code MetadataException}. */
   interface Handler {

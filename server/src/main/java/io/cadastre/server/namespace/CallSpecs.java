@@ -21,11 +21,13 @@ import io.cadastre.server.namespace.operation.ChangeTreeOperation;
 import io.cadastre.server.namespace.operation.CommitObjectOperation;
 import io.cadastre.server.namespace.operation.CompleteFileOperation;
 import io.cadastre.server.namespace.operation.CreateDirectoryOperation;
+import io.cadastre.server.namespace.operation.CreateFeedOperation;
 import io.cadastre.server.namespace.operation.CreateFileOperation;
 import io.cadastre.server.namespace.operation.CreateTokenOperation;
 import io.cadastre.server.namespace.operation.DeleteOperation;
 import io.cadastre.server.namespace.operation.KeyWrites;
 import io.cadastre.server.namespace.operation.MountOperation;
+import io.cadastre.server.namespace.operation.RemoveFeedOperation;
 import io.cadastre.server.namespace.operation.RenameOperation;
 import io.cadastre.server.namespace.operation.RestoreEntriesOperation;
 import io.cadastre.server.namespace.operation.RevokeTokenOperation;
@@ -67,6 +69,7 @@ public final class CallSpecs {
             fileReads(),
             fileChanges(),
             keys(),
+            feeds(),
             mountsAndPolicies(),
             tasks(),
             security(),
@@ -164,6 +167,27 @@ public final class CallSpecs {
 
   private static String keyPath(KeyMount mount, String key) {
     return mount.getPath() + "/" + key;
+  }
+
+  private static List<CallSpec> feeds() {
+    return List.of(
+        mutation(
+                OpCase.CREATE_FEED,
+                request -> request.getCreateFeed().getPath(),
+                (request, parts) ->
+                    new CreateFeedOperation(request.getCreateFeed(), parts.feedSources()))
+            .with(ADMINISTRATIVE),
+        mutation(
+                OpCase.REMOVE_FEED,
+                request -> request.getRemoveFeed().getPath(),
+                (request, parts) -> new RemoveFeedOperation(request.getRemoveFeed()))
+            .with(ADMINISTRATIVE),
+        read(OpCase.LIST_FEEDS, NO_SUBJECT, (services, call) -> services.feeds().list(call))
+            .with(ADMINISTRATIVE),
+        read(
+            OpCase.READ_FEED,
+            request -> request.getReadFeed().getPath(),
+            (services, call) -> services.feeds().read(call)));
   }
 
   private static List<CallSpec> mountsAndPolicies() {

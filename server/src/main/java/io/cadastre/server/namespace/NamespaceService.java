@@ -31,6 +31,7 @@ public final class NamespaceService {
       LeadershipSource leaderships,
       ReplicaReads replica,
       NamespaceReads reads,
+      FeedReads feeds,
       Transactions transactions,
       OperationFactory.Parts parts,
       SyncService sync,
@@ -41,6 +42,7 @@ public final class NamespaceService {
     this.services =
         new CallSpec.Services(
             reads,
+            feeds,
             new LeaderReads(leaderships, reads, overview),
             new NamespaceChanges(leaderships, transactions, parts, sync, filter));
     this.sync = sync;

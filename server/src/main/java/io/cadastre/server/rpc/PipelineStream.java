@@ -1,12 +1,14 @@
 package io.cadastre.server.rpc;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.FrameLimits;
 import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.RequestFrame;
 import io.cadastre.core.api.proto.ResponseFrame;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Permit;
@@ -260,11 +262,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
 
     @Override
     public void accept(CallResponse built) {
-      // One frame can request thousands of pages. A stream holds them back for a slow reader.
-      CallResponse response =
-          built.hasPage() && readyBytes.get() >= MAX_READY_BYTES
-              ? built.toBuilder().setPage(ByteString.EMPTY).build()
-              : built;
+      CallResponse response = readyBytes.get() >= MAX_READY_BYTES ? withoutPage(built) : built;
       if (Thread.currentThread() == thread && answers != null) {
         answers.add(response);
       } else {
@@ -285,6 +283,17 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
         }
       }
     }
+  }
+
+  /** One frame can request thousands of pages, which must not pile up for a slow reader. */
+  private static CallResponse withoutPage(CallResponse response) {
+    if (response.hasFeedPage()) {
+      MetadataException busy =
+          new MetadataException(ErrorCode.BUSY, "The client has not read its earlier responses");
+      return response.toBuilder().setError(ErrorInfos.toProto(busy)).build();
+    }
+    // The client then lists with a stream, which has flow control.
+    return response.hasPage() ? response.toBuilder().setPage(ByteString.EMPTY).build() : response;
   }
 
   private void askForMore() {

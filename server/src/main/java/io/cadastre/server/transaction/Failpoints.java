@@ -43,7 +43,9 @@ public final class Failpoints {
     /** A sync looks an entry up again if an overlapping response disagrees. Can be skipped. */
     SYNC_ORDER,
     /** A read checks that its sync covers the state that it answers from. Can be skipped. */
-    SYNC_ANSWER;
+    SYNC_ANSWER,
+    /** A feed delivers the change that follows a full page. Can be skipped. */
+    FEED_PAGE;
 
     private String text() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');

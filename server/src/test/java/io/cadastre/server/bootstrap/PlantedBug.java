@@ -38,7 +38,9 @@ public enum PlantedBug {
   /** A slow sync overrides a newer one that found no difference. */
   LATE_SYNC("cadastre.test.failpoints", "sync-order=skip"),
   /** A read is answered from a state that its sync did not cover. */
-  UNCOVERED_ANSWER("cadastre.test.failpoints", "sync-answer=skip");
+  UNCOVERED_ANSWER("cadastre.test.failpoints", "sync-answer=skip"),
+  /** A feed skips the change after a full page. */
+  FEED_GAP("cadastre.test.failpoints", "feed-page=skip");
 
   private final Supplier<MasterParts> parts;
 

@@ -59,6 +59,8 @@ final class Invariants {
     ANNOUNCED("A read shows nothing older than a change that was announced before it began."),
     MONOTONIC("A read shows nothing older than an earlier read of the same mount has shown."),
     AVAILABLE("A read of a healthy store does not fail because of concurrent changes."),
+    FEED(
+        "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),
     MASTERS("No master halts.");
 
     private final String sentence;

@@ -55,6 +55,7 @@ record SeedResult(
     return switch (job.kind()) {
       case MODEL -> startModel(scheduler, job, directory);
       case CONSERVATION -> startConservation(scheduler, job, directory);
+      case FEED -> new FeedRun(scheduler, job.seed(), job.operations(), directory, job.bug());
       case FRESHNESS ->
           new FreshnessRun(scheduler, job.seed(), job.operations(), directory, job.bug());
     };

@@ -75,6 +75,11 @@ public final class Simulate implements Callable<Integer> {
           "Run concurrent readers and writers of one store, and check that no read is stale.")
   private boolean freshness;
 
+  @Option(
+      names = "--feed",
+      description = "Check that the consumers of change feeds equal the namespace.")
+  private boolean feed;
+
   @Option(names = "--log", description = "Print the logs of the masters and clients.")
   private boolean log;
 
@@ -126,6 +131,9 @@ public final class Simulate implements Callable<Integer> {
   }
 
   private Kind kind() {
+    if (feed) {
+      return Kind.FEED;
+    }
     return conservation ? Kind.CONSERVATION : freshness ? Kind.FRESHNESS : Kind.MODEL;
   }
 
@@ -136,6 +144,8 @@ public final class Simulate implements Callable<Integer> {
     require(
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
+    require(
+        !feed || !(conservation || freshness), "Use --feed without --conservation and --freshness");
     require(!conservation || !freshness, "Use either --conservation or --freshness");
     require(
         !conservation || bug == PlantedBug.NONE,

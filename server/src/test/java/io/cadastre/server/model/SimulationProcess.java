@@ -41,7 +41,8 @@ final class SimulationProcess implements AutoCloseable {
   enum Kind {
     MODEL,
     CONSERVATION,
-    FRESHNESS;
+    FRESHNESS,
+    FEED;
 
     String label() {
       return name().toLowerCase(Locale.ROOT);

@@ -86,6 +86,7 @@ class SimulationTest {
             Arrays.stream(Invariant.values())
                 .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
                 .filter(invariant -> !Invariants.OF_FRESHNESS.contains(invariant))
+                .filter(invariant -> invariant != Invariant.FEED)
                 .map(Enum::name)
                 .toList())
         .containsAll(Arrays.stream(Fault.Kind.values()).map(Enum::name).toList());
@@ -102,6 +103,16 @@ class SimulationTest {
   }
 
   @Test
+  void theConsumersOfFeedsEqualTheNamespaceUnlessAGapIsPlanted() throws IOException {
+    int operations = SimulationProcess.DEFAULT_OPERATIONS;
+    Job job = new Job(1, operations, PlantedBug.NONE, Kind.FEED, false);
+    assertThat(simulation.run(job).failure()).as("Repeat with: %s", job.command()).isEmpty();
+    assertThat(
+            simulation.run(new Job(1, operations, PlantedBug.FEED_GAP, Kind.FEED, false)).failure())
+        .startsWith("FEED:");
+  }
+
+  @Test
   void aSeedHasTheSameTraceInAnotherJvmAndAfterOtherSeeds() throws IOException {
     String other = simulation.run(job(SEEDS + 1, PlantedBug.NONE)).traceHash();
     Job job = job(SEEDS + 2, PlantedBug.NONE);
@@ -115,7 +126,14 @@ class SimulationTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"NONE", "UNLISTED_ARRIVAL", "REWRITTEN_DIRECTORY", "LATE_SYNC", "UNCOVERED_ANSWER"})
+      names = {
+        "NONE",
+        "UNLISTED_ARRIVAL",
+        "REWRITTEN_DIRECTORY",
+        "LATE_SYNC",
+        "UNCOVERED_ANSWER",
+        "FEED_GAP"
+      })
   void aPlantedBugIsFound(PlantedBug bug) throws IOException {
     Job job = job(1, bug);
     Report report = simulation.run(job);

@@ -43,6 +43,7 @@ class NamespaceServiceTest {
             new NamespaceReads(null, null, null, sync, null, configuration, Runnable::run),
             null,
             null,
+            null,
             sync,
             null);
     for (int i = 0; i < 50; i++) {

@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.namespace.feed.FeedSources;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 
@@ -10,7 +11,11 @@ import io.cadastre.server.transaction.PathResolver;
 @FunctionalInterface
 public interface OperationFactory {
   /** The components that an operation may need. All are thread-safe. */
-  record Parts(PathResolver resolver, StoreAccess stores, MountedFileSystems mounted) {}
+  record Parts(
+      PathResolver resolver,
+      StoreAccess stores,
+      MountedFileSystems mounted,
+      FeedSources feedSources) {}
 
   /**
    * Creates the operation, and makes the checks that need only the request.

@@ -5,16 +5,19 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.namespace.feed.FeedRetention;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
+import java.util.List;
 
 /**
- * Forgets the oldest changes of stores: those that are too many, and those that are too old. Only
- * by journaled records, so that all replicas keep the same.
+ * Removes the changes that exceed their retention from the log of store changes and from the feeds.
+ * It journals each removal, so that all replicas keep the same rows.
  */
 public final class ChangeTrimmer implements LeaderTask {
   private static final long PERIOD_MILLIS = 1_000;
@@ -40,10 +43,13 @@ public final class ChangeTrimmer implements LeaderTask {
   public long runOnce(Leadership leadership) throws InterruptedException {
     long below = 0;
     long count = 0;
+    List<JournalRecord> feedTrims;
     try (AppliedView view = leadership.view();
         RowCursor rows = view.scan(Family.CHANGES, new byte[0], null)) {
+      long now = leadership.clock().millis();
+      feedTrims = FeedRetention.trims(view, now);
       long tooMany = view.changeCount() - most;
-      long oldest = leadership.clock().millis() - lifeMillis;
+      long oldest = now - lifeMillis;
       long passed = 0;
       boolean kept = false;
       for (; rows.valid() && !kept && passed < MAX_AT_ONCE; rows.next()) {
@@ -60,6 +66,9 @@ public final class ChangeTrimmer implements LeaderTask {
         below++;
         count = passed;
       }
+    }
+    if (!feedTrims.isEmpty()) {
+      Journaling.append(leadership, feedTrims);
     }
     if (count == 0) {
       return PERIOD_MILLIS;

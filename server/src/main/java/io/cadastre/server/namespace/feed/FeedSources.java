@@ -1,0 +1,88 @@
+package io.cadastre.server.namespace.feed;
+
+import io.cadastre.core.api.proto.FeedInfo;
+import io.cadastre.core.config.ConfigKey;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.DurationType;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.shell.ShellWords;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.EventSourceLimit;
+import io.cadastre.server.mount.MountedFileSystems;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Reports how the mounts of a feed learn of the changes that other programs make. Sends no request
+ * to a store. Thread-safe.
+ */
+public final class FeedSources {
+  private static final int MAX_NAMED_MOUNTS = 10;
+
+  private final Configuration configuration;
+  private final MountedFileSystems stores;
+
+  public FeedSources(Configuration configuration, MountedFileSystems stores) {
+    this.configuration = configuration;
+    this.stores = stores;
+  }
+
+  /** The mount that holds the feed's directory, and the mounts below it. */
+  public List<FeedInfo.Mount> of(AppliedView view, NamespacePath feed) {
+    List<FeedInfo.Mount> mounts = new ArrayList<>();
+    view.mounts().resolve(feed).ifPresent(found -> mounts.add(describe(view, found.mount(), feed)));
+    view.mounts()
+        .mountsBelow(feed)
+        .forEach(mount -> mounts.add(describe(view, mount, mount.path())));
+    return mounts;
+  }
+
+  /** Empty if every mount has a source. */
+  public String warning(AppliedView view, NamespacePath feed) {
+    List<String> blind =
+        of(view, feed).stream()
+            .filter(mount -> mount.getSourcesCount() == 0)
+            .map(FeedInfo.Mount::getPath)
+            .toList();
+    if (blind.isEmpty()) {
+      return "";
+    }
+    return "Changes that bypass Cadastre in the store of "
+        + blind.stream().limit(MAX_NAMED_MOUNTS).collect(Collectors.joining(", "))
+        + (blind.size() > MAX_NAMED_MOUNTS ? " and others" : "")
+        + " reach the feed only after a manual sync. Enable store events, or run: cadastre path-conf set "
+        + ShellWords.quote(feed)
+        + " "
+        + ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE.name()
+        + "=5m";
+  }
+
+  private FeedInfo.Mount describe(AppliedView view, MountPoint mount, NamespacePath path) {
+    FeedInfo.Mount.Builder described = FeedInfo.Mount.newBuilder().setPath(mount.path().toString());
+    if (!mount.inactive()) {
+      EventSourceLimit.sourceOf(stores, mount)
+          .ifPresent(name -> described.addSources("store events"));
+      period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
+          .ifPresent(text -> described.addSources("a sync every " + text));
+      period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL)
+          .ifPresent(text -> described.addSources("a sync interval of " + text));
+    }
+    return described.build();
+  }
+
+  private Optional<String> period(AppliedView view, NamespacePath path, ConfigKey<Duration> key) {
+    Duration period =
+        view.policies()
+            .effective(path, key.name())
+            .map(policy -> key.parse(policy.value(), "policy " + policy.origin()))
+            .orElseGet(() -> configuration.get(key));
+    return period.isNegative()
+        ? Optional.empty()
+        : Optional.of(DurationType.text(period.toMillis()));
+  }
+}

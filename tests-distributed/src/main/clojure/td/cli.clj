@@ -5,6 +5,7 @@
             [clojure.string :as str]
             [td.checker :as checker]
             [td.core :as core]
+            [td.feed :as feed]
             [td.generator :as gen]
             [td.http-checker :as http-checker]
             [td.late-delivery :as late-delivery]
@@ -22,7 +23,7 @@
 (def ^:private usage
   "scripts/jepsen run [OPTIONS]            one workload under faults
 scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
-                                        hand-over, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
+                                        hand-over, feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
                                         with --release DIR, the installation of an earlier release
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
@@ -93,7 +94,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
                               "rolling-restart" rolling-restart/rolling-restart "hand-over" rolling-restart/hand-over
                               "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery
-                              "outside-writer" outside-writer/outside-writer))
+                              "outside-writer" outside-writer/outside-writer "feed" feed/feed))
 
 (defn- completed [options]
   (merge {:seed (mod (System/nanoTime) 1000000)

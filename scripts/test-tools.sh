@@ -14,7 +14,7 @@ declare -A TEST_TOOLS=(
   [mypy]="types of the Python client"
   [node-typescript]="types of the web page's scripts"
   [prometheus]="the alert rules and the scrape configurations"
-  [python-env]="the Python client with s3fs, fsspec's own suite, and the wheel"
+  [python-env]="the Python client with s3fs, fsspec's own suite, the recipes, and the wheel"
   [python3-fsspec]="the Python client with the oldest supported fsspec"
   [python3-pytest]="the Python client with the oldest supported fsspec"
   [python3-yaml]="the Kubernetes manifests"
@@ -47,7 +47,7 @@ has_tool() {
     prometheus) command -v promtool ;;
     python-env)
       "${CADASTRE_TEST_PYTHON:-python3}" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' \
-        fsspec.tests.abstract pip pytest s3fs setuptools 2>/dev/null
+        duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools 2>/dev/null
       ;;
     python3-fsspec | python3-pytest) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
     python3-yaml) python_with yaml ;;

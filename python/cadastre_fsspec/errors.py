@@ -18,6 +18,8 @@ RETRIES = ("elsewhere", "later", "limited")
 class NoAnswer(Exception):
     """The cluster has not said what is there, or whether a change took effect. fsspec would take an OSError for 'absent'."""
 
+    temporary = False  # Whether the same request may succeed later.
+
 
 class Refusal(NamedTuple):
     """An error response, with the master's advice (docs/clients/http.md, "Retries"). The code is empty if no master has sent it."""

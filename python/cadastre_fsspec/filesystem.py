@@ -17,6 +17,7 @@ from fsspec.implementations.local import LocalFileSystem
 
 from .copying import Copier
 from .identity import Identity
+from .inventory import read_inventory
 from .links import check_target, follow_links, refuse_linked_directory
 from .masters import Masters
 from .moving import Mover, plan_moves
@@ -27,6 +28,7 @@ from .paths import PathLike, Paths, normalize, topmost
 from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern, pair_literally
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
+from .waiting import Timeout, wait_for
 from .writing import Writer, is_listed
 
 _WHOLE = "_reads_whole_file"  # fsspec passes the arguments of `get_file` on to `open`.
@@ -164,6 +166,23 @@ class CadastreFileSystem(AbstractFileSystem):
         found = self._find(normalize(path), maxdepth, withdirs, NAME_FIELDS + ",size")
         sizes = {name: entry["size"] for name, entry in found.items()}
         return sum(sizes.values()) if total else sizes
+
+    def wait(self, path: PathLike, timeout: Timeout = None, literal: bool = False) -> Entry:
+        """Returns the path's status once it exists and is complete, even if another program creates it in the store.
+
+        Raises TimeoutError if it is still missing after `timeout` seconds; 0 checks once. Does not follow symbolic links.
+        """
+        path = normalize(path)
+        if not literal and ("*" in path or "?" in path):
+            raise ValueError("wait does not expand wildcards; pass one path, or literal=True if * or ? is part of its name")
+        return wait_for(self._namespace, path, timeout)
+
+    def inventory(self, path: PathLike, callback: Any = None) -> Any:
+        """All entries below a path at one state, as a pyarrow.RecordBatchReader, whose `read_all` returns a table.
+
+        An fsspec `callback` counts the rows.
+        """
+        return read_inventory(self._namespace, normalize(path), callback or NoOpCallback())
 
     def store_files(self, pattern: PathLike) -> list[StoreFile]:
         """The files that match a glob, or lie at or below a path, for programs that read the store with their own client."""

@@ -5,7 +5,7 @@ import zlib
 from http.client import HTTPException, HTTPResponse
 from typing import Any, Iterator
 
-from .errors import CutOff, Interrupted
+from .errors import CutOff, Interrupted, NoAnswer
 
 _BLOCK_BYTES = 256 << 10
 _GZIP = 16 + zlib.MAX_WBITS
@@ -28,8 +28,7 @@ class Listing:
         broken = False
         try:
             for block in _blocks(response):
-                # One call for many lines is faster, and the entries share the strings of their keys.
-                lines += json.loads(b"[" + block.replace(b"\n", b",") + b"]")
+                lines += _parse(block)
         except (HTTPException, OSError, zlib.error) as failure:
             if not lines:
                 raise OSError(str(failure)) from failure
@@ -45,6 +44,33 @@ class Listing:
         self.complete = bool(last.get("end")) or lines[-1]["path"] == self._path  # A file lists only itself.
         if broken:
             raise Interrupted()
+
+
+def of_one_state(response: HTTPResponse) -> Iterator[dict[str, Any]]:
+    """The entries of a response as they arrive. Raises NoAnswer where a Listing would resume."""
+    count = 0
+    last: dict[str, Any] = {}
+    try:
+        for block in _blocks(response):
+            for last in _parse(block):
+                if "path" in last:
+                    count += 1
+                    yield last
+        why = "the response ended early"
+    except (HTTPException, OSError, ValueError, zlib.error) as failure:
+        why = str(failure)
+    if "error" in last:
+        refusal = CutOff(last["error"]).refusal
+        if refusal.code == "PERMISSION_DENIED":
+            raise refusal.exception()
+        why = refusal.text
+    if not last.get("end") or last["entries"] != count:
+        raise NoAnswer(f"The listing is incomplete after {count} entries, so run it again: {why}")
+
+
+def _parse(block: bytes) -> Any:
+    """One call for many lines is faster, and the entries share the strings of their keys."""
+    return json.loads(b"[" + block.replace(b"\n", b",") + b"]")
 
 
 def _blocks(response: HTTPResponse) -> Iterator[bytes]:

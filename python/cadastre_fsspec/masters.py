@@ -4,7 +4,7 @@ import itertools
 import json
 import re
 import time
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from http.client import BadStatusLine, HTTPException, HTTPResponse
 from typing import Any, Callable, Iterator, Optional, TypeVar
 from urllib import parse
@@ -59,6 +59,12 @@ class Masters:
         """Sends a GET. If `read` raises OSError or ValueError, the response was cut off and the request is repeated."""
         return self._ask(f"{route}?{parse.urlencode(query)}", None, headers, read)
 
+    @contextmanager
+    def stream(self, route: str, query: dict[str, str], headers: dict[str, str]) -> Iterator[HTTPResponse]:
+        """Sends a GET whose response stays open during the block. The request is repeated only until a response begins."""
+        with ExitStack() as owner:
+            yield self._ask(f"{route}?{parse.urlencode(query)}", None, headers, lambda response: response, owner)
+
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
         """Sends a change, which takes effect at most once. The timeout restarts whenever a master reports that it has advanced."""
         progress = f"{max(1000, round(self._timeout * 1000 / _REPORTS_PER_TIMEOUT))}ms"
@@ -66,7 +72,8 @@ class Masters:
             headers = headers | operation | {"Content-Type": "application/json", "Cadastre-Progress": progress}
             return self._ask(route, json.dumps(body).encode(), headers, json.load)
 
-    def _ask(self, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T]) -> T:
+    def _ask(self, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
+             owner: Optional[ExitStack] = None) -> T:
         """Tries one master after the other, for as long as their errors advise it. A request with data is a change."""
         try:
             headers = headers | self._identity.headers()
@@ -79,7 +86,7 @@ class Masters:
         progress_id = ""
         for attempt, master in enumerate(itertools.cycle(self._routing.order(change=bool(data))), 1):
             try:
-                result = self._send(master, route, data, headers, read)
+                result = self._send(master, route, data, headers, read, owner)
                 self._routing.served(master)
                 return result
             except Interrupted:
@@ -122,17 +129,25 @@ class Masters:
             if end_of_round or refusal.retry != "elsewhere":
                 time.sleep(PAUSE_SECONDS)
         unknown = ". It is not known whether the change took effect" if data and sent else ""
-        raise NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
+        no_answer = NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
+        no_answer.temporary = refusal.retry in RETRIES
+        raise no_answer
 
-    def _send(self, master: str, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T]) -> T:
+    def _send(self, master: str, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
+              owner: Optional[ExitStack]) -> T:
+        """An `owner` takes over a successful response, which is otherwise closed after `read`."""
         headers = headers | self._epochs.headers(master)
         works = (lambda: self._works(master)) if len(self._urls) > 1 else None  # A single master has no substitute.
-        with self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works) as response:
+        request = self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works)
+        with ExitStack() as stack:
+            response = stack.enter_context(request)
             self._epochs.saw(master, response.headers)
             succeeded = 200 <= response.status < 300  # A proxy may turn 200 into 203.
             # A master that has just made a change is the best guess while the leader is unknown.
             self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
             if succeeded:
+                if owner:
+                    owner.push(stack.pop_all())
                 return read(response)
             body = response.read()
         raise _Refused(Refusal.read(response.status, response.reason, body))

@@ -1,6 +1,6 @@
 """The mount table: where a path of the namespace is in its store."""
 
-from typing import Any
+from typing import Any, Optional
 
 from .paths import is_below
 from .stores import is_object, outside_mounts
@@ -24,6 +24,19 @@ class Mounts:
         if not mount:
             raise outside_mounts(path)
         return str(mount["storeUri"]).removesuffix("/") + rest
+
+    def find_uri(self, path: str) -> Optional[str]:
+        """The `storeUri` of the path's status; None outside mounts."""
+        mount, rest = self._resolve(path)
+        return str(mount["storeUri"]).removesuffix("/" if rest else "") + rest if mount else None
+
+    def around(self, path: str) -> "Mounts":
+        """Only the mounts at, above and below this path."""
+        return Mounts([mount for mount in self._innermost_first
+                       if path == mount["path"] or is_below(path, mount["path"]) or is_below(mount["path"], path)])
+
+    def ids(self) -> set[int]:
+        return {mount["mountId"] for mount in self._innermost_first}
 
     def is_in_bucket(self, path: str) -> bool:
         return is_object(self._resolve(path)[0].get("storeUri", ""))

@@ -1,12 +1,12 @@
 """The routes of the HTTP API that the file system uses. All paths here are normalized."""
 
 import json
-from contextlib import suppress
-from typing import Any, Optional
+from contextlib import contextmanager, suppress
+from typing import Any, Iterator, Optional
 
 from .errors import Interrupted, NoAnswer, code_of
 from .identity import header_value
-from .listing import Listing
+from .listing import Listing, of_one_state
 from .masters import Masters
 from .mounts import Mounts
 
@@ -29,6 +29,10 @@ class Namespace:
 
     def status(self, path: str) -> Entry:
         return _entry(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
+
+    def status_within(self, path: str, sync_interval: str) -> Entry:
+        """The status at this sync interval, even inside a table."""
+        return _entry(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
 
     def total_bytes(self, path: str) -> int:
         """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
@@ -74,6 +78,13 @@ class Namespace:
             with suppress(Interrupted):
                 self._masters.get("list", query | listing.resume_query(), headers, listing.read)
         return [_entry(entry) for entry in listing.entries]
+
+    @contextmanager
+    def subtree(self, path: str, fields: str) -> Iterator[Iterator[Entry]]:
+        """Streams all entries below a path. They show one state, which is fixed when the block begins."""
+        query = {"path": path, "recursive": "true", **self._query}
+        with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
+            yield of_one_state(response)
 
     def mounts(self) -> Mounts:
         return Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"])

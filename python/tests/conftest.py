@@ -1,6 +1,7 @@
 """Fixtures for a running cluster. PythonTest in the module tests-stores starts it, and sets these variables:
 
 CADASTRE_HTTP_MASTERS   the masters; /local and /bucket are writable mounts
+CADASTRE_MASTERS        their client ports, for the command line, which JAVA runs from CADASTRE_CLASS_PATH
 FSSPEC_S3_ENDPOINT_URL  the bucket's endpoint, with the credentials in AWS_*
 MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memory-again (as s3a) and /memory-alias (under another
                         bucket name) all mount its prefix `root`

@@ -228,3 +228,25 @@ def test_options_may_be_strings_as_in_environment_variables(serve: Serve) -> Non
     server = serve(OK + b"{}")
     CadastreFileSystem(server.address, timeout="5", sync_tables="False").rm_file("/t")
     assert "Cadastre-Sync-Tables" not in server.changes[0]
+
+
+def test_a_wait_outlasts_an_outage_and_an_incomplete_file(serve: Serve) -> None:
+    server = serve(error(404, "NOT_FOUND"), b"", error(503, "UNAVAILABLE"), OK + ENTRY.replace(b"false", b"true"), OK + ENTRY)
+    assert not CadastreFileSystem(server.address, timeout=0).wait("/t/a")["incomplete"]
+
+
+@pytest.mark.parametrize("responses, timeout", [([b""], None), ([error(404, "NOT_FOUND"), b""], 1),
+                                                ([error(404, "NOT_FOUND"), error(401, "UNAUTHENTICATED")], None)])
+def test_a_failed_wait_is_not_a_timeout(serve: Serve, responses: list[bytes], timeout: Optional[float]) -> None:
+    with pytest.raises(NoAnswer):
+        CadastreFileSystem(serve(*responses).address, timeout=0).wait("/t/a", timeout)
+
+
+@pytest.mark.parametrize("end, mount, message", [
+    (b"", b"", "incomplete after 1"),
+    (b'{"error":{"code":"VIEW_EXPIRED","message":"No"}}\n', b"", "VIEW_EXPIRED"),
+    (b'{"end":true,"entries":1}\n', b'{"path":"/t/a","mountId":1}', "A mount changed")])
+def test_an_inventory_is_of_one_state_or_fails(serve: Serve, end: bytes, mount: bytes, message: str) -> None:
+    server = serve(OK + b'{"mounts":[]}', OK + b'{"path":"/t/a","modifiedMillis":1}\n' + end, OK + b'{"mounts":[%b]}' % mount)
+    with pytest.raises(NoAnswer, match=message):
+        CadastreFileSystem(server.address, timeout=0).inventory("/t").read_all()

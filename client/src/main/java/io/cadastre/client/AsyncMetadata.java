@@ -7,8 +7,10 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
 import io.cadastre.core.api.proto.TaskList;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -34,6 +36,11 @@ public final class AsyncMetadata {
 
   public CompletableFuture<Answer<Boolean>> exists(String path, ReadOptions options) {
     return client.submit(Operation.exists(path, options));
+  }
+
+  /** See {@link MetadataClient#waitFor(String, Duration)}. Cancelling the future ends the wait. */
+  public CompletableFuture<Optional<Answer<FileStatus>>> waitFor(String path, Duration timeout) {
+    return client.startWait(path, timeout);
   }
 
   public CompletableFuture<Answer<CountResult>> count(String path, ReadOptions options) {

@@ -92,7 +92,11 @@ final class CallEngine {
   }
 
   <T> CompletableFuture<Answer<T>> submit(Operation<T> operation, CallSettings call) {
-    CompletableFuture<Answer<T>> answer = send(operation, call);
+    return forCallbacks(send(operation, call));
+  }
+
+  /** Returns a future with the same result, which completes on the callback executor, if any. */
+  <T> CompletableFuture<T> forCallbacks(CompletableFuture<T> answer) {
     return settings.callbackExecutor() == null
         ? answer
         : completedOn(settings.callbackExecutor(), answer);
@@ -275,7 +279,17 @@ final class CallEngine {
     loop.close();
   }
 
-  private <T> CompletableFuture<Answer<T>> send(Operation<T> operation, CallSettings call) {
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** See {@link IoLoop#after}. */
+  void after(Duration pause, Runnable task) {
+    loop.after(pause.toNanos(), task);
+  }
+
+  /** As {@link #submit}, but the future never completes on the callback executor. */
+  <T> CompletableFuture<Answer<T>> send(Operation<T> operation, CallSettings call) {
     int size = operation.request().getSerializedSize();
     if (size > MAX_CALL_BYTES) {
       return CompletableFuture.failedFuture(

@@ -95,6 +95,19 @@ final class IoLoop implements Executor {
     loop.schedule(task, pauseNanos, TimeUnit.NANOSECONDS);
   }
 
+  /** Runs the task after the pause, or as soon as the client is closed. Called on any thread. */
+  void after(long pauseNanos, Runnable task) {
+    try {
+      // The listener also runs when closing cancels the timer.
+      loop.execute(
+          () ->
+              loop.schedule(() -> {}, pauseNanos, TimeUnit.NANOSECONDS)
+                  .addListener(timer -> task.run()));
+    } catch (RejectedExecutionException closed) {
+      task.run();
+    }
+  }
+
   /**
    * A channel whose callbacks come on this thread. It connects when first used.
    *

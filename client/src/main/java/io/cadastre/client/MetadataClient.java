@@ -15,12 +15,14 @@ import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.api.proto.TokenList;
 import io.cadastre.core.config.ReadFrom;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.token.AccessToken;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -178,6 +180,32 @@ public final class MetadataClient implements AutoCloseable {
 
   public Answer<Boolean> exists(String path, ReadOptions options) {
     return call(Operation.exists(path, options));
+  }
+
+  /**
+   * Blocks until a path exists and is not an incomplete file. It also finds a path that another
+   * program creates in the store, whatever the sync settings are. After its first check, it retries
+   * an unavailable cluster or store until the timeout, and then throws that error.
+   *
+   * @param timeout zero checks once
+   * @return the path's status; empty if it is still absent or incomplete at the timeout
+   */
+  public Optional<Answer<FileStatus>> waitFor(String path, Duration timeout) {
+    return waitFor(path, timeout, error -> {});
+  }
+
+  /**
+   * As {@link #waitFor(String, Duration)}.
+   *
+   * @param retried receives each error after which the wait continues, on the client's I/O thread
+   */
+  public Optional<Answer<FileStatus>> waitFor(
+      String path, Duration timeout, Consumer<MetadataException> retried) {
+    return new PathWait(engine, call, path, timeout, retried).run();
+  }
+
+  CompletableFuture<Optional<Answer<FileStatus>>> startWait(String path, Duration timeout) {
+    return new PathWait(engine, call, path, timeout, error -> {}).start();
   }
 
   /**

@@ -52,6 +52,7 @@ final class HttpExamples {
     post("/v1/mkdir", "{'path':'/d/e'}");
     get("/v1/status?path=/d");
     get("/v1/status?path=/d/f");
+    get("/v1/wait?path=/d/f");
     get("/v1/list?path=/d");
     get("/v1/count?path=/d");
     get("/v1/count?path=/d&largest=2&skipUnreadable");

@@ -54,6 +54,8 @@ public final class PythonProcess {
     Map<String, String> environment = builder.environment();
     environment.keySet().removeIf(name -> name.startsWith("AWS_") || name.startsWith("FSSPEC_"));
     environment.put("CADASTRE_HTTP_MASTERS", "127.0.0.1:" + master.httpAddress().getPort());
+    environment.put("CADASTRE_MASTERS", master.address());
+    environment.put("CADASTRE_CLASS_PATH", System.getProperty("java.class.path"));
     environment.putAll(variables);
     environment.put("AWS_ACCESS_KEY_ID", S3Server.KEY_ID);
     environment.put("AWS_SECRET_ACCESS_KEY", S3Server.SECRET);

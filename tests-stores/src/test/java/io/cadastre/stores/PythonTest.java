@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class PythonTest {
   private static final String DEBIAN_PYTHON = "/usr/bin/python3";
-  private static final String ALL_MODULES = "fsspec.tests.abstract pip pytest s3fs setuptools";
+  private static final String ALL_MODULES =
+      "duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools";
 
   @TempDir static Path directory;
   private static S3StoreFixture bucket;

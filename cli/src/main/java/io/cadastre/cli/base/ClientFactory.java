@@ -41,10 +41,14 @@ public final class ClientFactory {
    */
   static MetadataClientBuilder builder(
       CliContext context, ClusterAddress address, Optional<String> typedUser) {
+    return builder(context, address, typedUser, timeout(context, address));
+  }
+
+  private static MetadataClientBuilder builder(
+      CliContext context, ClusterAddress address, Optional<String> typedUser, Duration timeout) {
     quietLogs(context.options().verbose());
     Optional<TlsFiles> tls = TlsFiles.of(address.configuration());
     String user = typedUser.orElseGet(() -> user(context, address, tls));
-    Duration timeout = timeout(context, address);
     MetadataClientBuilder builder = MetadataClient.builder();
     tls.ifPresent(builder::tls);
     address.configuration().get(ConfigKeys.TOKEN).ifPresent(builder::token);
@@ -57,6 +61,14 @@ public final class ClientFactory {
         .retry(retry(context, address, timeout, isTimeoutTyped(context, address)))
         .syncOfChanges(SyncSettings.of(address.configuration()))
         .readFrom(address.configuration().get(ConfigKeys.USER_READ_FROM));
+  }
+
+  /** For a command that applies --timeout to itself, and reports its own retries. */
+  static MetadataClientBuilder builderIgnoringTimeout(
+      CliContext context, ClusterAddress address, Optional<String> typedUser) {
+    Duration timeout = address.configuration().get(ConfigKeys.USER_CALL_TIMEOUT);
+    return builder(context, address, typedUser, timeout)
+        .retry(retry(context, address, timeout, true).withWaiting(Waiting.SILENTLY));
   }
 
   /** Without --timeout, has the client wait for this long, and announce that. */

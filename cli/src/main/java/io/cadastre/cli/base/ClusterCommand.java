@@ -27,7 +27,10 @@ public abstract class ClusterCommand extends CliCommand {
     check();
     reading.ifPresent(options -> options.warn(output()));
     address = new ClusterLocator(context().options(), context().environment()).locate();
-    MetadataClientBuilder builder = ClientFactory.builder(context(), address, actingUser());
+    MetadataClientBuilder builder =
+        timeoutLimitsRequests()
+            ? ClientFactory.builder(context(), address, actingUser())
+            : ClientFactory.builderIgnoringTimeout(context(), address, actingUser());
     defaultTimeout()
         .ifPresent(timeout -> ClientFactory.defaultTimeout(builder, context(), address, timeout));
     reading.ifPresent(options -> options.apply(builder, address.configuration()));
@@ -74,6 +77,11 @@ public abstract class ClusterCommand extends CliCommand {
   /** How long this command waits without --timeout; empty: as long as a call may take. */
   protected Optional<Duration> defaultTimeout() {
     return Optional.empty();
+  }
+
+  /** Whether --timeout applies to each request. Otherwise the command applies it itself. */
+  protected boolean timeoutLimitsRequests() {
+    return true;
   }
 
   /** The value of --timeout, or this one without it. */

@@ -11,8 +11,8 @@ public enum ExitCodes {
   OK(0, "Success; for `test` and `exists`: true; for `diff`: no differences"),
   NO(
       1,
-      "The path does not exist; for `test` and `exists`: false; an online check or"
-          + " `diff` found a difference"),
+      "The path does not exist; for `test` and `exists`: false; for `fs wait`: timed out; an"
+          + " online check or `diff` found a difference"),
   USAGE(
       2,
       "Invalid command, option, path or value, or a missing confirmation; nothing was"

@@ -59,7 +59,16 @@ final class ApiCalls {
 
   /** A read without a read level. It is forwarded if only the leader has the answer. */
   void look(ApiExchange exchange, CallRequest.Builder operation, Consumer<CallResponse> then) {
-    new Call(exchange, operation.setAnyMaster(true), then, null).attempt();
+    look(exchange, operation, then, exchange::fail);
+  }
+
+  /** The same, but a failure goes to a consumer too, instead of becoming the response. */
+  void look(
+      ApiExchange exchange,
+      CallRequest.Builder operation,
+      Consumer<CallResponse> then,
+      Consumer<MetadataException> otherwise) {
+    new Call(exchange, operation.setAnyMaster(true), then, otherwise, null).attempt();
   }
 
   /** A change: takes effect once under its id, however often and to whichever master it is sent. */
@@ -74,7 +83,8 @@ final class ApiCalls {
       answeredBelow.ifPresent(
           text -> operation.setAckedBelow(OperationIds.parseAnsweredBelow(text, given.get())));
       // Never the only attempt: a proxy or an HTTP library may have sent the request twice.
-      new Call(exchange, operation.setOperationId(given.get()), then, null).attempt();
+      new Call(exchange, operation.setOperationId(given.get()), then, exchange::fail, null)
+          .attempt();
       return;
     }
     if (answeredBelow.isPresent() || progress.isPresent()) {
@@ -85,7 +95,7 @@ final class ApiCalls {
     OperationId id = ids.next();
     exchange.setHeader(OperationIds.HEADER, OperationIds.text(id));
     operation.setOperationId(id).setAckedBelow(ids.ackedBelow()).setOnlyAttempt(true);
-    new Call(exchange, operation, then, id).attempt();
+    new Call(exchange, operation, then, exchange::fail, id).attempt();
   }
 
   private static int progressMillis(String text) {
@@ -96,6 +106,7 @@ final class ApiCalls {
   private final class Call {
     private final ApiExchange exchange;
     private final Consumer<CallResponse> then;
+    private final Consumer<MetadataException> otherwise;
     private final Attempts attempts;
 
     /** The id that this master has created for the call; null if there is none. */
@@ -105,9 +116,11 @@ final class ApiCalls {
         ApiExchange exchange,
         CallRequest.Builder operation,
         Consumer<CallResponse> then,
+        Consumer<MetadataException> otherwise,
         OperationId ownId) {
       this.exchange = exchange;
       this.then = then;
+      this.otherwise = otherwise;
       this.ownId = ownId;
       if (operation.getTimeoutMillis() == 0) {
         operation.setTimeoutMillis((int) calls.defaultTimeoutMillis());
@@ -181,7 +194,7 @@ final class ApiCalls {
         exchange.workers().after(Attempts.PAUSE, () -> exchange.onEventLoop(this::attempt));
       } else {
         finish();
-        exchange.fail(attempts.failure());
+        otherwise.accept(attempts.failure());
       }
     }
 

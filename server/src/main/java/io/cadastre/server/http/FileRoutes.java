@@ -22,11 +22,25 @@ final class FileRoutes {
   private static final Field ID =
       optional("id", Field.Type.NUMBER, "Succeeds only if the inode at the path has this id.");
 
+  private static final String STATUS_EXAMPLE =
+      """
+          {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
+           "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
+           "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
+           "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
+           "created":"2026-01-01T12:01:00.000Z","incomplete":false,
+           "storeUri":"s3://bucket/a.csv","mountPoint":false,"syncedMillis":1767268860000,
+           "synced":"2026-01-01T12:01:00.000Z","childrenSyncedMillis":null,
+           "childrenSynced":null,"changeIndex":1007,"xattrs":[],"stateIndex":1042,"node":"m1",
+           "epoch":1,"ageMillis":0}
+          """;
+
   private FileRoutes() {}
 
   static List<Route> of(ApiSources sources, ApiCalls calls) {
     return List.of(
         status(sources, calls),
+        waitFor(sources, calls),
         list(sources),
         count(calls),
         mkdir(calls),
@@ -50,19 +64,23 @@ final class FileRoutes {
                         + " as `rw` or `r-x`.")),
             new StatusResource(sources.calls(), calls))
         .returns(FileSchemas.STATUS)
-        .example(
-            "path=/data/a.csv",
-            """
-                {"path":"/data/a.csv","type":"file","id":17,"size":1024,"childCount":null,
-                 "owner":"alice","group":"staff","mode":"0644","modifiedMillis":1767268800000,
-                 "modified":"2026-01-01T12:00:00.000Z","changedMillis":1767268860000,
-                 "changed":"2026-01-01T12:01:00.000Z","createdMillis":1767268860000,
-                 "created":"2026-01-01T12:01:00.000Z","incomplete":false,
-                 "storeUri":"s3://bucket/a.csv","mountPoint":false,"syncedMillis":1767268860000,
-                 "synced":"2026-01-01T12:01:00.000Z","childrenSyncedMillis":null,
-                 "childrenSynced":null,"changeIndex":1007,"xattrs":[],"stateIndex":1042,"node":"m1",
-                 "epoch":1,"ageMillis":0}
-                """);
+        .example("path=/data/a.csv", STATUS_EXAMPLE);
+  }
+
+  private static Route waitFor(ApiSources sources, ApiCalls calls) {
+    return Route.get(
+            "/v1/wait",
+            "Waits until a path exists and is complete, like `fs wait`, and returns its entry."
+                + " At the timeout, it fails with NOT_FOUND.",
+            List.of(
+                Field.PATH,
+                optional(
+                    "timeout",
+                    Field.Type.DURATION,
+                    "How long to wait: 30s by default. 0 checks once, and `never` sets no limit.")),
+            new WaitResource(sources.calls(), calls))
+        .returns(FileSchemas.STATUS)
+        .example("path=/data/a.csv&timeout=50s", STATUS_EXAMPLE);
   }
 
   private static Route list(ApiSources sources) {

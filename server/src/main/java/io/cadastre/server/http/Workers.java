@@ -75,6 +75,7 @@ final class Workers implements AutoCloseable {
   public void close() {
     blocking.close();
     blockingThreads.shutdownNow();
+    background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     background.shutdown();
     try {
       background.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);

@@ -128,6 +128,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return !capacity.connectionsAreScarce();
   }
 
+  int maxConnections() {
+    return capacity.limits().connections();
+  }
+
   /**
    * Bytes of a response.
    *

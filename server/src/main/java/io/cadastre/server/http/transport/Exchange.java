@@ -165,6 +165,11 @@ public final class Exchange {
     onLeave = listener;
   }
 
+  /** How many connections the port accepts in total. */
+  public int maxConnections() {
+    return connection.maxConnections();
+  }
+
   void clientLeft() {
     left = true;
     Runnable listener = onLeave;

@@ -1,0 +1,45 @@
+"""`wait` and `inventory` against the cluster. test_masters.py has their failures."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from fsspec.callbacks import Callback
+
+from cadastre_fsspec import CadastreFileSystem, inventory
+from conftest import Place, fill
+
+
+def test_a_marker_that_was_deleted_in_the_store_does_not_end_a_wait(fs: CadastreFileSystem, place: Place) -> None:
+    fill(fs, place, "_SUCCESS", "part")
+    assert fs.wait(f"cadastre://{place.path}/_SUCCESS")["size"] == 8
+    place.store.rm_file(f"{place.store_path}/_SUCCESS")
+    with pytest.raises(TimeoutError, match="_SUCCESS does not exist"):
+        fs.wait(f"{place.path}/_SUCCESS", timedelta(milliseconds=150))
+
+
+@pytest.mark.parametrize("path, timeout", [("/a", -1), ("/a", "2h"), ("/a", float("nan")), ("/*/_SUCCESS", 0)])
+def test_wrong_arguments_of_a_wait(fs: CadastreFileSystem, path: str, timeout: Any) -> None:
+    with pytest.raises(ValueError, match="timeout: expected|wildcards"):
+        fs.wait(path, timeout)
+
+
+def test_an_inventory_streams_the_statuses_of_one_state(fs: CadastreFileSystem, place: Place,
+                                                        monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(inventory, "_BATCH_ROWS", 2)
+    fill(fs, place, "007", "=1+1", 'd/é, "%41"', "z")
+    expected = [fs.info(f"{place.path}/{name}") for name in ("007", "=1+1", "d", 'd/é, "%41"', "z")]
+    progress = Callback()
+    reader = fs.inventory(place.path, progress)
+    fs.rm(f"{place.path}/z")
+    table = reader.read_all()
+    assert [len(batch) for batch in table.to_batches()] == [2, 2, 1] and progress.value == 5
+    assert table["modified"].cast("int64").to_pylist() == [entry["modifiedMillis"] for entry in expected]
+    for column in ("path", "storeUri", "type", "size", "owner", "group", "incomplete"):
+        assert table[column].to_pylist() == [entry[column] for entry in expected]
+
+
+def test_an_inventory_of_nothing(fs: CadastreFileSystem, local: Place) -> None:
+    assert fs.inventory(local.path).read_all().shape == (0, 8)
+    with pytest.raises(FileNotFoundError):
+        fs.inventory(f"{local.path}/missing")

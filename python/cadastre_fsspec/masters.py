@@ -6,7 +6,7 @@ import re
 import time
 from contextlib import ExitStack, contextmanager
 from http.client import BadStatusLine, HTTPException, HTTPResponse
-from typing import Any, Callable, Iterator, Optional, TypeVar
+from typing import Any, Callable, Iterator, Optional, TypeVar, cast
 from urllib import parse
 
 from .endpoint import NotSent, tls_context
@@ -63,7 +63,8 @@ class Masters:
     def stream(self, route: str, query: dict[str, str], headers: dict[str, str]) -> Iterator[HTTPResponse]:
         """Sends a GET whose response stays open during the block. The request is repeated only until a response begins."""
         with ExitStack() as owner:
-            yield self._ask(f"{route}?{parse.urlencode(query)}", None, headers, lambda response: response, owner)
+            target = f"{route}?{parse.urlencode(query)}"
+            yield self._ask(target, None, headers, lambda response: cast(HTTPResponse, response), owner)
 
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
         """Sends a change, which takes effect at most once. The timeout restarts whenever a master reports that it has advanced."""

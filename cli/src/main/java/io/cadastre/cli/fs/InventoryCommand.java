@@ -49,7 +49,7 @@ final class InventoryCommand extends ClusterCommand {
   private boolean csv;
 
   @Option(
-      names = {"-o", "--output"},
+      names = "--file",
       paramLabel = "FILE",
       description =
           "Write to this local file, which is replaced only when the export is complete. Without"
@@ -71,7 +71,7 @@ final class InventoryCommand extends ClusterCommand {
     }
     if (file != null && Files.exists(file) && !Files.isRegularFile(file)) {
       throw CliFailure.usage(
-          "--output: "
+          "--file: "
               + file
               + " is not a regular file; omit the option to write to standard output");
     }
@@ -86,7 +86,7 @@ final class InventoryCommand extends ClusterCommand {
       case "json", "jsonl", "ndjson" -> InventoryFormat.JSON;
       default ->
           throw CliFailure.usage(
-              "--output: expected a name that ends with .csv or .jsonl, or one of --csv and --json");
+              "--file: expected a name that ends with .csv or .jsonl, or one of --csv and --json");
     };
   }
 

@@ -71,7 +71,7 @@ class PipelineCommandsTest extends CommandsAgainstMaster {
     client.setAttributes(
         "/csv/=a,\"b\"", AttributeChanges.NONE.owner("=1+1").group("007").mtimeMillis(1_000));
     Path file = directory.resolve("inventory.CSV");
-    fs("inventory", "/csv", "-o", file.toString());
+    fs("inventory", "/csv", "--file", file.toString());
     assertThat(Files.readAllLines(file))
         .containsExactly(
             "\uFEFFpath,storeUri,type,size,modified,owner,group,incomplete",
@@ -83,10 +83,11 @@ class PipelineCommandsTest extends CommandsAgainstMaster {
     fs("mkdir", "-p", "/partly/closed/secret");
     fs("chmod", "700", "/partly/closed");
     Path file = Files.writeString(output.resolve("old.jsonl"), "old");
-    assertThat(tryFs("inventory", "/partly", "--user", "bob", "-o", file.toString()).exit())
+    assertThat(tryFs("inventory", "/partly", "--user", "bob", "--file", file.toString()).exit())
         .isEqualTo(3);
-    assertThat(tryFs("inventory", "/partly", "-o", output + "/a.parquet").exit()).isEqualTo(2);
-    assertThat(tryFs("inventory", "/partly", "--csv", "-o", output.toString()).exit()).isEqualTo(2);
+    assertThat(tryFs("inventory", "/partly", "--file", output + "/a.parquet").exit()).isEqualTo(2);
+    assertThat(tryFs("inventory", "/partly", "--csv", "--file", output.toString()).exit())
+        .isEqualTo(2);
     assertThat(file).hasContent("old");
     assertThat(output.toFile().list()).containsExactly("old.jsonl");
   }

@@ -9,6 +9,7 @@ from .filesystem import CadastreFileSystem
 from .masters import PAUSE_SECONDS, T
 from .namespace import Entry
 from .stores import StoreFile
+from .watching import PositionExpired, Watch
 
-__all__ = ["CadastreFileSystem", "Entry", "NoAnswer", "StoreFile",
+__all__ = ["CadastreFileSystem", "Entry", "NoAnswer", "PositionExpired", "StoreFile", "Watch",
            "ERRORS", "PAUSE_SECONDS", "T", "UNSETTLED"]  # The second line is for programs that import these from earlier releases.

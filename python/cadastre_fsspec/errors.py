@@ -19,6 +19,7 @@ class NoAnswer(Exception):
     """The cluster has not said what is there, or whether a change took effect. fsspec would take an OSError for 'absent'."""
 
     temporary = False  # Whether the same request may succeed later.
+    refusal: "Refusal | None" = None  # The last response, if a request was sent.
 
 
 class Refusal(NamedTuple):

@@ -29,6 +29,7 @@ from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern, pair
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
 from .waiting import Timeout, wait_for
+from .watching import Watch
 from .writing import Writer, is_listed
 
 _WHOLE = "_reads_whole_file"  # fsspec passes the arguments of `get_file` on to `open`.
@@ -194,6 +195,22 @@ class CadastreFileSystem(AbstractFileSystem):
                 check_target(name, mounts.uri(name))
         return [StoreFile(name, mounts.uri(name), entry["size"])
                 for name, entry in sorted(found.items()) if entry["type"] == "file"]
+
+    # Change feeds
+
+    def watch(self, path: PathLike, start: str = "now", follow: bool = True) -> Watch:
+        """The changes below a directory that is in a feed. `start` is a position, "now", "existing" or "oldest".
+
+        Without `follow`, the iterator ends after the changes so far. Raises PositionExpired if it would miss a change.
+        """
+        return Watch(self._namespace, normalize(path), start, follow)
+
+    def create_feed(self, path: PathLike, max_age: Optional[str] = None, max_size: Optional[str] = None) -> str:
+        """Creates a feed or changes its limits, such as "30d" and "4GB". Returns the cluster's warning, or ""."""
+        return str(self._namespace.change("feeds", path=normalize(path), maxAge=max_age, maxSize=max_size).get("notice", ""))
+
+    def remove_feed(self, path: PathLike) -> None:
+        self._namespace.change("feeds/remove", path=normalize(path))
 
     # Changes of names
 

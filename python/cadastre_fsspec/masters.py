@@ -55,6 +55,10 @@ class Masters:
         self._routing = Routing(self._urls)
         self._epochs = Epochs(self._urls, self._probe)
 
+    def max_wait_millis(self) -> int:
+        """How long a master may hold a request back, so that the timeout leaves room to try another one."""
+        return round(min(self._timeout / 3, 20) * 1000)
+
     def get(self, route: str, query: dict[str, str], headers: dict[str, str], read: Callable[[Any], T]) -> T:
         """Sends a GET. If `read` raises OSError or ValueError, the response was cut off and the request is repeated."""
         return self._ask(f"{route}?{parse.urlencode(query)}", None, headers, read)
@@ -132,6 +136,7 @@ class Masters:
         unknown = ". It is not known whether the change took effect" if data and sent else ""
         no_answer = NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
         no_answer.temporary = refusal.retry in RETRIES
+        no_answer.refusal = refusal
         raise no_answer
 
     def _send(self, master: str, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],

@@ -86,6 +86,12 @@ class Namespace:
         with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
             yield of_one_state(response)
 
+    def changes(self, path: str, position: str, wait: bool) -> Entry:
+        """The next page of a feed."""
+        query = {"path": path, "from": position, "wait": f"{self._masters.max_wait_millis() if wait else 0}ms", **self._query}
+        page: Entry = self._masters.get("changes", query, {}, json.load)
+        return page
+
     def mounts(self) -> Mounts:
         return Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"])
 

@@ -1,5 +1,6 @@
 """Runs the code of docs/clients/recipes.md, with a new directory in place of /lake."""
 
+import json
 import os
 import re
 import subprocess
@@ -49,6 +50,26 @@ def test_the_sensor_lists_all_that_the_job_wrote(fs: CadastreFileSystem, bucket:
         for name in ("h=0/b.parquet", "h=1/c.parquet", "_SUCCESS"):
             bucket.store.pipe_file(f"{bucket.store_path}/events/day=1/{name}", b"")
     assert printed.result() == [f"{bucket.path}/events/day=1/{name}.parquet" for name in ("h=0/a", "h=0/b", "h=1/c")]
+
+
+def test_the_cron_job_gets_what_is_new(fs: CadastreFileSystem, local: Place) -> None:
+    fs.create_feed(local.path)
+    for name, kind in ("a", "existing"), ("b", "created"):
+        fill(fs, local, name)
+        [change] = map(json.loads, run("Ingest new files", "sh", local))
+        assert (change["change"], change["path"]) == (kind, f"{local.path}/{name}")
+
+
+def test_each_file_is_ingested_once(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "a.parquet", "_temporary/b.parquet")
+    fs.create_feed(local.path)
+    assert run("Ingest new files", "python", local) == [f"ingest {local.path}/a.parquet"]
+    fs.mv(f"{local.path}/_temporary", f"{local.path}/day=1", recursive=True)
+    assert run("Ingest new files", "python", local) == [f"ingest {local.path}/day=1/b.parquet"]
+    fs.remove_feed(local.path)
+    fs.pipe_file(f"{local.path}/c.parquet", b"c")
+    fs.create_feed(local.path)
+    assert run("Ingest new files", "python", local) == [f"ingest {local.path}/c.parquet"]
 
 
 def test_small_files(fs: CadastreFileSystem, local: Place) -> None:

@@ -4,11 +4,12 @@ import { Refused, get, identity, isToken, setIdentity } from './api.js';
 import { browse } from './browse.js';
 import { loads, mounts, overview } from './cluster.js';
 import { h, show, visible } from './elements.js';
+import { feeds } from './feeds.js';
 import { sizes } from './sizes.js';
 import { top } from './top.js';
 
 const PERIOD_MILLIS = 1500;
-const VIEWS = { '': overview, browse, sizes, mounts, loads, top };
+const VIEWS = { '': overview, browse, sizes, mounts, loads, feeds, top };
 
 const main = document.getElementById('main');
 const lost = document.getElementById('lost');

@@ -31,7 +31,7 @@ final class BucketServer implements AutoCloseable {
     System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(BACKLOG));
   }
 
-  private final ComputedKeys keys;
+  private volatile ComputedKeys keys;
   private final Duration latency;
   private final double errorPercent;
   private final LongAdder requests = new LongAdder();
@@ -56,6 +56,14 @@ final class BucketServer implements AutoCloseable {
     server.createContext("/", this::handle);
     server.createContext("/metrics", this::metrics);
     server.start();
+  }
+
+  void replace(ComputedKeys newKeys) {
+    keys = newKeys;
+  }
+
+  long requests() {
+    return requests.sum();
   }
 
   int port() {

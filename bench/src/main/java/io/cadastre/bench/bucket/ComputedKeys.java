@@ -49,6 +49,20 @@ final class ComputedKeys {
     }
   }
 
+  private ComputedKeys(ComputedKeys lake, long files) {
+    this.files = files;
+    this.filesPerPartition = lake.filesPerPartition;
+    this.tableStarts = lake.tableStarts;
+  }
+
+  /**
+   * Only the first keys, for a bucket that grows. Its numbers of directories and tables are not
+   * adjusted.
+   */
+  ComputedKeys first(long count) {
+    return new ComputedKeys(this, count);
+  }
+
   private static void requireRange(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(

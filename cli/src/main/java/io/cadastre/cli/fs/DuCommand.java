@@ -2,6 +2,7 @@ package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.base.ReadMixin;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.inode.ByteSums;

@@ -3,6 +3,7 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.base.ReadMixin;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;

@@ -37,6 +37,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.StoreSettings;
 import io.cadastre.journal.testing.RandomJournal;
 import io.cadastre.journal.testing.TestFiles;
@@ -193,7 +194,8 @@ class GoldenFormatTest {
       assertThat(node.hash()).isEqualTo(recorded);
       cluster.nextId(1_000_000);
       cluster.writeMany("new", 3);
-      assertThat(node.hash().rows()).isEqualTo(recorded.rows() + 6);
+      int feedRows = level(format) >= FormatVersion.FEEDS ? 3 : 0;
+      assertThat(node.hash().rows()).isEqualTo(recorded.rows() + 6 + feedRows);
       cluster.assertHealthy();
     }
   }
@@ -366,6 +368,19 @@ class GoldenFormatTest {
         .addRecords(Records.detach(92_000, "table", 93_000, 0))
         .addRecords(FeedRows.trim(1, 1))
         .build();
+  }
+
+  @Test
+  void verifyFindsAGapInAFeed() throws Exception {
+    copy("10");
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS);
+        RowCursor rows = FeedRows.changesAfter(store, FeedRows.all(store).get(0), 99)) {
+      StoreBatch batch = new StoreBatch(store);
+      batch.delete(Family.FEED_CHANGES, rows.key());
+      batch.commit();
+    }
+    assertThat(JournalVerify.verify(storage).findings().toString())
+        .contains("lacks its change 100");
   }
 
   @Test

@@ -32,6 +32,7 @@ final class WebPage {
           "cluster.js",
           "elements.js",
           "sizes.js",
+          "feeds.js",
           "top.js");
   private static final Map<String, String> TYPE_BY_EXTENSION =
       Map.of(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.DirectoryOptions;
+import io.cadastre.client.FeedOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.MetadataClient;
@@ -92,6 +93,17 @@ class WebPageTest {
       browser.waitFor(
           "document.querySelector('.cares')?.textContent.includes('m1, m2, m3: The cluster has been read-only')");
       client.readOnly().turnOff();
+    }
+  }
+
+  private static void checkFeeds(Chromium browser, MasterCluster cluster) {
+    try (MetadataClient client = cluster.client()) {
+      client.feeds().create("/data", FeedOptions.DEFAULT);
+      browser.click("header a", "Feeds");
+      client.createDirectory("/data/" + MARKUP);
+      browser.waitFor("document.querySelector('#changes td.name') !== null");
+      assertThat(browser.value("document.querySelector('#changes td.name').textContent"))
+          .isEqualTo("/data/" + MARKUP);
     }
   }
 
@@ -224,6 +236,7 @@ class WebPageTest {
 
         checkTheChartOfSizes(browser);
         checkTopAndCancelling(browser, cluster);
+        checkFeeds(browser, cluster);
 
         browser.click("header a", "Overview");
         browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");

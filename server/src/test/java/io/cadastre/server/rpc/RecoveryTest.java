@@ -84,6 +84,25 @@ class RecoveryTest {
   }
 
   @Test
+  void aFeedIsRestoredButItsPositionsExpire() {
+    String file = directory.resolve("position").toString();
+    shell.run("fs", "feed", "create", "/data").succeeds();
+    master.client().createDirectory("/data/before");
+    shell.run("fs", "watch", "/data", "--once", "--position-file", file).succeeds();
+    shell.run("journal", "backup", backups).succeeds();
+    master.stop();
+    shell.run(takeOver(storage)).succeeds();
+    master.start();
+    master.client().createDirectory("/data/after");
+
+    shell
+        .run("fs", "watch", "/data", "--once", "--position-file", file)
+        .refuses(CONFLICT, "restore or recovery", "List again", "--existing");
+    assertThat(shell.run("fs", "watch", "/data", "--once", "--from", "oldest").succeeds().out())
+        .containsSubsequence("/data/before", "/data/after");
+  }
+
+  @Test
   void whatTheLostLogHadDoneToAStoreIsShown() {
     master.client().rename("/data/kept/old", "/data/kept/new", false);
     master.stop();

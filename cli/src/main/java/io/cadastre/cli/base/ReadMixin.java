@@ -1,8 +1,5 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.base;
 
-import io.cadastre.cli.base.Output;
-import io.cadastre.cli.base.ReadingOptions;
-import io.cadastre.cli.base.SyncSettings;
 import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;

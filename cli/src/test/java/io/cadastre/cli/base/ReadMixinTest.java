@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -32,6 +32,8 @@ final class RecentRates {
           "exists",
           "count",
           "list_mounts",
+          "list_feeds",
+          "read_feed",
           "list_policies",
           "effective_policy",
           "list_tasks");
@@ -102,7 +104,8 @@ final class RecentRates {
       boolean read = READS.contains(one.labelValues().get(0));
       long more = more(one);
       sample[(read ? Figure.READS : Figure.CHANGES).ordinal()] += more;
-      if (more > 0) {
+      // The read of a feed waits for changes, so its duration is not a latency.
+      if (more > 0 && !one.labelValues().get(0).equals("read_feed")) {
         int micros = (read ? Figure.READ_MICROS : Figure.CHANGE_MICROS).ordinal();
         double p99 = ((Timer) one.metric()).getSnapshot().getValue(P99) / NANOS_PER_MICRO;
         sample[micros] = Math.max(sample[micros], p99);

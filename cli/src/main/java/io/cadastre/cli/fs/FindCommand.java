@@ -3,6 +3,7 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.format.FindRange;
 import io.cadastre.cli.format.Glob;
 import io.cadastre.cli.format.ListingFormat.Entry;
 import io.cadastre.cli.format.SizeText;

@@ -8,6 +8,7 @@ import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.client.Answer;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
@@ -55,8 +56,8 @@ final class WaitCommand extends ClusterCommand {
     Optional<Answer<FileStatus>> found = client.waitFor(path.toString(), timeout, this::warn);
     output().clearProgress();
     if (found.isEmpty()) {
-      throw new CliFailure(
-          ExitCodes.NO, "Timed out: " + name + " does not exist, or is incomplete");
+      throw new MetadataException(
+          ErrorCode.NOT_FOUND, "Timed out: " + name + " does not exist, or is incomplete");
     }
     new Staleness(output()).look(found.get().served());
     if (json()) {

@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.format;
 
 import io.cadastre.core.error.MetadataException;
 import java.math.BigInteger;
@@ -12,20 +12,20 @@ import java.util.regex.Pattern;
  * {@code -size} and {@code -mtime} are those of find(1): +N is more than N, -N is less than N, and
  * N is exactly N, each after rounding to whole units.
  */
-record FindRange(long min, long max) {
-  static final FindRange ALL = new FindRange(Long.MIN_VALUE, Long.MAX_VALUE);
+public record FindRange(long min, long max) {
+  public static final FindRange ALL = new FindRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
   private static final Pattern ARGUMENT = Pattern.compile("([+-]?)([0-9]+)(.*)");
   private static final Map<String, Integer> UNIT_BYTES =
       Map.of("", 512, "b", 512, "c", 1, "w", 2, "k", 1 << 10, "M", 1 << 20, "G", 1 << 30);
   private static final BigInteger DAY_MILLIS = BigInteger.valueOf(Duration.ofDays(1).toMillis());
 
-  static FindRange atLeast(long min) {
+  public static FindRange atLeast(long min) {
     return new FindRange(min, Long.MAX_VALUE);
   }
 
   /** Sizes in bytes. A size is rounded up to the unit, so only an empty file is less than 1M. */
-  static FindRange ofSize(String text) {
+  public static FindRange ofSize(String text) {
     Matcher parts = ARGUMENT.matcher(text);
     if (!parts.matches() || !UNIT_BYTES.containsKey(parts.group(3))) {
       throw MetadataException.invalid(
@@ -45,7 +45,7 @@ record FindRange(long min, long max) {
   }
 
   /** Times in Unix milliseconds. An age is rounded down to days, so +1 is at least two days. */
-  static FindRange ofAge(String text, long nowMillis) {
+  public static FindRange ofAge(String text, long nowMillis) {
     Matcher parts = ARGUMENT.matcher(text);
     if (!parts.matches() || !parts.group(3).isEmpty()) {
       throw MetadataException.invalid(
@@ -85,11 +85,11 @@ record FindRange(long min, long max) {
   }
 
   /** The values that are in both ranges. */
-  FindRange and(FindRange other) {
+  public FindRange and(FindRange other) {
     return new FindRange(Math.max(min, other.min), Math.min(max, other.max));
   }
 
-  boolean contains(long value) {
+  public boolean contains(long value) {
     return min <= value && value <= max;
   }
 }

@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.format;
 
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.json.Json;
@@ -6,16 +6,16 @@ import io.cadastre.core.json.StatusJson;
 import java.util.regex.Pattern;
 
 /** The formats of an inventory. Every row has all columns, so that readers can infer a schema. */
-enum InventoryFormat {
+public enum InventoryFormat {
   /** JSON Lines, with exact values. */
   JSON {
     @Override
-    String header() {
+    public String header() {
       return "";
     }
 
     @Override
-    String row(FileStatus entry, String path, String storeUri) {
+    public String row(FileStatus entry, String path, String storeUri) {
       return Json.object()
           .put("path", path)
           .put("storeUri", storeUri.isEmpty() ? null : storeUri)
@@ -36,12 +36,12 @@ enum InventoryFormat {
   CSV {
     /** Excel reads UTF-8 only after a byte order mark. */
     @Override
-    String header() {
+    public String header() {
       return "\uFEFFpath,storeUri,type,size,modified,owner,group,incomplete\n";
     }
 
     @Override
-    String row(FileStatus entry, String path, String storeUri) {
+    public String row(FileStatus entry, String path, String storeUri) {
       return String.join(
           ",",
           quoted(path),
@@ -62,14 +62,14 @@ enum InventoryFormat {
               + "|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-/. ]?[0-9][-/. 0-9]*");
 
   /** The text before the first row, with its line break. */
-  abstract String header();
+  public abstract String header();
 
   /**
    * One entry, without a line break.
    *
    * @param storeUri empty outside mounts
    */
-  abstract String row(FileStatus entry, String path, String storeUri);
+  public abstract String row(FileStatus entry, String path, String storeUri);
 
   private static String asText(String name) {
     return NOT_TEXT.matcher(name).matches() ? "'" + name : name;

@@ -1,4 +1,4 @@
-package io.cadastre.cli.fs;
+package io.cadastre.cli.format;
 
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.path.NamespacePath;
@@ -11,11 +11,11 @@ import java.util.Map;
  *
  * @param roots by mount point, where the namespace's root is ""
  */
-record StoreUris(Map<String, StoreUris.Root> roots) {
+public record StoreUris(Map<String, StoreUris.Root> roots) {
   /** The id tells a mount from an earlier one of the same store. */
-  record Root(long mountId, String uri) {}
+  public record Root(long mountId, String uri) {}
 
-  static StoreUris of(List<MountEntry> mounts, NamespacePath directory) {
+  public static StoreUris of(List<MountEntry> mounts, NamespacePath directory) {
     String top = directory.isRoot() ? "/" : directory + "/";
     Map<String, Root> roots = new HashMap<>();
     for (MountEntry mount : mounts) {
@@ -28,7 +28,7 @@ record StoreUris(Map<String, StoreUris.Root> roots) {
   }
 
   /** Empty outside mounts. Takes text, because a rename can make a path too long to be valid. */
-  String resolve(String path) {
+  public String resolve(String path) {
     for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
       Root root = roots.get(path.substring(0, end));
       if (root != null) {

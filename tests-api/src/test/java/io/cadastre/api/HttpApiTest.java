@@ -58,6 +58,7 @@ class HttpApiTest {
     assertThat(schemas.unseenFields())
         .isSubsetOf(
             "Count.staleReason",
+            "FeedPage.staleReason",
             "ListEnd.staleReason",
             "Status.staleReason",
             "Mounted.notice",

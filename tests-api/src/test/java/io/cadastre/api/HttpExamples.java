@@ -39,7 +39,7 @@ final class HttpExamples {
       HttpExamples examples = new HttpExamples(master, api, schemas);
       examples.files();
       examples.policies();
-      examples.feeds();
+
       examples.mounts(Files.createDirectory(directory.resolve("store")));
       examples.cluster();
     }
@@ -64,11 +64,12 @@ final class HttpExamples {
   }
 
   private void feeds() throws Exception {
-    post("/v1/feeds", "{'path':'/d','maxAge':'1h','maxSize':'1MB'}");
-    post("/v1/rename", "{'source':'/d/e','destination':'/d/renamed'}");
-    get("/v1/changes?path=/d&from=oldest");
+    get("/v1/status?path=/m/f&syncInterval=0");
+    post("/v1/feeds", "{'path':'/m','maxAge':'1h','maxSize':'1MB'}");
+    post("/v1/rename", "{'source':'/m/f','destination':'/m/renamed'}");
+    get("/v1/changes?path=/m&from=oldest");
     get("/v1/feeds");
-    post("/v1/feeds/remove", "{'path':'/d'}");
+    post("/v1/feeds/remove", "{'path':'/m'}");
   }
 
   private void policies() throws Exception {
@@ -97,6 +98,7 @@ final class HttpExamples {
     get("/v1/loads");
     post("/v1/loads/cancel", "{'id':" + id + "}");
     post("/v1/cancel", "{'id':'" + id + "'}");
+    feeds();
     post("/v1/mounts/remove", "{'path':'/m'}");
     post("/v1/attributes", "{'path':'/d','mode':'0700','recursive':true}");
   }

@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "list",
-    aliases = "ls",
     description = "List the feeds, and how their mounts learn of outside changes.")
 final class FeedListCommand extends ClusterCommand {
   @Override

@@ -13,7 +13,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "remove",
-    aliases = "rm",
     description = {
       "Remove a feed. Its readers must list again. No file is changed.",
       "Asks for confirmation at a terminal, but not in a script."

@@ -44,8 +44,13 @@ public final class Repository {
 
   private static final Pattern CLUSTER =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  /** An id is a second and a state index. The index is not padded, so its length comes first. */
   private static final Comparator<Backup> OLDEST_FIRST =
-      Comparator.comparing(Backup::id).thenComparing(Backup::clusterId);
+      Comparator.comparing((Backup backup) -> backup.id().split("-", 2)[0])
+          .thenComparingInt(backup -> backup.id().length())
+          .thenComparing(Backup::id)
+          .thenComparing(Backup::clusterId);
 
   private final RepositoryFiles files;
   private final String groupId;

@@ -220,15 +220,7 @@ public final class MasterServer implements AutoCloseable {
             configuration, storage, following, syncs, replica, executors, dialer, metrics);
     NamespaceParts namespace =
         NamespaceParts.of(
-            configuration,
-            role,
-            journal.engine(),
-            replica.reads(),
-            ufs,
-            changes,
-            syncs,
-            executors,
-            metrics);
+            configuration, following, replica.reads(), ufs, changes, syncs, executors, metrics);
     views = namespace.views();
     rpc = rpc(configuration, self, namespace);
     quorum = new RaftQuorum(journal, role, name);

@@ -4,7 +4,6 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
-import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
 import io.cadastre.server.namespace.FeedReads;
@@ -25,14 +24,14 @@ import io.cadastre.server.transaction.Failpoints;
 record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews views) {
   static NamespaceParts of(
       Configuration configuration,
-      MasterRole role,
-      ApplyEngine engine,
+      JournalParts following,
       ReplicaReads replica,
       UfsParts ufs,
       ChangeParts changes,
       SyncParts syncs,
       MasterExecutors executors,
       Metrics metrics) {
+    MasterRole role = following.role();
     ListViews views =
         new ListViews(
             Admission.Settings.of(Limit.VIEWS, configuration),
@@ -60,7 +59,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
         new FeedReads(
             reads,
             feedSources,
-            new FeedWaiters(engine, executors.timer),
+            new FeedWaiters(following.journal().engine(), executors.timer),
             executors.planner,
             Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)));
     SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());

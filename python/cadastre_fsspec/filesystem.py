@@ -17,6 +17,7 @@ from fsspec.implementations.local import LocalFileSystem
 
 from .copying import Copier
 from .identity import Identity
+from .inventory import read_inventory
 from .links import check_target, follow_links, refuse_linked_directory
 from .masters import Masters
 from .moving import Mover, plan_moves
@@ -27,6 +28,8 @@ from .paths import PathLike, Paths, normalize, topmost
 from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern, pair_literally
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
+from .waiting import Timeout, wait_for
+from .watching import Watch
 from .writing import Writer, is_listed
 
 _WHOLE = "_reads_whole_file"  # fsspec passes the arguments of `get_file` on to `open`.
@@ -165,6 +168,23 @@ class CadastreFileSystem(AbstractFileSystem):
         sizes = {name: entry["size"] for name, entry in found.items()}
         return sum(sizes.values()) if total else sizes
 
+    def wait(self, path: PathLike, timeout: Timeout = None, literal: bool = False) -> Entry:
+        """Returns the path's status once it exists and is complete, even if another program creates it in the store.
+
+        Raises TimeoutError if it is still missing after `timeout` seconds; 0 checks once. Does not follow symbolic links.
+        """
+        path = normalize(path)
+        if not literal and ("*" in path or "?" in path):
+            raise ValueError("wait does not expand wildcards; pass one path, or literal=True if * or ? is part of its name")
+        return wait_for(self._namespace, path, timeout)
+
+    def inventory(self, path: PathLike, callback: Any = None) -> Any:
+        """All entries below a path at one state, as a pyarrow.RecordBatchReader, whose `read_all` returns a table.
+
+        An fsspec `callback` counts the rows.
+        """
+        return read_inventory(self._namespace, normalize(path), callback or NoOpCallback())
+
     def store_files(self, pattern: PathLike) -> list[StoreFile]:
         """The files that match a glob, or lie at or below a path, for programs that read the store with their own client."""
         path = normalize(pattern)
@@ -175,6 +195,22 @@ class CadastreFileSystem(AbstractFileSystem):
                 check_target(name, mounts.uri(name))
         return [StoreFile(name, mounts.uri(name), entry["size"])
                 for name, entry in sorted(found.items()) if entry["type"] == "file"]
+
+    # Change feeds
+
+    def watch(self, path: PathLike, start: str = "now", follow: bool = True) -> Watch:
+        """The changes below a directory that is in a feed. `start` is a position, "now", "existing" or "oldest".
+
+        Without `follow`, the iterator ends after the changes so far. Raises PositionExpired if it would miss a change.
+        """
+        return Watch(self._namespace, normalize(path), start, follow)
+
+    def create_feed(self, path: PathLike, max_age: Optional[str] = None, max_size: Optional[str] = None) -> str:
+        """Creates a feed or changes its limits, such as "30d" and "4GB". Returns the cluster's warning, or ""."""
+        return str(self._namespace.change("feeds", path=normalize(path), maxAge=max_age, maxSize=max_size).get("notice", ""))
+
+    def remove_feed(self, path: PathLike) -> None:
+        self._namespace.change("feeds/remove", path=normalize(path))
 
     # Changes of names
 

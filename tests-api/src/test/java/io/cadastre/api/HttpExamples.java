@@ -39,6 +39,7 @@ final class HttpExamples {
       HttpExamples examples = new HttpExamples(master, api, schemas);
       examples.files();
       examples.policies();
+
       examples.mounts(Files.createDirectory(directory.resolve("store")));
       examples.cluster();
     }
@@ -52,6 +53,7 @@ final class HttpExamples {
     post("/v1/mkdir", "{'path':'/d/e'}");
     get("/v1/status?path=/d");
     get("/v1/status?path=/d/f");
+    get("/v1/wait?path=/d/f");
     get("/v1/list?path=/d");
     get("/v1/count?path=/d");
     get("/v1/count?path=/d&largest=2&skipUnreadable");
@@ -59,6 +61,15 @@ final class HttpExamples {
     post("/v1/delete", "{'path':'/d/g'}");
     send(request("/v1/status?path=/d/g"), 404);
     send(change("/v1/mkdir", "{'path':'/d'}"), 409);
+  }
+
+  private void feeds() throws Exception {
+    get("/v1/status?path=/m/f&syncInterval=0");
+    post("/v1/feeds", "{'path':'/m','maxAge':'1h','maxSize':'1MB'}");
+    post("/v1/rename", "{'source':'/m/f','destination':'/m/renamed'}");
+    get("/v1/changes?path=/m&from=oldest");
+    get("/v1/feeds");
+    post("/v1/feeds/remove", "{'path':'/m'}");
   }
 
   private void policies() throws Exception {
@@ -87,6 +98,7 @@ final class HttpExamples {
     get("/v1/loads");
     post("/v1/loads/cancel", "{'id':" + id + "}");
     post("/v1/cancel", "{'id':'" + id + "'}");
+    feeds();
     post("/v1/mounts/remove", "{'path':'/m'}");
     post("/v1/attributes", "{'path':'/d','mode':'0700','recursive':true}");
   }

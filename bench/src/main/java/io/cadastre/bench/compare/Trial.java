@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -86,9 +87,18 @@ public final class Trial {
       }
     }
     double compilerShare = compilers.share();
+    List<String> notes = new ArrayList<>(subject.notes());
+    notes.add(memoryOf(subject.pids().get(0)));
     subject.disconnect();
-    return new Results(
-        subject.name(), subject.notes(), warmUp, compilerShare, warmUpErrors, samples);
+    return new Results(subject.name(), notes, warmUp, compilerShare, warmUpErrors, samples);
+  }
+
+  private static String memoryOf(long leader) throws InterruptedException {
+    return String.format(
+        Locale.ROOT,
+        "At the end, its leader had %,d MiB of resident memory and %,d MiB of live heap.",
+        ProcessUsage.residentBytes(leader) >> 20,
+        ProcessUsage.liveHeapBytes(leader) >> 20);
   }
 
   /** Creates the lake's directories outside mounts, and its files if a workload reads them. */

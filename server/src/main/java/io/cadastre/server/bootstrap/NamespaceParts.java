@@ -59,7 +59,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
         new FeedReads(
             reads,
             feedSources,
-            new FeedWaiters(following.journal().engine(), executors.timer),
+            new FeedWaiters(following.journal().engine(), replica, executors.timer),
             executors.planner,
             Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)));
     SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());

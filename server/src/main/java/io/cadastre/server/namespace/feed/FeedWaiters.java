@@ -10,6 +10,7 @@ import io.cadastre.journal.record.proto.FeedChangeRow;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.replica.ReplicaReads;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,11 @@ public final class FeedWaiters {
   /** Limits the rate of checks on a busy master. */
   private static final long CHECK_DELAY_MILLIS = 5;
 
+  /**
+   * In a quiet cluster, a follower would otherwise learn of a commit only with the next heartbeat.
+   */
+  private static final long CATCH_UP_MILLIS = 20;
+
   /** With more new changes than this, all waiters of a feed read them on their own threads. */
   private static final int MAX_CHECKED_CHANGES = 2_000;
 
@@ -55,16 +61,19 @@ public final class FeedWaiters {
   }
 
   private final ApplyEngine engine;
+  private final ReplicaReads replica;
   private final ScheduledExecutorService timer;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private CompletableFuture<Void> nextState = CompletableFuture.completedFuture(null);
   private boolean checkScheduled;
+  private boolean following;
 
   /**
    * @param timer has a single thread
    */
-  public FeedWaiters(ApplyEngine engine, ScheduledExecutorService timer) {
+  public FeedWaiters(ApplyEngine engine, ReplicaReads replica, ScheduledExecutorService timer) {
     this.engine = engine;
+    this.replica = replica;
     this.timer = timer;
   }
 
@@ -87,8 +96,24 @@ public final class FeedWaiters {
           waiters.add(waiter);
           var unused = timer.schedule(() -> wake(waiter), timeoutNanos, TimeUnit.NANOSECONDS);
           scheduleCheck();
+          if (!following) {
+            followLeader();
+          }
         });
     return waiter.woken;
+  }
+
+  /** Repeats one ReadIndex request for all waiters. Their own reads report its failures. */
+  private void followLeader() {
+    following = !waiters.isEmpty();
+    if (following) {
+      var unused =
+          replica
+              .catchUp()
+              .handle(
+                  (done, failure) ->
+                      timer.schedule(this::followLeader, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS));
+    }
   }
 
   private void wake(Waiter waiter) {

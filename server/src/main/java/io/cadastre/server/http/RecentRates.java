@@ -3,15 +3,20 @@ package io.cadastre.server.http;
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Timer;
+import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.server.namespace.CallSpec;
+import io.cadastre.server.namespace.CallSpecs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What this master did in the last hour: a few figures, as they were every {@value #PERIOD_SECONDS}
@@ -25,18 +30,12 @@ final class RecentRates {
   private static final double NANOS_PER_MICRO = 1e3;
   private static final double P99 = 0.99;
 
-  /** All other operations change something. */
-  private static final Set<String> READS =
-      Set.of(
-          "get_status",
-          "exists",
-          "count",
-          "list_mounts",
-          "list_feeds",
-          "read_feed",
-          "list_policies",
-          "effective_policy",
-          "list_tasks");
+  private static final Set<String> MUTATIONS =
+      Stream.of(CallRequest.OpCase.values())
+          .map(CallSpecs::of)
+          .filter(spec -> spec.has(CallSpec.Trait.MUTATION))
+          .map(CallSpec::name)
+          .collect(Collectors.toUnmodifiableSet());
 
   private static final Set<MetricName> COMPARED =
       Set.of(
@@ -101,7 +100,7 @@ final class RecentRates {
   private void add(double[] sample, Metrics.Series one) {
     MetricName name = one.name();
     if (name == MetricNames.CALL_MICROS) {
-      boolean read = READS.contains(one.labelValues().get(0));
+      boolean read = !MUTATIONS.contains(one.labelValues().get(0));
       long more = more(one);
       sample[(read ? Figure.READS : Figure.CHANGES).ordinal()] += more;
       // The read of a feed waits for changes, so its duration is not a latency.

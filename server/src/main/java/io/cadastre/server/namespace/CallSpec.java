@@ -28,6 +28,8 @@ public final class CallSpec {
      */
     LOOKUP,
 
+    /** Is planned and journaled by the leader. */
+    MUTATION,
     /** May run in steps in a store, for longer than the TTL of its operation id. */
     STEPPED
   }
@@ -89,7 +91,8 @@ public final class CallSpec {
   /** A change, which the leader plans and journals. */
   static CallSpec mutation(
       CallRequest.OpCase op, Function<CallRequest, String> subject, OperationFactory factory) {
-    return new CallSpec(op, subject, (services, call) -> services.changes().run(call, factory));
+    return new CallSpec(op, subject, (services, call) -> services.changes().run(call, factory))
+        .with(Trait.MUTATION);
   }
 
   CallSpec with(Trait trait) {

@@ -35,6 +35,16 @@ class RecentRatesTest {
   }
 
   @Test
+  void listingsAreNotChanges() {
+    for (String read : List.of("list", "list_keys", "check_key")) {
+      metrics.timer(MetricNames.CALL_MICROS, read).update(700, TimeUnit.MICROSECONDS);
+    }
+    rates.sample();
+
+    assertThat((Double) values("changesPerSecond").get(0)).isZero();
+  }
+
+  @Test
   void keepsAnHour() {
     for (int i = 0; i < 1_000; i++) {
       rates.sample();

@@ -22,18 +22,18 @@ class PromotionTest {
 
   @TempDir Path directory;
 
-  /** Its member's monitor is held while it is told of a leader: until the thread waits for it. */
+  /** Holds its member's monitor until that member's election timer waits for it. */
   private static final class Held extends BaseStateMachine {
-    private static boolean waits() {
+    private static boolean waits(RaftGroupMemberId member) {
       return Thread.getAllStackTraces().keySet().stream()
-          .filter(thread -> thread.getName().startsWith("m2@"))
+          .filter(thread -> thread.getName().startsWith(member.toString()))
           .filter(thread -> thread.getName().endsWith("-FollowerState"))
           .allMatch(thread -> thread.getState() == Thread.State.BLOCKED);
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-      await().atMost(TestCluster.PATIENCE).until(Held::waits);
+      await().atMost(TestCluster.PATIENCE).until(() -> waits(member));
     }
   }
 

@@ -313,6 +313,23 @@ class SyncRulesTest {
   }
 
   @Test
+  void aLookupWhoseAncestorBecomesAFileDoesNotBlameTheStore() throws Exception {
+    start(false);
+    files("/m");
+    Gate slow = holdResponse(StoreOperation.STATUS, "t/day/old");
+    CompletableFuture<Boolean> read =
+        supplyAsync(() -> sync.client.exists("/m/t/day/old", AT_ONCE).value());
+    slow.awaitArrival();
+    sync.store.remove("t");
+    sync.store.write("t", 1);
+    sync.client.getStatus("/m/t", AT_ONCE);
+
+    slow.release();
+
+    assertThat(read.get(60, SECONDS)).isFalse();
+  }
+
+  @Test
   void aChangeLooksUpAMissingParentOnce() {
     start(true);
     sync.names("/m/t");

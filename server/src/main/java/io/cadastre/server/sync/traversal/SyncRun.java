@@ -379,8 +379,13 @@ public final class SyncRun {
       return;
     }
     try (AppliedView view = context.leadership().view()) {
-      Resolution known = context.resolver().resolve(view, target.path(), context.caller());
-      if (known.exists()
+      Resolution known =
+          context
+              .resolver()
+              .resolveUnlessBelowFile(view, target.path(), context.caller())
+              .orElse(null);
+      if (known != null
+          && known.exists()
           && !target.path().isRoot()
           && target.isOn(view.mounts())
           && writer.isSettled(known.parentId())

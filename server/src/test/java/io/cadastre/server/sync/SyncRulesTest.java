@@ -330,6 +330,27 @@ class SyncRulesTest {
   }
 
   @Test
+  void aFileAtASplitPointThatIsRewrittenDuringAFlatSyncIsCompared() throws Exception {
+    sync.store.setPageEntries(1);
+    sync.store.write("t/last", 1);
+    start(true);
+    files("/m");
+    Gate split = holdResponse(StoreOperation.LIST_FLAT, "t");
+    Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/keep").times(1).pause();
+    CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    split.awaitArrival();
+    sync.store.remove("t/keep");
+    split.release();
+    lookup.awaitArrival();
+
+    sync.store.write("t/keep", 2);
+    lookup.release();
+    read.get(60, SECONDS);
+
+    assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getSize()).isEqualTo(2);
+  }
+
+  @Test
   void aChangeLooksUpAMissingParentOnce() {
     start(true);
     sync.names("/m/t");

@@ -547,7 +547,22 @@ final class RangeSync implements AutoCloseable {
         left.pairs().setUnknown();
         segment.repeat();
         context.fail(there.path(), unknown);
+      } else if (lookup instanceof StoreLookup.Present present
+          && present.status().isDirectory() == entry.directory()) {
+        returned(left.pairs(), entry, present.status());
       }
+    }
+  }
+
+  /** The listing lacked a known entry, but the store has one of its kind again. */
+  private static void returned(DirectoryPairs pairs, Known entry, UfsStatus status)
+      throws InterruptedException {
+    if (entry.directory()) {
+      // The second pass finds it present, and outdates its subtree.
+      pairs.onlyInNamespace(entry.name(), entry.row());
+    } else {
+      pairs.inBoth(status, entry.row());
+      pairs.checkInterrupted();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
@@ -375,12 +376,15 @@ public final class SyncService {
   private boolean isDueAfterLoad(Leadership leadership, StoreNeeds.Read loaded) {
     try (AppliedView view = leadership.view()) {
       long now = leadership.clock().millis();
+      // By finding a new _SUCCESS, or a new directory below an older mark.
+      boolean outdatesItself =
+          loaded.depth() == SyncDepth.SELF
+              || rules.loadType(view, loaded.path(), loaded.options()) == LoadType.ALWAYS;
       return needs
           .read(view, loaded.path(), loaded.depth(), loaded.options())
           .map(read -> needs.of(view, read, memory.freshness(leadership), null, now))
           .filter(need -> need.refresh() && need.state() != null)
-          // The lookup of a new _SUCCESS outdates its directory, and need not be repeated for that.
-          .filter(need -> loaded.depth() != SyncDepth.SELF || need.state().covering().invalidated())
+          .filter(need -> !outdatesItself || need.state().covering().invalidated())
           .isPresent();
     }
   }

@@ -317,8 +317,14 @@ class SyncRulesTest {
     start(false);
     files("/m");
     Gate slow = holdResponse(StoreOperation.STATUS, "t/day/old");
-    CompletableFuture<Boolean> read =
-        supplyAsync(() -> sync.client.exists("/m/t/day/old", AT_ONCE).value());
+    // The client would retry an error, but it returns a stale result.
+    CompletableFuture<String> staleReason =
+        supplyAsync(
+            () ->
+                sync.client
+                    .exists("/m/t/day/old", AT_ONCE.withAllowStale(true))
+                    .served()
+                    .staleReason());
     slow.awaitArrival();
     sync.store.remove("t");
     sync.store.write("t", 1);
@@ -326,7 +332,7 @@ class SyncRulesTest {
 
     slow.release();
 
-    assertThat(read.get(60, SECONDS)).isFalse();
+    assertThat(staleReason.get(60, SECONDS)).isEmpty();
   }
 
   @Test

@@ -84,7 +84,12 @@ class EveryErrorCodeTest {
     for (ErrorCode code : ErrorCode.values()) {
       expectOfCode("/current/" + code, code);
       // Status 502 does not tell these two apart, and VIEW_EXPIRED is never the answer to a change.
-      if (!Set.of(ErrorCode.STORE_UNAVAILABLE, ErrorCode.PARTIAL, ErrorCode.VIEW_EXPIRED)
+      // No released master sends POSITION_EXPIRED.
+      if (!Set.of(
+              ErrorCode.STORE_UNAVAILABLE,
+              ErrorCode.PARTIAL,
+              ErrorCode.VIEW_EXPIRED,
+              ErrorCode.POSITION_EXPIRED)
           .contains(code)) {
         expectOfCode("/released/" + code, code);
       }

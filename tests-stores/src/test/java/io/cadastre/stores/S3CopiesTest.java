@@ -11,6 +11,7 @@ import io.cadastre.ufs.s3.StoredObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,32 @@ class S3CopiesTest extends AbstractMountedBucketTest {
     deleteTree("/m/task");
 
     assertThat(files()).containsExactly("a");
+  }
+
+  /** The rename records this object's ETag, but must not treat the object as its copy. */
+  @Test
+  void aCopyThatAnotherWriterReplacesWithEqualSizeLeavesBothEntriesExact() {
+    bucket.faults().enable(BucketMode.NEW_ETAGS);
+    start("d/f");
+    String original = client.getStatus("/m/d/f").value().getFingerprint();
+    AtomicBoolean replaced = new AtomicBoolean();
+    s3.between(
+        (request, store) -> {
+          boolean deleting =
+              master.leadership().intents().stepped().stream()
+                  .anyMatch(rename -> rename.report().getPhase().equals("DELETING"));
+          if (deleting && !replaced.getAndSet(true)) {
+            write("e/f", "new");
+          }
+          return store.get();
+        });
+
+    client.rename("/m/d", "/m/e", false);
+
+    assertThat(files()).containsExactly("d/f", "e/f");
+    assertThat(client.getStatus("/m/d/f").value().getFingerprint()).isEqualTo(original);
+    assertThat(client.getStatus("/m/e/f").value().getFingerprint())
+        .endsWith(object("e/f").etag().replace("\"", ""));
   }
 
   /** Their updates do not fit into one journal operation. */

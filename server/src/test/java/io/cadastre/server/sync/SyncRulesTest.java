@@ -335,8 +335,10 @@ class SyncRulesTest {
     assertThat(staleReason.get(60, SECONDS)).isEmpty();
   }
 
-  @Test
-  void aFileAtASplitPointThatIsRewrittenDuringAFlatSyncIsCompared() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"t/keep", "t/keep/part"})
+  void aFileAtASplitPointThatIsReplacedDuringAFlatSyncIsCompared(String replacement)
+      throws Exception {
     sync.store.setPageEntries(1);
     sync.store.write("t/last", 1);
     start(true);
@@ -346,14 +348,19 @@ class SyncRulesTest {
     CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
     split.awaitArrival();
     sync.store.remove("t/keep");
+    sync.store.write("t/last", 2);
     split.release();
     lookup.awaitArrival();
+    // The next range has then passed the keys below t/keep.
+    await()
+        .atMost(TestMaster.PATIENCE)
+        .until(() -> sync.client.getStatus("/m/t/last", NEVER).value().getSize() == 2);
 
-    sync.store.write("t/keep", 2);
+    sync.store.write(replacement, 2);
     lookup.release();
     read.get(60, SECONDS);
 
-    assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getSize()).isEqualTo(2);
+    assertThat(sync.client.getStatus("/m/" + replacement, NEVER).value().getSize()).isEqualTo(2);
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class CutDirectories {
   private final SyncContext context;
+  private final KindChanges kindChanges = new KindChanges();
   // Changed under this object's lock.
   private final Map<String, CutDirectory> byKey = new ConcurrentHashMap<>();
 
@@ -94,6 +95,10 @@ final class CutDirectories {
     }
     byte[] row = view.get(Family.CHILDREN, KeyLayout.child(parent.knownId(), path.name()));
     return row != null && InodeRow.isDirectory(row) ? InodeRow.id(row) : DirectoryPairs.NOT_THERE;
+  }
+
+  KindChanges kindChanges() {
+    return kindChanges;
   }
 
   CutDirectory top() {

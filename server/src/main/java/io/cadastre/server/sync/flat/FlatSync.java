@@ -160,6 +160,7 @@ public final class FlatSync {
     if (!cuts.top().isSeen() && !isEmptyByRight()) {
       return;
     }
+    cuts.kindChanges().write(context, run);
     forget(cuts);
     Deque<DirectorySync.Listed> done = new ArrayDeque<>();
     for (CutDirectory cut : cuts.all()) {

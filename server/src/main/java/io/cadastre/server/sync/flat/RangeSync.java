@@ -547,17 +547,23 @@ final class RangeSync implements AutoCloseable {
         left.pairs().setUnknown();
         segment.repeat();
         context.fail(there.path(), unknown);
-      } else if (lookup instanceof StoreLookup.Present present
-          && present.status().isDirectory() == entry.directory()) {
-        returned(left.pairs(), entry, present.status());
+      } else if (lookup instanceof StoreLookup.Present present) {
+        returned(left, entry, present.status());
       }
     }
   }
 
-  /** The listing lacked a known entry, but the store has one of its kind again. */
-  private static void returned(DirectoryPairs pairs, Known entry, UfsStatus status)
+  /** This range lacked a known entry, but a lookup has found its name. */
+  private void returned(OpenDirectory parent, Known entry, UfsStatus status)
       throws InterruptedException {
-    if (entry.directory()) {
+    DirectoryPairs pairs = parent.pairs();
+    if (status.isDirectory() != entry.directory()) {
+      // A dry run cannot tell whether another range has reported the difference.
+      if (!context.how().dryRun()) {
+        segment.repeat();
+        pairs.defer(status, entry.row()).ifPresent(cuts.kindChanges()::add);
+      }
+    } else if (entry.directory()) {
       // The second pass finds it present, and outdates its subtree.
       pairs.onlyInNamespace(entry.name(), entry.row());
     } else {

@@ -204,6 +204,13 @@ public final class DirectoryPairs implements MergeJoin.Pairs {
     }
   }
 
+  /** Returns a decision that the caller writes with the deletes. The directory's mark waits. */
+  public Optional<Pending> defer(UfsStatus status, byte[] row) {
+    holdsDeletes = true;
+    return Decider.inBoth(status, row, holdsMount(status.name()), holds)
+        .map(decision -> new Pending(directory, directoryId, decision, index));
+  }
+
   /** A sync keeps a modification time that a user has set. */
   private static boolean hasOtherTime(UfsStatus status, byte[] row) {
     return !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);

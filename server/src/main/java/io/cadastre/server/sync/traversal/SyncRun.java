@@ -5,7 +5,6 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.buffer.DirectoryQueue;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.FreshDirectories;
@@ -20,11 +19,8 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.DeleteCollector;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.KeyLeases;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsException;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +32,6 @@ import java.util.concurrent.TimeUnit;
  * that was listed and written completely, and ALL only if the whole subtree was.
  */
 public final class SyncRun {
-  /** Directories whose marks wait for the run's deletes: about 15 MB of heap. */
-  private static final int MAX_DEFERRED_MARKS = 50_000;
-
   /** Passes over {@link Gaps} in a run that no access waits for. The next read closes the rest. */
   private static final int MAX_BACKGROUND_PASSES = 3;
 
@@ -54,8 +47,7 @@ public final class SyncRun {
   private final DeleteCollector deletes;
   private final DirectoryQueue queue;
   private final Crew<DirectoryWindow.Found> crew;
-  // Guarded by itself.
-  private final Deque<DirectorySync.Listed> withDeletes = new ArrayDeque<>();
+  private final RunMarks marks;
 
   /** False once the store seems to be failing. The run then deletes nothing. */
   private volatile boolean trusted = true;
@@ -64,9 +56,6 @@ public final class SyncRun {
   private volatile boolean skippedAny;
 
   private volatile long beginIndex;
-
-  /** Whether apply has recorded the changes of this mount's keys since the run began. */
-  private volatile boolean marksKeys;
 
   // Time of the oldest comparison that this run relies on; guarded by this.
   private long oldestMillis;
@@ -89,6 +78,7 @@ public final class SyncRun {
     this.depth = depth;
     this.fresh = fresh;
     this.flat = flat;
+    this.marks = new RunMarks(context, target);
     this.writer = newWriter();
     this.deletes = new DeleteCollector(context, writer, target);
     this.queue =
@@ -169,16 +159,9 @@ public final class SyncRun {
     return trusted;
   }
 
-  /**
-   * A directory that gets its mark when the run's deletes are written. Beyond a bound it gets no
-   * mark of its own: the run's ALL mark covers it, or else it is compared again.
-   */
+  /** Marks a directory when the run's deletes are written. */
   public void markLater(DirectorySync.Listed directory) {
-    synchronized (withDeletes) {
-      if (withDeletes.size() < MAX_DEFERRED_MARKS) {
-        withDeletes.add(directory);
-      }
-    }
+    marks.markLater(directory);
   }
 
   /** A store on this host leaves half of the processors to other work. */
@@ -271,7 +254,7 @@ public final class SyncRun {
     long millis = context.leadership().clock().millis();
     try (AppliedView view = context.leadership().view()) {
       beginIndex = view.stateIndex();
-      marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
+      marks.begin(view);
     }
     synchronized (this) {
       oldestMillis = millis;
@@ -303,7 +286,7 @@ public final class SyncRun {
       trusted &= context.progress().isClean();
       finishDeletes();
       if (outcome.isPresent()) {
-        markSelf(index, millis);
+        marks.markSelf(index, millis);
       }
     }
     if (context.progress().isWhole()) {
@@ -370,31 +353,6 @@ public final class SyncRun {
         && (!skippedAny || context.how().overrideGuard());
   }
 
-  /** Marks the path itself, if the run has compared or created it. */
-  private void markSelf(long index, long millis) {
-    boolean made = context.progress().created.sum() > 0;
-    if (context.how().dryRun()
-        || !context.progress().isClean()
-        || !(context.how().refresh() || made)) {
-      return;
-    }
-    try (AppliedView view = context.leadership().view()) {
-      Resolution known =
-          context
-              .resolver()
-              .resolveUnlessBelowFile(view, target.path(), context.caller())
-              .orElse(null);
-      if (known != null
-          && known.exists()
-          && !target.path().isRoot()
-          && target.isOn(view.mounts())
-          && writer.isSettled(known.parentId())
-          && (target.isRoot() || mayMark(target.path().parent(), known.parentId(), index))) {
-        context.marks().self(known.parentId(), target.path().name(), known.id(), millis, index);
-      }
-    }
-  }
-
   /** Whether listing all keys, in ranges, is cheaper than descending. */
   private boolean isFlat() {
     return isRecursive() && fresh.none() && target.store().supportsFlatListing();
@@ -422,9 +380,9 @@ public final class SyncRun {
     if (isRecursive()
         && isWhole()
         && writer.isAllSettled()
-        && mayMark(target.path(), topId.get(), itself.index())) {
+        && marks.mayMark(target.path(), topId.get(), itself.index())) {
       // Each skipped mark, even an old one, was found to be valid after the run began.
-      markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
+      marks.markLoaded(topId.get(), PutSyncMark.Depth.ALL, oldestMillis(), beginIndex, complete);
     }
     return new Coverage(target.path(), complete, topId.get());
   }
@@ -434,9 +392,7 @@ public final class SyncRun {
       crew.work(own);
     }
     finishDeletes();
-    synchronized (withDeletes) {
-      mark(withDeletes);
-    }
+    marks.markDeferred();
   }
 
   private boolean isWhole() {
@@ -461,7 +417,7 @@ public final class SyncRun {
         index = view.stateIndex();
         // A resumed run has not seen what arrived under an earlier leader.
         gaps =
-            new Gaps(view, pass == 0 ? beginIndex : complete, this::hasListing, queue::add)
+            new Gaps(view, pass == 0 ? beginIndex : complete, marks::hasListing, queue::add)
                 .of(top, depth);
       }
       if (gaps == 0) {
@@ -480,16 +436,6 @@ public final class SyncRun {
     return complete;
   }
 
-  /** Checks the buffer before the view, so that a mark that is applied meanwhile is not missed. */
-  private boolean hasListing(long directoryId) {
-    if (context.marks().find(directoryId, PutSyncMark.Depth.CHILDREN) != null) {
-      return true;
-    }
-    try (AppliedView view = context.leadership().view()) {
-      return SyncRow.of(view, directoryId).childrenIndex() > 0;
-    }
-  }
-
   /** Whether a worker should settle, given the directories and the time since it last did. */
   public static boolean isToSettle(int directories, long settledNanos) {
     return directories >= SyncWriter.MAX_UNSETTLED
@@ -505,66 +451,7 @@ public final class SyncRun {
 
   /** Marks directories whose decisions are all applied, and forgets them. */
   public void mark(Deque<DirectorySync.Listed> listed) {
-    if (!context.how().dryRun()) {
-      for (DirectorySync.Listed directory : listed) {
-        if (!context.unsettled().contains(directory.id())
-            && mayMark(directory.path(), directory.id(), directory.outcome().index())) {
-          if (marksKeys) {
-            markKeys(directory.id(), directory.outcome());
-          }
-          markLoaded(
-              directory.id(),
-              PutSyncMark.Depth.CHILDREN,
-              directory.outcome().millis(),
-              directory.outcome().index(),
-              0);
-        }
-      }
-    }
-    listed.clear();
-  }
-
-  private void markKeys(long directoryId, DirectorySync.Outcome outcome) {
-    try (AppliedView view = context.leadership().view()) {
-      outcome
-          .keys()
-          .mark()
-          .map(mark -> mark.setMillis(outcome.millis()).setStateIndex(outcome.index()))
-          .map(mark -> mark.setAppliedIndex(view.stateIndex()).build())
-          .ifPresent(mark -> context.marks().keys(directoryId, mark));
-    }
-  }
-
-  private boolean mayMark(NamespacePath directory, long directoryId, long index) {
-    return PlaceCheck.mayMark(context, target.at(directory), directoryId, index);
-  }
-
-  /**
-   * A load says nothing about the known entries. Its mark has a time that no interval accepts, and
-   * never replaces another mark.
-   */
-  private void markLoaded(
-      long directoryId, PutSyncMark.Depth markDepth, long millis, long index, long complete) {
-    long completeIndex;
-    try (AppliedView view = context.leadership().view()) {
-      completeIndex = Invalidations.hasEvidence(view) ? complete : 0;
-      if (!context.how().refresh() && isMarked(view, directoryId, markDepth)) {
-        return;
-      }
-    }
-    long time =
-        context.how().refresh()
-            ? Math.max(millis, Freshness.OLDEST_MILLIS)
-            : Freshness.LOADED_MILLIS;
-    context.marks().directory(directoryId, markDepth, time, index, completeIndex);
-  }
-
-  private boolean isMarked(AppliedView view, long directoryId, PutSyncMark.Depth markDepth) {
-    if (context.marks().find(directoryId, markDepth) != null) {
-      return true;
-    }
-    SyncRow known = SyncRow.of(view, directoryId);
-    return (markDepth == PutSyncMark.Depth.ALL ? known.allIndex() : known.childrenIndex()) > 0;
+    marks.mark(listed);
   }
 
   /** Whether a path still belongs to the mount of the run. */

@@ -113,8 +113,13 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /** Forgets the deletes in these directories, because the directories themselves are deleted. */
-  public synchronized void forgetOf(Set<Long> directoryIds) throws InterruptedException {
-    deletes.removeIf(0, delete -> directoryIds.contains(delete.directoryId()), delete -> {});
+  public void forgetOf(Set<Long> directoryIds) throws InterruptedException {
+    forget(delete -> directoryIds.contains(delete.directoryId()));
+  }
+
+  /** Forgets deletes that another removal includes. */
+  public synchronized void forget(Predicate<Pending> matches) throws InterruptedException {
+    deletes.removeIf(0, matches, delete -> {});
   }
 
   /** Drops all held deletes. */

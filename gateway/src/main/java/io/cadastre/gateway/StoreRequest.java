@@ -90,12 +90,18 @@ final class StoreRequest {
         .thenCompose(
             connected -> {
               if (aborted) {
-                throw S3Error.unavailable("The gateway lost its write lease");
+                throw lostLease();
               }
               finished = true;
               return send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(rest)));
             })
-        .thenCompose(sent -> response());
+        .thenCompose(sent -> response())
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(aborted ? lostLease() : failure));
+  }
+
+  private static S3Error lostLease() {
+    return S3Error.unavailable("The gateway lost its write lease");
   }
 
   CompletableFuture<HttpResponse> response() {

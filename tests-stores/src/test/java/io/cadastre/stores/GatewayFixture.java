@@ -59,7 +59,11 @@ final class GatewayFixture implements AutoCloseable {
   GatewayFixture(Path directory, BucketFixture store, Map<String, String> options)
       throws IOException {
     bucket = URI.create(store.uri()).getHost();
-    master = TestMaster.in(directory.resolve("master")).start();
+    master =
+        TestMaster.in(directory.resolve("master"))
+            .with("cadastre.security.authentication", "simple, token")
+            .with("cadastre.security.impersonation.rules", "gateway=*")
+            .start();
     master
         .client()
         .mount("/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(options));

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -136,6 +137,33 @@ class GatewayTest {
     assertListed("late/", 2);
   }
 
+  /** Takes a third of the lease's TTL, until the first renewal. */
+  @Test
+  void aWriteWhoseLeaseCannotBeRenewedIsAborted() {
+    lake.put(lake.s3, "renewed/a", "a");
+    CompletableFuture<Void> arrived = new CompletableFuture<>();
+    proxy
+        .on(request -> request.method().equals("PUT") && arrived.complete(null))
+        .delay(Duration.ZERO);
+    store.server().holdAfter(0);
+    try {
+      String copy =
+          lake.signed("PUT", BASE + "renewed/b", "", "x-amz-copy-source:" + BASE + "renewed/a");
+      CompletableFuture<String> response =
+          CompletableFuture.supplyAsync(() -> send(lake.gateway.url(), copy));
+      assertThat(arrived).succeedsWithin(TestMaster.PATIENCE);
+      lake.master.client().readOnly().turnOn("test", status -> {});
+
+      assertThat(response.join()).contains("ServiceUnavailable", "lost its write lease");
+    } finally {
+      lake.master.client().readOnly().turnOff();
+      store.server().holdAfter(-1);
+      proxy.clear();
+    }
+    await().atMost(TestMaster.PATIENCE).until(() -> lake.list(lake.bare, "renewed/").size() == 2);
+    assertListed("renewed/", 2);
+  }
+
   @Test
   void aReadThatWasPlannedWithAStaleLengthFailsOnce() {
     List<String> keys = List.of("stale/whole", "stale/range", "stale/shorter", "stale/same");
@@ -188,6 +216,28 @@ class GatewayTest {
       assertThatThrownBy(() -> alice.headObject(r -> r.bucket(BUCKET).key(ROOT + "alice")))
           .hasMessageContaining("Status Code: 403");
       lake.deleteAll(lake.bare, "alice");
+    }
+  }
+
+  @Test
+  void aGatewayWithATokenActsForUsersButNotForTheSuperuser() throws IOException {
+    MetadataClient admin = lake.master.client();
+    lake.put(lake.s3, "alice/token/a", "a");
+    admin.setAttributes("/m/alice/token", AttributeChanges.NONE.owner("alice"));
+    String token = admin.createToken("gateway", List.of(), Duration.ofHours(1)).secretText();
+    Path file = Files.writeString(directory.resolve("token"), token);
+    try (MetadataClient cluster =
+            MetadataClient.builder().masters(lake.master.address()).token("file:" + file).build();
+        Gateway limited = lake.startGateway(Map.of(), cluster);
+        S3Client alice = client(limited.url(), ALICE, SECRET);
+        S3Client superuser = client(limited.url(), ADMIN, SECRET)) {
+      lake.put(alice, "alice/token/b", "b");
+
+      assertThat(lake.list(alice, "alice/token/")).hasSize(2);
+      assertRefused("AccessDenied", () -> lake.get(superuser, "alice/token/b"));
+      assertRefused("AccessDenied", () -> lake.put(superuser, "alice/token/c", "c"));
+    } finally {
+      lake.deleteAll(lake.s3, "alice/token/a", "alice/token/b");
     }
   }
 

@@ -74,7 +74,11 @@ public final class FeedProof extends Proof {
       MetadataClient client = session.client();
       client.mount(MOUNT, "s3://lake/", MountOptions.DEFAULT.withProperties(bucket.mountOptions()));
       // The first read of the queue invalidates the mount, so it must precede the load.
+      long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
       while (client.listMounts().value().getMounts(0).getEvents().getGapMillis() == 0) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("The leader has not read the event queue within a minute");
+        }
         Thread.sleep(PAUSE_MILLIS);
       }
       client.loadMetadata(

@@ -7,13 +7,17 @@ import static org.awaitility.Awaitility.await;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
+import io.cadastre.client.FeedIterator;
+import io.cadastre.client.FeedOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.JoinClusters;
 import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.FeedJson;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
@@ -26,8 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +132,27 @@ class TwoClustersTest {
     assertThat(size("a/file")).isEqualTo(-1);
     london.client().delete("/data/b", DeleteOptions.DEFAULT.withRecursive(true));
     await().atMost(PATIENCE).until(() -> size("b/a/new") == -1);
+  }
+
+  @Test
+  void aWatcherReceivesThePeersChanges() throws Exception {
+    write("a/file", 1);
+    joinBoth();
+    paris.client().count("/lake");
+    paris.client().feeds().create("/lake", FeedOptions.DEFAULT);
+    FeedIterator watch = paris.client().feeds().watch("/lake", FeedStart.NOW);
+    CompletableFuture<List<String>> received =
+        CompletableFuture.supplyAsync(
+            () ->
+                Stream.generate(watch::next)
+                    .limit(3)
+                    .map(change -> FeedJson.kind(change) + " " + change.getPath())
+                    .toList());
+
+    london.client().rename("/data/a", "/data/b", false);
+
+    assertThat(received.get(TestMaster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .containsExactlyInAnyOrder("deleted /lake/a", "created /lake/b", "created /lake/b/file");
   }
 
   @Test

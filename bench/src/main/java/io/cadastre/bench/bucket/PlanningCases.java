@@ -115,22 +115,23 @@ public final class PlanningCases {
 
   void print() {
     System.out.println(
-        "| Query | Metadata | Time, ms | Bare bucket, ms | Speed | Requests | Bare bucket's requests |");
-    System.out.println("|---|---|---:|---:|---:|---:|---:|");
+        "| Query | Metadata | Time, ms | Bare bucket, ms | Speed | Requests | Bare bucket's requests | First round, ms |");
+    System.out.println("|---|---|---:|---:|---:|---:|---:|---:|");
     rows.forEach(
         (row, costs) -> {
           Cost own = median(costs);
           Cost bucket = median(bare.get(row.query()));
           System.out.printf(
               Locale.ROOT,
-              "| %s | %s | %,d | %,d | %.2f | %,d | %,d |%n",
+              "| %s | %s | %,d | %,d | %.2f | %,d | %,d | %,d |%n",
               row.query(),
               row.state(),
               own.millis(),
               bucket.millis(),
               (double) bucket.millis() / Math.max(1, own.millis()),
               own.requests(),
-              bucket.requests());
+              bucket.requests(),
+              costs.get(0).millis());
         });
   }
 

@@ -2,7 +2,6 @@ package io.cadastre.server.call;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
-import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Permit;
@@ -61,26 +60,7 @@ public final class CallBatch {
     runs.forEach(this::start);
   }
 
-  /**
-   * On a follower, a run of linearizable reads waits for one barrier, and then takes one task. No
-   * other call may wait for that barrier, because the leader may be unreachable.
-   */
   private void start(List<Call> run) {
-    List<CallRequest> requests = new ArrayList<>(run.size());
-    for (Call call : run) {
-      if (!call.isLinearizableLookup()) {
-        plan(run);
-        return;
-      }
-      requests.add(call.request);
-    }
-    calls
-        .handler()
-        .prepare(requests, run.get(run.size() - 1).arrivalNanos)
-        .thenRun(() -> plan(run));
-  }
-
-  private void plan(List<Call> run) {
     try {
       run.get(0).permit.user().on(planner).execute(() -> run.forEach(Call::run));
     } catch (RejectedExecutionException e) {
@@ -121,12 +101,6 @@ public final class CallBatch {
     @Override
     public void refused(MetadataException busy) {
       answer.accept(calls.admission().refuse(request, principal, busy));
-    }
-
-    boolean isLinearizableLookup() {
-      return request.getAnyMaster()
-          && request.getReadLevel() == ReadLevel.LINEARIZABLE
-          && (request.hasGetStatus() || request.hasExists());
     }
 
     void run() {

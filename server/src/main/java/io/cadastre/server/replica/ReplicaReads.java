@@ -121,12 +121,8 @@ public final class ReplicaReads {
       return AT_ONCE;
     }
     long since = Long.MIN_VALUE;
-    long waitNanos = mostWaitNanos;
     long state = engine.published().stateIndex();
     for (CallRequest call : calls) {
-      if (call.getTimeoutMillis() > 0) {
-        waitNanos = Math.min(waitNanos, TimeUnit.MILLISECONDS.toNanos(call.getTimeoutMillis()));
-      }
       Recency recency = Recency.of(call);
       if (recency.anyMaster() && !recency.isMetBy(state)) {
         long wanted = recency.sinceNanos(arrivalNanos);
@@ -135,7 +131,7 @@ public final class ReplicaReads {
     }
     return since == Long.MIN_VALUE
         ? AT_ONCE
-        : barriers.since(since, arrivalNanos + waitNanos).exceptionally(failure -> null);
+        : barriers.since(since, arrivalNanos + mostWaitNanos).exceptionally(failure -> null);
   }
 
   /**

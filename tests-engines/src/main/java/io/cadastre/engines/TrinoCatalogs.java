@@ -48,6 +48,11 @@ final class TrinoCatalogs {
         new ByteArrayInputStream(
             manual.block(JAR_SECTION, "xml").getBytes(StandardCharsets.UTF_8)));
     BareStores.settings().forEach(site::set);
+    // Version 1 of the AWS SDK refuses SSE-KMS without TLS, which the test buckets lack.
+    for (String name : site.getValByRegex("\\.encryption\\.key$").keySet()) {
+      site.unset(name);
+      site.set(name.replace(".key", ".algorithm"), "AES256");
+    }
     Files.createDirectories(directory);
     try (OutputStream out = Files.newOutputStream(directory.resolve("core-site.xml"))) {
       site.writeXml(out);

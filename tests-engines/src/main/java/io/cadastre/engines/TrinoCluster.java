@@ -19,6 +19,9 @@ import java.util.List;
 final class TrinoCluster implements AutoCloseable {
   private static final String JVM_OPTIONS =
       "-Xmx1500m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m"
+          // The demanding buckets' ETags are not MD5 digests, whatever the encryption is.
+          + " -Dcom.amazonaws.services.s3.disablePutObjectMD5Validation=true"
+          + " -Dcom.amazonaws.services.s3.disableGetObjectMD5Validation=true"
           + " --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED"
           + " --sun-misc-unsafe-memory-access=allow -Dconfig=config.properties";
 

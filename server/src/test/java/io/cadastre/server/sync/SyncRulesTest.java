@@ -364,6 +364,31 @@ class SyncRulesTest {
   }
 
   @Test
+  void aDirectoryInPlaceOfAnIncompleteFileAppearsWhenThatFileExpires() {
+    sync.with("cadastre.master.file.incomplete.ttl", "1s")
+        .with("cadastre.master.file.incomplete.scan.interval", "1s");
+    start(false);
+    files("/m");
+    // The directory appears just before the lookup that decides about the expired file.
+    sync.store
+        .faults()
+        .on(StoreOperation.STATUS)
+        .at("t/late")
+        .run(
+            () -> {
+              if (sync.store.peek("t/late") == null && sync.isKnown("/m/t/late")) {
+                sync.store.write("t/late/below", 1);
+              }
+            });
+
+    sync.client.createFile("/m/t/late");
+
+    await()
+        .atMost(TestMaster.PATIENCE)
+        .untilAsserted(() -> assertThat(files("/m")).contains("below").doesNotContain("late"));
+  }
+
+  @Test
   void aChangeLooksUpAMissingParentOnce() {
     start(true);
     sync.names("/m/t");

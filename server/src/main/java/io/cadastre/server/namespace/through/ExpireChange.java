@@ -1,24 +1,25 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.api.proto.Done;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.StoreLookup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what becomes of a file that nobody completed, by what its store says: present, absent, or
- * unknown, which leaves it as it is. Changes nothing in the store: no intent.
+ * Completes an expired file if its store has a file at the path, and otherwise removes it. A failed
+ * lookup leaves it incomplete. Needs no intent, because it changes nothing in the store.
  */
 final class ExpireChange implements StoreChange {
   private final MountedFileSystems mounted;
@@ -66,13 +67,16 @@ final class ExpireChange implements StoreChange {
     if (there instanceof StoreLookup.Unknown unknown) {
       throw FencedStore.unreadable(unknown);
     }
-    if (!(there instanceof StoreLookup.Present present)) {
+    if (!(there instanceof StoreLookup.Present present) || !present.status().isFile()) {
+      List<JournalRecord> records = new ArrayList<>(ifAbsent);
+      if (there instanceof StoreLookup.Present) {
+        // Syncs have skipped this entry of another kind while the file was incomplete.
+        try (AppliedView view = call.view()) {
+          records.addAll(Invalidations.ofGivenUp(view, ifAbsent));
+        }
+      }
       return new Effect(
-          ifAbsent, Done.newBuilder().setInodeId(InodeRow.id(row)).setChanged(true).build());
-    }
-    if (!present.status().isFile()) {
-      throw new MetadataException(
-          ErrorCode.NOT_A_FILE, "The store has an entry of a different type at the path: " + path);
+          records, Done.newBuilder().setInodeId(InodeRow.id(row)).setChanged(true).build());
     }
     return CompleteChange.completed(
             path, parentId, row, present.status(), store.raw().supportsOwnership(), nowMillis)

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 /**
  * What a sync must do to the namespace: the missing directories above a path and the path itself by
  * lookup, then directories breadth first, removals last and only if the store as a whole seemed to
- * be well. A directory with a file that is being written stays, and loses its other entries. Ids
- * and extended attributes of what stays are kept.
+ * be well. A vanished directory with an incomplete file stays, and loses its other entries. Ids and
+ * extended attributes of what stays are kept.
  */
 final class SyncModel {
   /** How far a sync goes. */
@@ -139,7 +139,7 @@ final class SyncModel {
     if (removal.parent().children.get(removal.name()) != node) {
       return;
     }
-    if (!node.holdsIncomplete()) {
+    if (removal.replacement() != null || !node.holdsIncomplete()) {
       removal.parent().children.remove(removal.name());
       if (removal.replacement() != null) {
         removal.parent().children.put(removal.name(), removal.replacement());
@@ -188,7 +188,7 @@ final class SyncModel {
         parent.children.put(name, created(there));
         parent.changeIndexKnown = false;
       }
-    } else if (!refresh || known.incomplete) {
+    } else if (!refresh || known.incomplete && (there == null || !there.directory)) {
       return;
     } else if (there == null) {
       removals.add(new Removal(parent, name, known, null));

@@ -4,6 +4,7 @@ import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
@@ -19,9 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file that is being written keeps itself and the directories above it, whatever a sync sees. */
+/** Syncs keep an incomplete file and its ancestors for as long as its writer can complete it. */
 class IncompleteIsKeptTest {
   private static final ReadOptions KNOWN = ReadOptions.DEFAULT.withLoadType(LoadType.NEVER);
 
@@ -30,8 +32,12 @@ class IncompleteIsKeptTest {
   private long directory;
 
   @BeforeEach
-  void start(@TempDir Path storage) {
+  void create(@TempDir Path storage) {
     sync = new SyncFixture(storage);
+  }
+
+  private void start(boolean bucket) {
+    sync.store.setFlat(bucket).setDirectories(!bucket).setOwnership(!bucket);
     sync.store.write("d/s/old", 1);
     sync.store.write("other", 1);
     sync.start(MountOptions.DEFAULT.withWritable(true));
@@ -56,22 +62,48 @@ class IncompleteIsKeptTest {
     assertThat(id("/m/d/s/new")).isEqualTo(file);
   }
 
-  /** What lies below could not be known anyway: it is neither told as a difference nor skipped. */
-  @Test
-  void whereTheStoreHasADirectoryByNow() {
+  @ParameterizedTest
+  @CsvSource({"false, /m", "false, /m/d/s/new", "true, /m", "true, /m/d/s/new"})
+  void butNotWhereTheStoreHasADirectory(boolean bucket, String synced) {
+    start(bucket);
     sync.store.write("d/s/new/inner", 1);
-    sync.load("/m", ALL_AGAIN.withDryRun(true));
-    assertThat(sync.differences).noneMatch(difference -> difference.contains("inner"));
-    LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
-    assertThat(progress.getSkipped()).isZero();
-    assertThat(progress.getFailuresList()).isEmpty();
-    everythingIsThere();
-    sync.load("/m", ALL_AGAIN.withDryRun(true));
-    assertThat(sync.differences).isEmpty();
+
+    assertThat(sync.load(synced, ALL_AGAIN).getReplaced()).isEqualTo(1);
+
+    assertThat(sync.names("/m/d/s/new", KNOWN)).containsExactly("inner");
+    assertThatThrownBy(() -> sync.client.completeFile("/m/d/s/new", CompleteOptions.DEFAULT))
+        .hasMessageContaining("Not a file");
+  }
+
+  @Test
+  void aFileThatIsUploadedAfterItsEntryWasReplacedIsFound() {
+    start(true);
+    sync.store.write("d/s/new/inner", 1);
+    sync.load("/m", ALL_AGAIN);
+    sync.store.remove("d/s/new");
+    sync.store.write("d/s/new", 7);
+
+    assertThatThrownBy(
+            () -> sync.client.completeFile("/m/d/s/new", CompleteOptions.DEFAULT.withInodeId(file)))
+        .hasMessageContaining("Not a file");
+
+    assertThat(sync.client.getStatus("/m/d/s/new").value().getSize()).isEqualTo(7);
+  }
+
+  @Test
+  void butNotBelowAFileOfAFileSystem() {
+    start(false);
+    sync.store.write("d", 5);
+
+    assertThat(sync.load("/m", ALL_AGAIN.withDryRun(true)).getReplaced()).isEqualTo(1);
+    assertThat(sync.load("/m", ALL_AGAIN).getReplaced()).isEqualTo(1);
+
+    assertThat(sync.client.getStatus("/m/d", KNOWN).value().getSize()).isEqualTo(5);
   }
 
   @Test
   void inADirectoryThatTheStoreLost() {
+    start(false);
     assertThat(sync.load("/m", ALL_AGAIN.withDryRun(true)).getDeleted()).isEqualTo(1);
     assertThat(sync.differences).singleElement().asString().contains("/m/d/s/old");
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
@@ -93,6 +125,7 @@ class IncompleteIsKeptTest {
   @ParameterizedTest
   @ValueSource(strings = {"/m/d", "/m/d/s"})
   void butNotTheOtherEntriesOfALostDirectory(String listed) {
+    start(false);
     sync.store.write("d/s/old", 1);
     sync.store.write("d/s/sub/deep", 1);
     sync.load("/m", ALL_AGAIN);
@@ -105,11 +138,12 @@ class IncompleteIsKeptTest {
   }
 
   @Test
-  void inADirectoryThatBecameAFile() {
+  void belowAnObjectOfABucket() {
+    start(true);
     sync.store.write("d", 1);
     assertThat(sync.load("/m", ALL_AGAIN).getReplaced()).isZero();
     everythingIsThere();
-    // Nothing noted that the directory was compared: it is looked at again.
+    // The directory has no new mark, so it is listed again.
     long listings = sync.store.requests(StoreOperation.LIST);
     sync.names("/m", ReadOptions.DEFAULT.withSyncIntervalMillis(3_600_000));
     assertThat(sync.store.requests(StoreOperation.LIST)).isGreaterThan(listings);
@@ -118,6 +152,7 @@ class IncompleteIsKeptTest {
 
   @Test
   void butNothingElseIs() {
+    start(false);
     sync.client.delete("/m/d/s/new", DeleteOptions.DEFAULT);
     assertThat(sync.load("/m", ALL_AGAIN).getDeleted()).isEqualTo(1);
     assertThat(sync.exists("/m/d")).isFalse();

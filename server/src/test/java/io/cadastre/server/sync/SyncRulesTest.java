@@ -364,6 +364,32 @@ class SyncRulesTest {
   }
 
   @Test
+  void aDirectoryAfterASplitPointThatBecomesAFileDuringAFlatSyncIsReplaced() throws Exception {
+    sync.store.setPageEntries(1);
+    // The split point t/keep.x lies between the keys t/keep and t/keep/.
+    sync.store.remove("t/keep");
+    sync.store.write("t/keep.x", 1);
+    sync.store.write("t/keep/part", 1);
+    sync.store.write("t/last", 1);
+    start(true);
+    files("/m");
+    sync.store.remove("t/keep");
+    sync.store.write("t/keep.x", 2);
+    Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/keep").times(1).pause();
+    CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    lookup.awaitArrival();
+    await()
+        .atMost(TestMaster.PATIENCE)
+        .until(() -> sync.client.getStatus("/m/t/keep.x", NEVER).value().getSize() == 2);
+
+    sync.store.write("t/keep", 2);
+    lookup.release();
+    read.get(60, SECONDS);
+
+    assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getSize()).isEqualTo(2);
+  }
+
+  @Test
   void aDirectoryInPlaceOfAnIncompleteFileAppearsWhenThatFileExpires() {
     sync.with("cadastre.master.file.incomplete.ttl", "1s")
         .with("cadastre.master.file.incomplete.scan.interval", "1s");

@@ -222,7 +222,7 @@ public final class Neighbours {
         : "file " + Integer.toOctalString(mode) + " of " + size + " bytes";
   }
 
-  /** A file that nobody completed may be in one place only: its bytes may be on their way. */
+  /** An incomplete file may be missing or different in the store, but must not hide a directory. */
   private void compare(MetadataClient client, String mount, Map<String, String> walked) {
     Map<String, String> there = new TreeMap<>(walked);
     Map<String, String> listed = new TreeMap<>();
@@ -230,7 +230,7 @@ public final class Neighbours {
       while (pages.hasNext()) {
         for (FileStatus entry : pages.next().entries()) {
           String name = entry.getPath().substring(mount.length() + 1);
-          if (entry.getIncomplete()) {
+          if (entry.getIncomplete() && !Files.isDirectory(store.resolve(name))) {
             there.remove(name);
           } else {
             listed.put(

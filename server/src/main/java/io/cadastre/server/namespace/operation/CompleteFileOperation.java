@@ -25,11 +25,16 @@ import io.cadastre.server.transaction.StoredAnswers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Completes a file. Its size comes from the caller outside mounts, and from the store on a mount.
  */
 public final class CompleteFileOperation implements Operation {
+  /** The errors of a writer whose entry was removed or replaced. */
+  private static final Set<ErrorCode> OVERTAKEN =
+      Set.of(ErrorCode.INODE_CHANGED, ErrorCode.NOT_FOUND, ErrorCode.NOT_A_FILE);
+
   private final NamespacePath path;
   private final CompleteFile request;
   private final StoreAccess stores;
@@ -63,8 +68,7 @@ public final class CompleteFileOperation implements Operation {
     try {
       return complete(context, file);
     } catch (MetadataException e) {
-      boolean overtaken = e.code() == ErrorCode.INODE_CHANGED || e.code() == ErrorCode.NOT_FOUND;
-      if (!overtaken || request.getInodeId() == 0 || !file.parentExists()) {
+      if (!OVERTAKEN.contains(e.code()) || request.getInodeId() == 0 || !file.parentExists()) {
         throw e;
       }
       return refuseOvertaken(context, file, e);

@@ -70,7 +70,7 @@ final class ExpireChange implements StoreChange {
     if (!(there instanceof StoreLookup.Present present) || !present.status().isFile()) {
       List<JournalRecord> records = new ArrayList<>(ifAbsent);
       if (there instanceof StoreLookup.Present) {
-        // Syncs have skipped this entry of another kind while the file was incomplete.
+        // The next read loads the entry of another kind that the store has.
         try (AppliedView view = call.view()) {
           records.addAll(Invalidations.ofGivenUp(view, ifAbsent));
         }

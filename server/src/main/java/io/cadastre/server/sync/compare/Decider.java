@@ -47,14 +47,15 @@ public final class Decider {
   public static Optional<SyncDecision> inBoth(
       UfsStatus status, byte[] row, boolean holdsMount, Holds holds) {
     InodeBody body = InodeRow.body(row);
-    if (holdsMount || body.getIncomplete()) {
+    if (holdsMount) {
       return Optional.empty();
     }
+    // This includes an incomplete file, which its writer can no longer complete.
     if (body.getKind() != kind(status)) {
       return Optional.of(
           new SyncDecision.Replace(status, body.getId(), body.getKind() == InodeKind.DIRECTORY));
     }
-    return isSame(status, row, body, holds)
+    return body.getIncomplete() || isSame(status, row, body, holds)
         ? Optional.empty()
         : Optional.of(new SyncDecision.Update(status, body.getId()));
   }

@@ -2,7 +2,9 @@ package io.cadastre.server.sync.write;
 
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -63,6 +65,16 @@ public record Pending(
       return isSame(update.status(), row);
     }
     return decision instanceof SyncDecision.Delete && row == null;
+  }
+
+  /**
+   * Whether the directory that this removes must stay for a writer below it. In a file system,
+   * nothing can be written below a file. In a bucket it can, and the directory then hides the file.
+   */
+  boolean staysForWriter(AppliedView view, byte[] row) {
+    boolean isBlocked =
+        decision instanceof SyncDecision.Replace && directory.store().supportsDirectories();
+    return !isBlocked && EntryCounter.staysForIncomplete(view, decision, row);
   }
 
   private boolean isSame(UfsStatus status, byte[] row) {

@@ -11,7 +11,6 @@ import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
-import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
@@ -229,7 +228,7 @@ final class SecondPass {
       deletes.accept(revised);
       return List.of();
     }
-    if (EntryCounter.staysForIncomplete(view, decision, row)) {
+    if (revised.staysForWriter(view, row)) {
       leave(pending);
       kept.add(revised);
       return List.of();

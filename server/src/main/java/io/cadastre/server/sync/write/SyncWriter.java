@@ -14,7 +14,6 @@ import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
-import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.Observation;
@@ -203,7 +202,7 @@ public final class SyncWriter {
     try (AppliedView view = context.leadership().view()) {
       byte[] row =
           view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
-      return row != null && EntryCounter.staysForIncomplete(view, decision, row);
+      return row != null && pending.staysForWriter(view, row);
     }
   }
 

@@ -20,6 +20,11 @@ import io.cadastre.core.tls.CertificateDirectory;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.gateway.Gateway;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.LeaseRows;
+import io.cadastre.journal.record.proto.PutKeyLease;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.S3Server;
 import io.cadastre.ufs.testing.HttpFaultProxy;
@@ -137,9 +142,22 @@ class GatewayTest {
     assertListed("late/", 2);
   }
 
-  /** Takes a third of the lease's TTL, until the first renewal. */
+  private long leaseRenewedMillis(String key) {
+    try (AppliedView view = lake.master.view();
+        RowCursor rows = view.scan(Family.KEY_LEASES, new byte[0], null)) {
+      for (; rows.valid(); rows.next()) {
+        PutKeyLease lease = LeaseRows.parse(rows.value());
+        if (lease.getPathsList().contains(key)) {
+          return lease.getRenewedMillis();
+        }
+      }
+    }
+    throw new AssertionError("No lease holds " + key);
+  }
+
+  /** Takes two thirds of the lease's TTL, until the second renewal. */
   @Test
-  void aWriteWhoseLeaseCannotBeRenewedIsAborted() {
+  void aSlowWriteRenewsItsLeaseAndIsAbortedWhenItCannot() {
     lake.put(lake.s3, "renewed/a", "a");
     CompletableFuture<Void> arrived = new CompletableFuture<>();
     proxy
@@ -152,7 +170,10 @@ class GatewayTest {
       CompletableFuture<String> response =
           CompletableFuture.supplyAsync(() -> send(lake.gateway.url(), copy));
       assertThat(arrived).succeedsWithin(TestMaster.PATIENCE);
+      long begun = leaseRenewedMillis("renewed/b");
+      await().atMost(TestMaster.PATIENCE).until(() -> leaseRenewedMillis("renewed/b") > begun);
       lake.master.client().readOnly().turnOn("test", status -> {});
+      assertThat(response).isNotDone();
 
       assertThat(response.join()).contains("ServiceUnavailable", "lost its write lease");
     } finally {

@@ -220,7 +220,9 @@ public abstract class AbstractSyncFailuresTest {
     assumeTrue(store.breaksByReplacing(), "the listing of this store fails instead");
     many();
     moments.beforePage("many", store.pageThatFails(), () -> store.breakListing(top + "many"));
-    assertThat(compare().exit()).isZero();
+    Said said = compare();
+    assertThat(said.exit()).isZero();
+    tell(said.out());
     assertThat(known()).containsKey(mount + "/many");
     assertThat(known().keySet()).noneMatch(path -> path.startsWith(mount + "/many/"));
     store.mendListing(top + "many");

@@ -2,6 +2,7 @@ package io.cadastre.checks.driver;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.DirectoryOptions;
+import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Operation;
@@ -153,7 +154,8 @@ public final class ModestUser {
         case COUNT -> client.count(SMALL);
         case MKDIR -> client.createDirectory(newDirectory());
         case LIST -> {
-          try (ListStream pages = client.list(SMALL)) {
+          // A short listing without options takes no view, so it would not compete for one.
+          try (ListStream pages = client.list(SMALL, ListOptions.DEFAULT.withRecursive(true))) {
             while (pages.hasNext()) {
               pages.next();
             }

@@ -8,13 +8,16 @@ import io.grpc.ChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.Optional;
 
-/** How a master calls others: by TLS with its own certificate, or in clear. Thread-safe. */
+/**
+ * Builds the channels to other masters: TLS with this master's certificate, or plaintext.
+ * Thread-safe.
+ */
 public final class Dialer {
   private final ChannelCredentials credentials;
   private final boolean encrypted;
 
   /**
-   * @param tls empty: in clear
+   * @param tls empty for plaintext
    */
   public Dialer(Optional<ReloadingTls> tls) {
     this.credentials = TlsCredentials.channel(tls);
@@ -25,9 +28,15 @@ public final class Dialer {
     return encrypted;
   }
 
-  /** To the client port of a master; past any proxy. */
+  /**
+   * A channel to the client port of a master, without a proxy.
+   *
+   * <p>Callers retry for themselves. With gRPC's own retries (1.85), a call that starts during
+   * {@code shutdownNow} can throw a NullPointerException instead of failing with a status.
+   */
   public NettyChannelBuilder dial(HostPort address) {
     return NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
-        .proxyDetector(any -> null);
+        .proxyDetector(any -> null)
+        .disableRetry();
   }
 }

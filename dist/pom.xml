@@ -4,14 +4,12 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>cadastre-dist</artifactId>
   <packaging>pom</packaging>
   <properties>
     <tarball.phase>package</tarball.phase>
-    <!-- Jobs and scripts name the clients' files of this version, so the current clients are installed under those names, too. -->
-    <former.version>0.1.0</former.version>
   </properties>
   <dependencies>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-cli</artifactId></dependency>
@@ -58,7 +56,9 @@
                 <argument>..</argument>
                 <argument>${project.version}</argument>
                 <argument>${project.build.directory}/python</argument>
-                <argument>${former.version}</argument>
+                <!-- Earlier releases, as in installation.xml. -->
+                <argument>0.1.0</argument>
+                <argument>0.2.0</argument>
               </arguments>
             </configuration>
           </execution>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>cadastre-tests-hadoop</artifactId>
   <description>cadastre:// with the newest Hadoop, against a real master. Only tests; not shipped.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>cadastre-tests-stores</artifactId>
   <description>A master over a real S3 server and a real name node. Only tests; not shipped.</description>

@@ -15,4 +15,4 @@ configMapGenerator:
 images:
   - name: cadastre
     newName: cadastre
-    newTag: 0.2.0
+    newTag: 0.3.0

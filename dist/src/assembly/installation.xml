@@ -94,9 +94,18 @@
         <include>io.cadastre:cadastre-client-hadoop</include>
       </includes>
     </dependencySet>
+    <!-- Jobs and scripts name the clients' files of earlier releases, so the current clients are installed under those names, too. -->
     <dependencySet>
       <outputDirectory>clients</outputDirectory>
-      <outputFileNameMapping>cadastre-client-hadoop-${former.version}.jar</outputFileNameMapping>
+      <outputFileNameMapping>cadastre-client-hadoop-0.1.0.jar</outputFileNameMapping>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.cadastre:cadastre-client-hadoop</include>
+      </includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>clients</outputDirectory>
+      <outputFileNameMapping>cadastre-client-hadoop-0.2.0.jar</outputFileNameMapping>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>io.cadastre:cadastre-client-hadoop</include>

@@ -11,11 +11,16 @@ public final class Version implements IVersionProvider {
     return new String[] {line()};
   }
 
+  /** The version alone, such as {@code 1.2.3}. */
+  public static String text() {
+    return Build.VERSION;
+  }
+
   public static String line() {
     return String.format(
         Locale.ROOT,
         "cadastre %s commit %s (Java %s)",
-        Build.VERSION,
+        text(),
         Build.COMMIT,
         System.getProperty("java.version"));
   }

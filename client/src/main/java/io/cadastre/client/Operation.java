@@ -235,6 +235,7 @@ public final class Operation<T> {
                     .setRecursive(options.recursive())
                     .setCadastreOnly(options.cadastreOnly())
                     .setUnchecked(options.unchecked())
+                    .setFingerprint(options.fingerprint())
                     .setInodeId(options.inodeId())));
   }
 

@@ -80,6 +80,7 @@ final class FileChanges {
                 .setRecursive(arguments.flag("recursive"))
                 .setCadastreOnly(arguments.flag("cadastreOnly"))
                 .setUnchecked(arguments.flag("unchecked"))
+                .setFingerprint(arguments.text("fingerprint"))
                 .setInodeId(arguments.count("id").orElse(0L)));
   }
 

@@ -268,6 +268,11 @@ final class FileRoutes {
                     "unchecked",
                     Field.Type.FLAG,
                     "Does not compare the path with its store first."),
+                optional(
+                    "fingerprint",
+                    Field.Type.TEXT,
+                    "Fails with INODE_CHANGED unless the file still has the contents that it had"
+                        + " when its status showed this fingerprint."),
                 ID),
             new ChangeResource(calls, FileChanges::delete, FileChanges::deleted))
         .returns(FileSchemas.DELETED)

@@ -77,6 +77,7 @@ public final class DeleteOperation implements Operation {
         request.getCadastreOnly()
             ? Optional.empty()
             : MountRules.writable(context.view().mounts(), path);
+    checkContents(body, mount);
     Optional<Inspection> inspection = subtree.check(context, target, mount);
     if (inspection.isPresent()) {
       return new Plan.Inspect(inspection.get());
@@ -103,6 +104,21 @@ public final class DeleteOperation implements Operation {
     }
     return new Plan.Commit(
         records, Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
+  }
+
+  /** The store later compares the row's fingerprint with its own, when it deletes the file. */
+  private void checkContents(InodeBody body, Optional<MountResolution> mount) {
+    String wanted = request.getFingerprint();
+    String found = body.getFingerprint();
+    if (!wanted.isEmpty()
+        && !wanted.equals(found)
+        && mount.filter(store -> stores.isSameContent(store, wanted, found)).isEmpty()) {
+      throw new MetadataException(
+              ErrorCode.INODE_CHANGED,
+              "The file has other contents, so it was not deleted: " + path)
+          .with("wanted", wanted)
+          .with("found", found);
+    }
   }
 
   /**

@@ -37,6 +37,9 @@ public interface StoreAccess {
 
   PermissionRules permissionRules(MountResolution mount);
 
+  /** Whether two fingerprints of a file in this store stand for the same contents. */
+  boolean isSameContent(MountResolution mount, String known, String now);
+
   /**
    * Makes the missing directories above a file that is about to be uploaded, and no entry for it.
    */

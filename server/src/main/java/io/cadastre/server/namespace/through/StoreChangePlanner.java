@@ -80,6 +80,11 @@ public final class StoreChangePlanner implements StoreAccess {
   }
 
   @Override
+  public boolean isSameContent(MountResolution mount, String known, String now) {
+    return mounted.of(mount.mount()).store().isSameContent(known, now);
+  }
+
+  @Override
   public StoreChange prepareUpload(
       PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents) {
     // The invalidation follows a rename of the parent, and is all that older format levels have.

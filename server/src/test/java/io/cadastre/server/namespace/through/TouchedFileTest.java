@@ -2,11 +2,14 @@ package io.cadastre.server.namespace.through;
 
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
@@ -59,6 +62,40 @@ class TouchedFileTest {
         root.resolve("d/one"), PosixFilePermissions.fromString("rw-------"));
     client.delete("/m/d", RECURSIVE);
     assertThat(root).isEmptyDirectory();
+  }
+
+  @Test
+  void deleteWithFingerprintKeepsContentsThatASyncHasFoundSince() throws IOException {
+    DeleteOptions copiedVersion = onlyCurrentVersion("/m/d/one");
+    Files.writeString(root.resolve("d/one"), "newer content");
+    sync("/m/d/one");
+    assertThat(code(() -> client.delete("/m/d/one", copiedVersion)))
+        .isEqualTo(ErrorCode.INODE_CHANGED);
+    assertThat(root.resolve("d/one")).hasContent("newer content");
+  }
+
+  @Test
+  void deleteWithFingerprintAcceptsAnotherChangeTime() {
+    DeleteOptions copiedVersion = onlyCurrentVersion("/m/d/one");
+    await()
+        .until(
+            () -> {
+              Files.setAttribute(root.resolve("d/one"), "unix:mode", 0600);
+              return !sync("/m/d/one").getFingerprint().equals(copiedVersion.fingerprint());
+            });
+    client.delete("/m/d/one", copiedVersion);
+    assertThat(root.resolve("d/one")).doesNotExist();
+  }
+
+  private DeleteOptions onlyCurrentVersion(String path) {
+    FileStatus status = sync(path);
+    return DeleteOptions.DEFAULT
+        .withInodeId(status.getId())
+        .withFingerprint(status.getFingerprint());
+  }
+
+  private FileStatus sync(String path) {
+    return client.getStatus(path, ReadOptions.DEFAULT.withSyncIntervalMillis(0)).value();
   }
 
   @Test

@@ -57,6 +57,8 @@
             <include>io/cadastre/core/config/ConfigKey.java</include>
             <include>io/cadastre/core/config/ConfigScope.java</include>
             <include>io/cadastre/core/config/ReadFrom.java</include>
+            <include>io/cadastre/core/inode/Acl.java</include>
+            <include>io/cadastre/core/inode/AclEntry.java</include>
             <include>io/cadastre/core/mount/MountOption.java</include>
             <!-- Not API. The Javadoc tool of JDK 17 crashes on a type nested in an excluded record of these packages. -->
             <include>io/cadastre/core/config/EffectiveSetting.java</include>

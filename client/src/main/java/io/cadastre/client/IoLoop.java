@@ -1,6 +1,7 @@
 package io.cadastre.client;
 
 import io.cadastre.core.api.GrpcTargets;
+import io.cadastre.core.api.GuardedChannel;
 import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
@@ -117,19 +118,17 @@ final class IoLoop implements Executor {
     if (token.isPresent()) {
       TokenCredentials.checkAddress(address, encrypted);
     }
-    return NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
-        .eventLoopGroup(group)
-        .channelType(socketType)
-        .directExecutor()
-        .intercept(token.stream().toArray(ClientInterceptor[]::new))
-        .intercept(epochs)
-        .proxyDetector(target -> null)
-        .disableRetry()
-        .disableServiceConfigLookUp()
-        .maxInboundMessageSize(ClientSettings.MAX_INBOUND_BYTES)
-        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .build();
+    return GuardedChannel.build(
+        NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
+            .eventLoopGroup(group)
+            .channelType(socketType)
+            .directExecutor()
+            .intercept(token.stream().toArray(ClientInterceptor[]::new))
+            .intercept(epochs)
+            .disableServiceConfigLookUp()
+            .maxInboundMessageSize(ClientSettings.MAX_INBOUND_BYTES)
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   /** Runs what is queued, then ends the thread; waits for that unless called on the thread. */

@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.cadastre.core.api.GuardedChannel;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -123,6 +124,19 @@ class ImportRulesTest {
           "io.cadastre.ufs.spi..",
           "io.cadastre.ufs.decorate..",
           "io.cadastre.ufs.plugin..");
+
+  /** A channel from gRPC's own builder can throw, or never end a call, during its shutdown. */
+  @ArchTest
+  static final ArchRule CHANNELS =
+      noClasses()
+          .that(DescribedPredicate.not(JavaClass.Predicates.equivalentTo(GuardedChannel.class)))
+          .should()
+          .callMethodWhere(
+              DescribedPredicate.describe(
+                  "a channel is built",
+                  call ->
+                      call.getName().equals("build")
+                          && call.getTargetOwner().getSimpleName().endsWith("ChannelBuilder")));
 
   /** Commands read backups in stores, and ask them for nothing else. */
   @ArchTest

@@ -43,7 +43,8 @@ final class MemberLender implements CheckpointLender, AutoCloseable {
     this.self = self;
     this.groupId = groupId;
     this.node = node;
-    this.channel = dialer.dial(address).maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
+    this.channel =
+        dialer.dial(address, builder -> builder.maxInboundMessageSize(MAX_MESSAGE_BYTES));
   }
 
   private <T> T ask(long seconds, Function<CheckpointServiceBlockingStub, T> call) {

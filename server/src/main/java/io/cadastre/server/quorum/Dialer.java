@@ -1,12 +1,15 @@
 package io.cadastre.server.quorum;
 
 import io.cadastre.core.api.GrpcTargets;
+import io.cadastre.core.api.GuardedChannel;
 import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.tls.ReloadingTls;
 import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Builds the channels to other masters: TLS with this master's certificate, or plaintext.
@@ -28,15 +31,14 @@ public final class Dialer {
     return encrypted;
   }
 
-  /**
-   * A channel to the client port of a master, without a proxy.
-   *
-   * <p>Callers retry for themselves. With gRPC's own retries (1.85), a call that starts during
-   * {@code shutdownNow} can throw a NullPointerException instead of failing with a status.
-   */
-  public NettyChannelBuilder dial(HostPort address) {
-    return NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
-        .proxyDetector(any -> null)
-        .disableRetry();
+  /** A channel to the client port of a master. It connects when it is first used. */
+  public ManagedChannel dial(HostPort address) {
+    return dial(address, UnaryOperator.identity());
+  }
+
+  /** As {@link #dial(HostPort)}, with further settings. */
+  public ManagedChannel dial(HostPort address, UnaryOperator<NettyChannelBuilder> settings) {
+    return GuardedChannel.build(
+        settings.apply(NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)));
   }
 }

@@ -25,8 +25,7 @@ public final class MemberChannels implements AutoCloseable {
   }
 
   ManagedChannel channel(Membership.Member member) {
-    return channels.computeIfAbsent(
-        member.raftId(), id -> dialer.dial(member.place().rpc()).build());
+    return channels.computeIfAbsent(member.raftId(), id -> dialer.dial(member.place().rpc()));
   }
 
   @Override

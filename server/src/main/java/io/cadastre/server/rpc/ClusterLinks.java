@@ -88,7 +88,8 @@ public final class ClusterLinks implements ClusterCalls, AutoCloseable {
   }
 
   private ManagedChannel open(String address) {
-    return dialer.dial(HostPort.parse(address)).maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
+    return dialer.dial(
+        HostPort.parse(address), builder -> builder.maxInboundMessageSize(MAX_MESSAGE_BYTES));
   }
 
   @Override

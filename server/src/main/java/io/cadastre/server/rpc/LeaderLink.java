@@ -131,7 +131,7 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
   @Override
   public void diff(DiffRequest request, Pages taker) throws IOException {
     Membership.Member member = leading();
-    ManagedChannel channel = dialer.dial(member.place().rpc()).build();
+    ManagedChannel channel = dialer.dial(member.place().rpc());
     try {
       Iterator<DiffPage> pages = MetadataServiceGrpc.newBlockingStub(channel).diff(request);
       while (pages.hasNext()) {
@@ -222,7 +222,7 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
 
     Connection(Membership.Member member) {
       raftId = member.raftId();
-      channel = dialer.dial(member.place().rpc()).directExecutor().build();
+      channel = dialer.dial(member.place().rpc(), builder -> builder.directExecutor());
     }
 
     synchronized CompletableFuture<BarrierResponse> ask(BarrierRequest.Builder request) {

@@ -25,8 +25,7 @@ public final class RehearsalCalls {
   public static void make(int port, int client) {
     Caller caller = Caller.newBuilder().setUser(System.getProperty("user.name")).build();
     CallRequest.Builder request = CallRequest.newBuilder().setCaller(caller);
-    ManagedChannel channel =
-        new Dialer(Optional.empty()).dial(new HostPort("127.0.0.1", port)).build();
+    ManagedChannel channel = new Dialer(Optional.empty()).dial(new HostPort("127.0.0.1", port));
     try {
       MetadataServiceGrpc.MetadataServiceBlockingStub stub =
           MetadataServiceGrpc.newBlockingStub(channel);

@@ -75,7 +75,7 @@ public final class TopLinks implements TopPeers {
             .filter(member -> member.name().equals(name))
             .flatMap(member -> member.clientAddress().stream())
             .findFirst()
-            .map(address -> dialer.dial(address).build())
+            .map(address -> dialer.dial(address))
             .orElse(null);
     if (channel == null) {
       return CompletableFuture.failedFuture(

@@ -73,7 +73,7 @@ final class EpochProbes implements AutoCloseable {
   private synchronized Optional<ManagedChannel> channel(HostPort address) {
     return closed
         ? Optional.empty()
-        : Optional.of(channels.computeIfAbsent(address, key -> dialer.dial(key).build()));
+        : Optional.of(channels.computeIfAbsent(address, key -> dialer.dial(key)));
   }
 
   void disconnect(HostPort address) {

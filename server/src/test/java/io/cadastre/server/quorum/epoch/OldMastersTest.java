@@ -240,8 +240,7 @@ class OldMastersTest {
 
     Metadata header = new Metadata();
     header.put(ClusterEpoch.METADATA, "2 " + cluster);
-    ManagedChannel channel =
-        new Dialer(Optional.empty()).dial(HostPort.parse(master.address())).build();
+    ManagedChannel channel = new Dialer(Optional.empty()).dial(HostPort.parse(master.address()));
     open.add(channel::shutdownNow);
     assertThatThrownBy(
             () ->

@@ -38,6 +38,7 @@ final class Exchange {
   private boolean bodyRead;
   private boolean keepAlive;
   private int reservedBytes;
+  private Runnable callerCheck = () -> {};
 
   /**
    * Starts an exchange whose head has been read.
@@ -69,6 +70,20 @@ final class Exchange {
     return future.isDone() ? future : future.whenCompleteAsync((value, failure) -> {}, loop());
   }
 
+  /**
+   * Sets a check that runs for each piece of an upload or a download. The response to a write is
+   * not checked, because the write has then taken effect.
+   */
+  void watchCaller(Runnable check) {
+    callerCheck = check;
+  }
+
+  private void checkDownload(int status) {
+    if (status < 300 && head.method().equals(HttpMethod.GET)) {
+      callerCheck.run();
+    }
+  }
+
   /** Reads the next piece of the body, which may be empty. */
   CompletableFuture<byte[]> read() {
     if (!continued && HttpUtil.is100ContinueExpected(head)) {
@@ -82,6 +97,7 @@ final class Exchange {
         .read()
         .thenApply(
             message -> {
+              callerCheck.run();
               byte[] piece = ByteBufUtil.getBytes(((HttpContent) message).content());
               bodyRead = message instanceof LastHttpContent;
               log.receivedBytes += piece.length;
@@ -110,6 +126,7 @@ final class Exchange {
 
   /** Queues the response's head. The client gets it with the first {@link #write}. */
   void begin(int status, HttpHeaders headers) {
+    checkDownload(status);
     HttpResponse response =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), headers);
     boolean http11 = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
@@ -135,6 +152,12 @@ final class Exchange {
   }
 
   CompletableFuture<Void> write(HttpContent content) {
+    try {
+      checkDownload(log.status);
+    } catch (S3Error e) {
+      content.release();
+      return CompletableFuture.failedFuture(e);
+    }
     log.sentBytes += content.content().readableBytes();
     return client.write(content);
   }

@@ -42,6 +42,20 @@ final class KeyFile {
     return keys;
   }
 
+  /** Fails if a key that began a request has been removed, or has lost anything that it had. */
+  void checkStillValid(GatewayKey used) {
+    GatewayKey current = keys.get(used.id());
+    if (current == null || !current.secret().equals(used.secret())) {
+      throw new S3Error(403, "InvalidAccessKeyId", "The access key was revoked during the request");
+    }
+    if (!current.user().equals(used.user())
+        || !current.groups().equals(used.groups())
+        || !current.grants().containsAll(used.grants())) {
+      throw S3Error.unavailable(
+          "The access key's rights changed during the request; send it again");
+    }
+  }
+
   int problems() {
     return problems.size();
   }

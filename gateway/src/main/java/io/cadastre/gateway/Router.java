@@ -56,6 +56,7 @@ final class Router {
     Authentication authentication = Authentication.verify(request, keys.keys(), Instant.now());
     log.accessKey = authentication.key().id();
     log.user = authentication.key().user();
+    exchange.watchCaller(() -> keys.checkStillValid(authentication.key()));
     S3Operation operation = S3Operation.of(request);
     log.operation = operation.name();
     return new S3Call(

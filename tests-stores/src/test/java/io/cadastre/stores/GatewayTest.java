@@ -30,8 +30,10 @@ import io.cadastre.ufs.s3.S3Server;
 import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -113,6 +116,47 @@ class GatewayTest {
       assertListed("w/", 0);
       assertThat(lake.master.client().exists("/m/w").value()).isFalse();
     }
+  }
+
+  @Test
+  void aRevokedKeyEndsItsUploadAndItsDownload() throws IOException {
+    int size = 48 << 20;
+    lake.bare.putObject(
+        r -> r.bucket(BUCKET).key(ROOT + "revoked/large"), RequestBody.fromBytes(new byte[size]));
+    Path keys = Files.createTempFile(directory, "keys", "");
+    Files.copy(
+        Path.of(lake.settings.get("cadastre.gateway.keys.file")),
+        keys,
+        StandardCopyOption.REPLACE_EXISTING,
+        StandardCopyOption.COPY_ATTRIBUTES);
+    byte[] put =
+        lake.signed("PUT", BASE + "revoked/new", "contents", "Expect:100-continue")
+            .getBytes(StandardCharsets.UTF_8);
+    try (Gateway gateway = lake.startGateway(Map.of("keys.file", keys.toString()));
+        Socket upload = new Socket("127.0.0.1", gateway.url().getPort());
+        Socket download = new Socket("127.0.0.1", gateway.url().getPort())) {
+      upload.getOutputStream().write(put, 0, put.length - 1);
+      assertThat(upload.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
+      download
+          .getOutputStream()
+          .write(
+              lake.signed("GET", BASE + "revoked/large", "", "Connection:close")
+                  .getBytes(StandardCharsets.UTF_8));
+      assertThat(download.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+
+      Files.writeString(keys, "");
+      await()
+          .atMost(TestMaster.PATIENCE)
+          .until(
+              () ->
+                  send(gateway.url(), lake.signed("GET", "/", "")).contains("InvalidAccessKeyId"));
+
+      upload.getOutputStream().write(put, put.length - 1, 1);
+      upload.shutdownOutput();
+      assertThat(upload.getInputStream().readAllBytes()).asString().contains("was revoked");
+      assertThat(download.getInputStream().readAllBytes().length).isLessThan(size);
+    }
+    assertThat(lake.list(lake.bare, "revoked/new")).isEmpty();
   }
 
   @Test

@@ -38,6 +38,9 @@ public final class ErrorInfos {
    */
   public static final String UNKNOWN_TOKEN = "unknown token";
 
+  /** In the context of BUSY: the user whose groups changed while the request was in progress. */
+  public static final String GROUPS_CHANGED = "groups changed";
+
   private ErrorInfos() {}
 
   public static ErrorInfo toProto(MetadataException error) {

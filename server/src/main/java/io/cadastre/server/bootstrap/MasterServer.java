@@ -341,7 +341,14 @@ public final class MasterServer implements AutoCloseable {
 
   private RpcServer rpc(Configuration configuration, ClusterMember self, NamespaceParts namespace) {
     String name = self.name();
-    CallerResolver callers = new CallerResolver(configuration, groups);
+    MasterHosts hosts = new MasterHosts(journal::memberHosts);
+    Authenticator authenticator =
+        new Authenticator(
+            configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
+            issued,
+            hosts::all,
+            () -> journal.engine().image(TokenRows.TABLE));
+    CallerResolver callers = new CallerResolver(configuration, groups, authenticator::check);
     AuditLog audit =
         new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
     TopLinks peers = new TopLinks(storage.groupId(), journal::membership, dialer);
@@ -349,7 +356,6 @@ public final class MasterServer implements AutoCloseable {
     clusterWarnings =
         new ClusterWarnings(
             name, () -> status.report(), peers::names, peers::report, TimeSource.system());
-    MasterHosts hosts = new MasterHosts(journal::memberHosts);
     return new RpcServer(
         new RpcServer.Settings(
             configuration.get(ConfigKeys.MASTER_BIND_ADDRESS),
@@ -381,11 +387,7 @@ public final class MasterServer implements AutoCloseable {
                     configuration, storage, journal, status, metrics, callers, audit),
                 new EpochGrpcService(epochs.watch())),
             List.of(new EpochGuard(epochs::epoch))),
-        new Authenticator(
-            configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
-            issued,
-            hosts::all,
-            () -> journal.engine().image(TokenRows.TABLE)),
+        authenticator,
         callers,
         new MetadataGrpcService.Executors(
             executors.planner, executors.responders, executors.scans, executors.timer),

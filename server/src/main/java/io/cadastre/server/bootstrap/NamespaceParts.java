@@ -44,6 +44,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             configuration.get(ConfigKeys.MASTER_NAME),
             changes.resolver(),
             views,
+            () -> following.journal().engine().view(),
             configuration.get(ConfigKeys.LIST_PAGE_ENTRIES));
     NamespaceReads reads =
         new NamespaceReads(

@@ -81,9 +81,9 @@ public final class Authenticator {
   }
 
   /**
-   * Says whether what somebody has proven still holds, for whoever answers him for long.
+   * Checks that the token of a principal, if it has one, is still valid.
    *
-   * @throws MetadataException UNAUTHENTICATED if his token was revoked or has expired
+   * @throws MetadataException UNAUTHENTICATED if the token was revoked or has expired
    */
   public void check(Principal principal) {
     KnownToken token = principal.proof() == null ? null : principal.proof().token();

@@ -1,5 +1,6 @@
 package io.cadastre.server.call;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.proto.Origin;
 import io.cadastre.core.config.Authentication;
 import io.cadastre.core.config.ConfigKeys;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -27,6 +29,7 @@ public final class CallerResolver {
   private final Set<Authentication> authentication;
   private final Impersonators impersonators;
   private final GroupMapping mapping;
+  private final Consumer<Principal> tokenCheck;
 
   /**
    * The privileged user and groups.
@@ -35,8 +38,14 @@ public final class CallerResolver {
    */
   private record Names(String superuser, String supergroup, String operators) {}
 
-  /** Uses a master's privileged names, authentication methods and impersonators. */
-  public CallerResolver(Configuration configuration, GroupMapping mapping) {
+  /**
+   * Uses a master's privileged names, authentication methods and impersonators.
+   *
+   * @param tokenCheck {@link Authenticator#check}
+   */
+  public CallerResolver(
+      Configuration configuration, GroupMapping mapping, Consumer<Principal> tokenCheck) {
+    this.tokenCheck = tokenCheck;
     this.names =
         new Names(
             configuration.get(ConfigKeys.SECURITY_SUPERUSER),
@@ -62,13 +71,27 @@ public final class CallerResolver {
       return forwarded(requested, principal);
     }
     if (proof != null && (user.isEmpty() || user.equals(proof.user()))) {
-      return caller(proof.user(), ownGroups(proof), principal);
+      return caller(proof.user(), ownGroups(proof), requested, principal);
     }
     if (mayNameAnyUser(proof)) {
       checkNames(requested);
-      return caller(user, mapping.addTo(requested.getGroupsList(), user), principal);
+      return caller(user, mapping.addTo(requested.getGroupsList(), user), requested, principal);
     }
-    return caller(user, impersonatedGroups(proof, user), principal);
+    return caller(user, impersonatedGroups(proof, user), requested, principal);
+  }
+
+  /** Gaining a group counts too, because a mode or an ACL can give a group less than others. */
+  private void resolveAgain(
+      io.cadastre.core.api.proto.Caller requested, Principal principal, List<String> groups) {
+    Caller now = resolve(requested, principal);
+    if (!now.groups().equals(groups) && !Set.copyOf(now.groups()).equals(Set.copyOf(groups))) {
+      throw new MetadataException(
+              ErrorCode.BUSY,
+              "The groups of '"
+                  + now.user()
+                  + "' changed while the request was in progress; send it again")
+          .with(ErrorInfos.GROUPS_CHANGED, now.user());
+    }
   }
 
   /** Whether {@link #resolve} can fail with BUSY. */
@@ -87,7 +110,7 @@ public final class CallerResolver {
     if (!isAuthenticated(principal) || requested.getUser().length() > MAX_NAME) {
       return Optional.empty();
     }
-    Principal.Proof proof = proof(principal);
+    Principal.Proof proof = hasValidProof(principal) ? principal.proof() : null;
     boolean named =
         proof == null
             || (!requested.getUser().isEmpty()
@@ -222,6 +245,7 @@ public final class CallerResolver {
 
   /** The principal's valid credentials; null if it has none and none are required. */
   private Principal.Proof proof(Principal principal) {
+    tokenCheck.accept(principal);
     if (!isAuthenticated(principal)) {
       throw new MetadataException(
           ErrorCode.UNAUTHENTICATED,
@@ -286,7 +310,11 @@ public final class CallerResolver {
     }
   }
 
-  private Caller caller(String user, List<String> groups, Principal principal) {
+  private Caller caller(
+      String user,
+      List<String> groups,
+      io.cadastre.core.api.proto.Caller requested,
+      Principal principal) {
     checkSize(user, groups.size());
     Principal.Proof proof = principal.proof();
     return new Caller(
@@ -296,6 +324,7 @@ public final class CallerResolver {
         principal.address(),
         proof == null ? "" : proof.text(),
         proof == null || proof.user().equals(user) ? "" : proof.user(),
-        "");
+        "",
+        () -> resolveAgain(requested, principal, groups));
   }
 }

@@ -130,7 +130,7 @@ final class Api {
   }
 
   private void answer(Route route, ApiExchange call) {
-    sources.calls().check(route.right(), call.principal());
+    call.require(() -> sources.calls().check(route.right(), call.principal()));
     checkEpoch(call);
     route.resource().answer(call);
   }

@@ -37,6 +37,7 @@ final class ApiExchange {
   private Arguments arguments;
   private Principal principal;
   private boolean audited;
+  private Runnable rightCheck = () -> {};
 
   ApiExchange(Exchange exchange, Workers workers, String groupId) {
     this.exchange = exchange;
@@ -56,6 +57,12 @@ final class ApiExchange {
   void read(Arguments said, Principal sender) {
     arguments = said;
     principal = sender;
+  }
+
+  /** Runs this check now, and again before a successful response is sent. */
+  void require(Runnable right) {
+    right.run();
+    rightCheck = right;
   }
 
   Arguments arguments() {
@@ -152,6 +159,9 @@ final class ApiExchange {
 
   /** Sends the whole response, which is JSON. */
   void answer(int status, byte[] body) {
+    if (status == HttpStatus.OK) {
+      rightCheck.run();
+    }
     setHeader("Content-Type", "application/json");
     if (status == HttpStatus.UNAUTHORIZED) {
       // RFC 9110, section 15.5.2, requires a challenge.

@@ -32,7 +32,9 @@ final class Attempts {
   /** Records the failure of an attempt; true if another one should follow after {@link #PAUSE}. */
   boolean failed(MetadataException failure) {
     RetryAdvice advice = failure.advice();
-    boolean again = advice.retry() == RetryAdvice.Retry.ELSEWHERE;
+    boolean again =
+        advice.retry() == RetryAdvice.Retry.ELSEWHERE
+            || failure.context().containsKey(ErrorInfos.GROUPS_CHANGED);
     if (advice.outcome() == RetryAdvice.Outcome.UNKNOWN) {
       unknown = failure;
       again = advice.retry() != RetryAdvice.Retry.NEVER && !isWantedProgress(failure);

@@ -32,15 +32,15 @@ final class DiffResource implements Route.Resource {
             .setCaller(caller.forwarded())
             .setRecursive(exchange.arguments().flag("recursive"))
             .build();
-    exchange.onBlockingThread(caller.share(), () -> compare(exchange, request));
+    exchange.onBlockingThread(caller.share(), () -> compare(exchange, request, caller));
   }
 
-  private void compare(ApiExchange exchange, DiffRequest request) {
+  private void compare(ApiExchange exchange, DiffRequest request, Caller caller) {
     Exchange http = exchange.http();
     http.setHeader("Vary", "Accept-Encoding");
     try (LineStream out = new LineStream(http)) {
       try {
-        sources.leader().diff(request, new Lines(exchange, request.getPath(), out));
+        sources.leader().diff(request, new Lines(exchange, request.getPath(), caller, out));
         out.end(true);
       } catch (MetadataException e) {
         if (!http.hasBegun()) {
@@ -59,13 +59,15 @@ final class DiffResource implements Route.Resource {
   }
 
   /** Sends each page, and waits until the client has room for it. */
-  private final class Lines implements LeaderCalls.Pages {
+  private static final class Lines implements LeaderCalls.Pages {
     private final ApiExchange exchange;
     private final String path;
+    private final Caller caller;
     private final LineStream out;
     private long count;
 
-    Lines(ApiExchange exchange, String path, LineStream out) {
+    Lines(ApiExchange exchange, String path, Caller caller, LineStream out) {
+      this.caller = caller;
       this.exchange = exchange;
       this.path = path;
       this.out = out;
@@ -73,7 +75,7 @@ final class DiffResource implements Route.Resource {
 
     @Override
     public void take(DiffPage page) throws IOException {
-      sources.calls().authenticator().check(exchange.principal());
+      caller.checkAgain();
       if (page.hasError()) {
         throw ErrorInfos.toException(page.getError());
       }

@@ -186,7 +186,6 @@ final class ListResponse implements RunningCalls.Cancellable {
 
   private void sendPage(Open open, boolean newView) throws IOException {
     Listing listing = open.listing();
-    calls.authenticator().check(api.principal());
     // Before the response begins, so that a failure of the first page has its own status.
     open.lines().write(listing.nextPage(), out.lines());
     if (served == null) {

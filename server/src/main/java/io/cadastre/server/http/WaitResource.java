@@ -83,8 +83,6 @@ final class WaitResource implements Route.Resource {
               .setGetStatus(status)
               .setTimeoutMillis((int) check.timeoutMillis());
       try {
-        // The credential may have expired or been revoked during the pause.
-        callers.authenticator().check(exchange.principal());
         calls.look(exchange, request, this::found, this::failed);
       } catch (RuntimeException e) {
         end(e);

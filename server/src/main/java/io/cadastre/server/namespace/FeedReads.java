@@ -121,6 +121,7 @@ public final class FeedReads {
     }
 
     CompletableFuture<CallResponse.Builder> attempt(long startNanos) {
+      call.caller().checkAgain();
       // On an older state, a valid position would look like one from before a rollback.
       Call current =
           new Call(

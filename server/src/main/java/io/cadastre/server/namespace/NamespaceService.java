@@ -64,6 +64,7 @@ public final class NamespaceService {
         .list(request, caller, arrivalNanos, deadlineNanos)
         .exceptionally(
             failure -> {
+              caller.checkAgain();
               throw filter.readError(caller, request.getPath(), failure);
             });
   }
@@ -75,9 +76,27 @@ public final class NamespaceService {
     NamespaceReads.Call call =
         new NamespaceReads.Call(request, caller, arrivalNanos, deadlineNanos);
     try {
-      return filter.call(request, caller, CallSpecs.of(request).run(services, call));
+      CallSpec spec = CallSpecs.of(request);
+      CompletableFuture<CallResponse.Builder> outcome = spec.run(services, call);
+      // A change is checked again before it is planned. After that, its outcome must be reported.
+      boolean waits = !outcome.isDone() && !spec.has(CallSpec.Trait.MUTATION);
+      return filter.call(request, caller, waits ? checkedAgain(outcome, caller) : outcome);
     } catch (MetadataException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Errors are withheld too, because NOT_FOUND also reveals what is at a path. */
+  private static <T> CompletableFuture<T> checkedAgain(CompletableFuture<T> read, Caller caller) {
+    return read.exceptionallyCompose(
+            failure -> {
+              caller.checkAgain();
+              return read;
+            })
+        .thenApply(
+            result -> {
+              caller.checkAgain();
+              return result;
+            });
   }
 }

@@ -45,11 +45,13 @@ public final class SyncCommands {
    *
    * @param termOver whether the run's term of leadership has ended, so that the run must end too
    * @param filter removes the names that the caller may not list from a report
+   * @param accessCheck fails once the caller may no longer follow the run; reads the inode store
    */
   public record FollowedLoad(
       Loads.Load load,
       BooleanSupplier termOver,
-      UnaryOperator<LoadMetadataProgress.Builder> filter) {
+      UnaryOperator<LoadMetadataProgress.Builder> filter,
+      Runnable accessCheck) {
     /** The progress so far, as the caller may see it. */
     public LoadMetadataProgress.Builder report() {
       return filter.apply(load.progress().toProto());
@@ -104,7 +106,7 @@ public final class SyncCommands {
                 request.getDryRun(),
                 deadlineNanos);
     overview.follow(leadership, load, request, caller);
-    return followed(leadership, load, caller, path);
+    return followed(leadership, load, caller, path, request.getDryRun());
   }
 
   /**
@@ -120,13 +122,31 @@ public final class SyncCommands {
       checkMayCompare(caller, resolver.resolve(view, path, caller), request.getRecursive());
     }
     Loads.Load load = sync.loads().compare(leadership, path, request.getRecursive(), listener);
-    return followed(leadership, load, caller, path);
+    return followed(leadership, load, caller, path, true);
   }
 
   private FollowedLoad followed(
-      Leadership leadership, Loads.Load load, Caller caller, NamespacePath path) {
+      Leadership leadership, Loads.Load load, Caller caller, NamespacePath path, boolean compares) {
     ResponseFilter filter = new ResponseFilter(leadership::view, resolver);
-    return new FollowedLoad(load, leadership::isClosed, filter.reports(caller, path.toString()));
+    return new FollowedLoad(
+        load,
+        leadership::isClosed,
+        filter.reports(caller, path.toString()),
+        () -> checkAgain(leadership, caller, path, compares));
+  }
+
+  /** A load needs only its caller, because its reports are filtered by the newest permissions. */
+  private void checkAgain(
+      Leadership leadership, Caller caller, NamespacePath path, boolean compares) {
+    caller.checkAgain();
+    if (compares && !caller.superuser() && !leadership.isClosed()) {
+      try (AppliedView view = leadership.view()) {
+        resolver
+            .resolveUnlessBelowFile(view, path, caller)
+            .filter(Resolution::exists)
+            .ifPresent(top -> checkMayCompare(caller, top, false));
+      }
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -21,6 +22,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.function.Consumer;
 
 /**
  * Authenticates the caller of each gRPC call, and refuses the call if the caller lacks the right
@@ -29,24 +31,29 @@ import java.net.SocketAddress;
 final class AuthInterceptor extends ServerTransportFilter implements ServerInterceptor {
   private static final Attributes.Key<Principal> PRINCIPAL = Attributes.Key.create("peer");
   private static final Context.Key<Principal> CURRENT = Context.key("peer");
+  private static final Context.Key<OpenCalls.Open<?, ?>> WATCHED = Context.key("watched");
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   private final CallerResolver callers;
   private final Authenticator authenticator;
-  private final TokenCalls tokenCalls;
+  private final OpenCalls openCalls = new OpenCalls();
   private final AuditLog audit;
 
   AuthInterceptor(CallerResolver callers, Authenticator authenticator, AuditLog audit) {
     this.callers = callers;
     this.authenticator = authenticator;
-    this.tokenCalls = new TokenCalls(authenticator);
     this.audit = audit;
   }
 
-  /** Ends the open calls whose token has expired or was revoked. Must be called periodically. */
-  void checkTokens() {
-    tokenCalls.check();
+  /** Ends the open calls whose caller has lost its rights. Must be called periodically. */
+  void checkOpenCalls() {
+    openCalls.check();
+  }
+
+  /** Returns what sets the check of the current call, which must stream its responses. */
+  static Consumer<Runnable> watcher() {
+    return WATCHED.get()::watch;
   }
 
   /** The caller of the current call. */
@@ -113,10 +120,35 @@ final class AuthInterceptor extends ServerTransportFilter implements ServerInter
       return new ServerCall.Listener<>() {};
     }
     Context context = Context.current().withValue(CURRENT, principal);
-    if (right == Right.ANYBODY || principal.proof() == null || principal.proof().token() == null) {
+    MethodType type = call.getMethodDescriptor().getType();
+    if (right == Right.ANYBODY
+        || (principal.proof() == null && type != MethodType.SERVER_STREAMING)) {
       return Contexts.interceptCall(context, call, headers, next);
     }
-    TokenCalls.Open<Q, R> watched = tokenCalls.watched(call, principal);
-    return watched.listener(Contexts.interceptCall(context, watched, headers, next));
+    OpenCalls.Open<Q, R> watched = openCalls.watched(call, senderCheck(right, principal));
+    if (isMaster(principal) && type == MethodType.BIDI_STREAMING) {
+      watched.watch(() -> checkStillMaster(call.getAttributes()));
+    }
+    return watched.listener(
+        Contexts.interceptCall(context.withValue(WATCHED, watched), watched, headers, next));
+  }
+
+  private Runnable senderCheck(Right right, Principal principal) {
+    return () -> {
+      authenticator.check(principal);
+      callers.check(right, principal);
+    };
+  }
+
+  /** UNAVAILABLE makes the sender start a new call, which is authorized as what it is now. */
+  private void checkStillMaster(Attributes connection) {
+    if (!isMaster(connected(connection))) {
+      throw new MetadataException(
+          ErrorCode.UNAVAILABLE, "The caller's host is no longer a member of this cluster");
+    }
+  }
+
+  private static boolean isMaster(Principal principal) {
+    return principal.proof() != null && principal.proof().kind() == Principal.Kind.MASTER;
   }
 }

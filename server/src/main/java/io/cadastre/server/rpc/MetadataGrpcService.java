@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The gRPC metadata service. Its handlers run on the event loop, and only dispatch the work. */
 public final class MetadataGrpcService {
@@ -167,7 +168,8 @@ public final class MetadataGrpcService {
         request.getPath(),
         request.getDryRun(),
         caller,
-        () -> stream.follow(commands.loadMetadata(request, caller, deadline), executors.timer()),
+        () -> commands.loadMetadata(request, caller, deadline),
+        run -> stream.follow(run, executors.timer()),
         stream::fail);
   }
 
@@ -192,7 +194,8 @@ public final class MetadataGrpcService {
         request.getPath(),
         true,
         caller,
-        () -> stream.follow(commands.diff(request, caller, stream)),
+        () -> commands.diff(request, caller, stream),
+        stream::follow,
         stream::fail);
   }
 
@@ -201,12 +204,21 @@ public final class MetadataGrpcService {
       String path,
       boolean dryRun,
       Caller caller,
-      Runnable command,
+      Supplier<SyncCommands.FollowedLoad> command,
+      Consumer<SyncCommands.FollowedLoad> follower,
       Consumer<MetadataException> failed) {
     Executor scans = calls.scans(caller);
+    Consumer<Runnable> watcher = AuthInterceptor.watcher();
     CompletableFuture.completedFuture(path)
         .thenComposeAsync(top -> commands.prepare(top, dryRun, caller), scans)
-        .thenRunAsync(command, scans)
+        .thenRunAsync(
+            () -> {
+              caller.checkAgain();
+              SyncCommands.FollowedLoad run = command.get();
+              watcher.accept(run.accessCheck());
+              follower.accept(run);
+            },
+            scans)
         .whenComplete(
             (unused, failure) -> {
               if (failure != null) {

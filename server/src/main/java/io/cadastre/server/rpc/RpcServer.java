@@ -162,7 +162,7 @@ public final class RpcServer implements AutoCloseable {
    */
   public void sweep() {
     calls.admission().sweep();
-    interceptor.checkTokens();
+    interceptor.checkOpenCalls();
     audit.activity().sweep();
   }
 

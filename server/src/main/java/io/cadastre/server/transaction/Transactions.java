@@ -237,6 +237,8 @@ public final class Transactions {
           answer(before.get());
           return;
         }
+        // The call may have waited for a sync, for its locks or for an inspection.
+        call.caller().checkAgain();
         if (!operation.runsWhileReadOnly()) {
           leadership.readOnly().enter(attempt);
         }

@@ -68,6 +68,8 @@ class CallerResolverTest {
   @Test
   void aLimitedImpersonatorActsOnlyForTheUsersAndGroupsOfItsRules() {
     assertThat(callers.resolve(named("alice"), user("hive")))
+        .usingRecursiveComparison()
+        .ignoringFields("recheck")
         .isEqualTo(
             new Caller("alice", List.of("analysts"), false, CLIENT, "certificate", "hive", ""));
     assertThat(callers.resolve(named("bob"), user("hive")).user()).isEqualTo("bob");
@@ -119,6 +121,8 @@ class CallerResolverTest {
   void aForwardedCallKeepsItsOrigin() {
     Caller first = callers.resolve(named("alice"), user("hive"));
     assertThat(callers.resolve(first.forwarded(), MASTER))
+        .usingRecursiveComparison()
+        .ignoringFields("recheck")
         .isEqualTo(
             new Caller(
                 "alice",
@@ -141,12 +145,16 @@ class CallerResolverTest {
     io.cadastre.core.api.proto.Caller claim = named("bob").toBuilder().setOrigin(origin).build();
     for (String sender : List.of("bob", "hive", "gateway")) {
       assertThat(callers.resolve(claim, user(sender)))
+          .usingRecursiveComparison()
+          .ignoringFields("recheck")
           .isEqualTo(callers.resolve(named("bob"), user(sender)));
     }
     assertDenied(() -> callers.resolve(claim, user("alice")), "may not act as");
 
     // Without authentication a master looks like any client, so the line keeps the real peer too.
     assertThat(TestingCallers.simple().resolve(claim, Principal.unproven(CLIENT)))
+        .usingRecursiveComparison()
+        .ignoringFields("recheck")
         .isEqualTo(new Caller("bob", List.of(), false, "10.9.9.9:1", "", "", CLIENT));
     io.cadastre.core.api.proto.Caller fields =
         claim.toBuilder().setOrigin(origin.toBuilder().setAddress("a:1 by=x")).build();

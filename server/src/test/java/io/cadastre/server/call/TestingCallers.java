@@ -22,6 +22,7 @@ public final class TestingCallers {
     for (Map.Entry<ConfigKey<?>, String> setting : settings.entrySet()) {
       configuration = configuration.with(setting.getKey(), setting.getValue(), "test");
     }
-    return new CallerResolver(configuration, new GroupMapping(configuration, "m1"));
+    return new CallerResolver(
+        configuration, new GroupMapping(configuration, "m1"), principal -> {});
   }
 }

@@ -58,7 +58,7 @@ class DiffStreamTest {
   @Test
   void aReaderThatLeavesEndsARunThatFindsNothing() {
     DiffStream stream = stream(Duration.ofHours(1));
-    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity()));
+    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity(), () -> {}));
     reader.cancel();
     await().until(run.done()::isDone);
   }
@@ -67,7 +67,7 @@ class DiffStreamTest {
   void aReaderThatHasLeftBeforeItBegan() {
     DiffStream stream = stream(Duration.ofHours(1));
     reader.cancel();
-    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity()));
+    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity(), () -> {}));
     await().until(run.done()::isDone);
   }
 
@@ -75,7 +75,7 @@ class DiffStreamTest {
   void aReaderThatTakesNothing() {
     reader.room = 0;
     DiffStream stream = stream(Duration.ofMillis(200));
-    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity()));
+    stream.follow(new FollowedLoad(run, () -> false, UnaryOperator.identity(), () -> {}));
     findUntilNobodyWantsIt(stream);
     assertTold("DEADLINE_EXCEEDED");
     await().until(run.done()::isDone);
@@ -85,7 +85,7 @@ class DiffStreamTest {
   void theEndOfTheTerm() {
     reader.room = 0;
     DiffStream stream = stream(Duration.ofHours(1));
-    stream.follow(new FollowedLoad(run, () -> true, UnaryOperator.identity()));
+    stream.follow(new FollowedLoad(run, () -> true, UnaryOperator.identity(), () -> {}));
     findUntilNobodyWantsIt(stream);
     assertTold("NOT_LEADER");
   }

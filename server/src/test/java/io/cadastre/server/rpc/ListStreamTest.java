@@ -110,7 +110,7 @@ class ListStreamTest {
 
   private void open(ListViews views) {
     ListService lists =
-        new ListService("m1", new PathResolver(new DirectoryCache(10)), views, 2_000);
+        new ListService("m1", new PathResolver(new DirectoryCache(10)), views, master::view, 2_000);
     opening.complete(
         lists
             .admit(

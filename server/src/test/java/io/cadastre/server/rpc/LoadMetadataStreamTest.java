@@ -47,7 +47,7 @@ class LoadMetadataStreamTest {
 
   private void follow(Duration patience) {
     new LoadMetadataStream(reader, DRY, ADMIN, "m1", audit, patience)
-        .follow(new FollowedLoad(run, termOver::get, UnaryOperator.identity()), timer);
+        .follow(new FollowedLoad(run, termOver::get, UnaryOperator.identity(), () -> {}), timer);
   }
 
   private void assertEnded(String result) {

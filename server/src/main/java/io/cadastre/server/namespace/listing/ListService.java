@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Opens listings of directories and of single files. Thread-safe; called on threads that may wait
@@ -37,9 +38,19 @@ public final class ListService {
   private final String node;
   private final PathResolver resolver;
   private final ListViews views;
+  private final Supplier<AppliedView> newest;
   private final int pageEntries;
 
-  public ListService(String node, PathResolver resolver, ListViews views, int pageEntries) {
+  /**
+   * @param newest takes a view of this master's newest state
+   */
+  public ListService(
+      String node,
+      PathResolver resolver,
+      ListViews views,
+      Supplier<AppliedView> newest,
+      int pageEntries) {
+    this.newest = newest;
     this.node = node;
     this.resolver = resolver;
     this.views = views;
@@ -185,7 +196,11 @@ public final class ListService {
     return new Listing(
         views,
         lease,
-        new Listing.Listed(resolution.row(), walks, new ReadableTotals(lease.view(), caller)),
+        new Listing.Listed(
+            resolution.row(),
+            walks,
+            new ReadableTotals(lease.view(), caller),
+            new CurrentAccess(newest, resolver, caller)),
         request,
         next,
         served.toBuilder()

@@ -54,7 +54,11 @@ public final class Listing implements AutoCloseable {
    * @param row of the directory or file itself
    * @param walks starts a walk over the entries, given the directories that it may skip
    */
-  record Listed(byte[] row, Function<LongPredicate, DirectoryWalk> walks, ReadableTotals totals) {}
+  record Listed(
+      byte[] row,
+      Function<LongPredicate, DirectoryWalk> walks,
+      ReadableTotals totals,
+      CurrentAccess access) {}
 
   Listing(
       ListViews views,
@@ -84,8 +88,13 @@ public final class Listing implements AutoCloseable {
     this.anyMounts = mounts.holdsMountBelow(path);
   }
 
-  /** The next page, serialised. Not after the last one. */
+  /**
+   * The next page, serialized. Must not be called after the last one.
+   *
+   * @throws MetadataException if the caller has lost the right to it since the listing was opened
+   */
   public byte[] nextPage() {
+    listed.access().caller().checkAgain();
     long before = sent;
     byte[] page = nextPage(PAGE_BYTES);
     views.sent(lease, sent - before);
@@ -110,8 +119,11 @@ public final class Listing implements AutoCloseable {
         request.getPageEntries() > 0 || started
             ? pageEntries
             : Math.min(FIRST_PAGE_ENTRIES, pageEntries);
+    boolean mayBeOld =
+        (started || !request.getResumeToken().isEmpty()) && InodeRow.isDirectory(listed.row());
     started = true;
     long left = limit - sent;
+    String checkedPrefix = null;
     String prefix = null;
     byte[] pathPrefix = null;
     String lastPrefix = "";
@@ -121,6 +133,10 @@ public final class Listing implements AutoCloseable {
       more = walk.next();
       if (!more) {
         break;
+      }
+      if (mayBeOld && !walk.prefix().equals(checkedPrefix)) {
+        checkedPrefix = walk.prefix();
+        listed.access().checkListable(path, checkedPrefix, view().stateIndex());
       }
       byte[] key = walk.key();
       if (request.getRecursive() && !walk.prefix().equals(prefix)) {
@@ -176,6 +192,7 @@ public final class Listing implements AutoCloseable {
    * whose totals show no change. If nothing has changed, the listing is complete.
    */
   public boolean hasChangedSince(long stateIndex) {
+    listed.access().caller().checkAgain();
     // An entry that has come or gone has changed its directory.
     boolean changed = InodeRow.changeIndex(listed.row()) > stateIndex;
     boolean nothingNewer = lease.view().stateIndex() <= stateIndex;

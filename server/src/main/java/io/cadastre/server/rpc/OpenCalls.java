@@ -2,8 +2,6 @@ package io.cadastre.server.rpc;
 
 import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.call.Authenticator;
-import io.cadastre.server.call.Principal;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -14,42 +12,50 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The calls and streams that were let in by a token: {@link #check} ends them once it does not
- * count any more. To whoever serves one of them that looks as if the client had gone. Thread-safe.
+ * The gRPC calls whose caller can lose its rights while they are open. Such a call is closed with
+ * the refusal as its status, and to its service it looks as if the client had left. Thread-safe.
  */
-final class TokenCalls {
-  private final Authenticator authenticator;
+final class OpenCalls {
   private final Set<Open<?, ?>> open = ConcurrentHashMap.newKeySet();
 
-  TokenCalls(Authenticator authenticator) {
-    this.authenticator = authenticator;
-  }
-
-  /** Ends what may not go on. */
+  /** Closes the calls that fail one of their checks. Must not be called on an event loop. */
   void check() {
-    open.forEach(Open::check);
+    for (Open<?, ?> call : open) {
+      call.closeUnless(call.senderCheck);
+      call.closeUnless(call.requestCheck);
+    }
   }
 
-  /** The call to serve in place of this one. */
-  <Q, R> Open<Q, R> watched(ServerCall<Q, R> call, Principal principal) {
-    Open<Q, R> watched = new Open<>(call, principal);
+  /**
+   * Returns the call to serve in place of this one.
+   *
+   * @param senderCheck runs periodically and before each message; must not block
+   */
+  <Q, R> Open<Q, R> watched(ServerCall<Q, R> call, Runnable senderCheck) {
+    Open<Q, R> watched = new Open<>(call, senderCheck);
     open.add(watched);
     return watched;
   }
 
-  /** One call. gRPC's own may be used by one thread at a time, which is not that of the check. */
+  /** One call. Synchronized, because gRPC's call must not be used by two threads concurrently. */
   final class Open<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    private final Principal principal;
+    private final Runnable senderCheck;
+    private volatile Runnable requestCheck = () -> {};
     // Guarded by this.
     private boolean closed;
     private volatile boolean ended;
 
-    private Open(ServerCall<Q, R> call, Principal principal) {
+    private Open(ServerCall<Q, R> call, Runnable senderCheck) {
       super(call);
-      this.principal = principal;
+      this.senderCheck = senderCheck;
     }
 
-    /** As that of the call, and told if it was ended here. */
+    /** Sets the periodic check of what the request itself names. It may read the inode store. */
+    void watch(Runnable check) {
+      requestCheck = check;
+    }
+
+    /** Wraps the service's listener, so that a refusal reaches it as a cancellation. */
     ServerCall.Listener<Q> listener(ServerCall.Listener<Q> served) {
       return new SimpleForwardingServerCallListener<>(served) {
         @Override
@@ -70,9 +76,9 @@ final class TokenCalls {
       };
     }
 
-    private void check() {
+    private void closeUnless(Runnable check) {
       try {
-        authenticator.check(principal);
+        check.run();
       } catch (MetadataException e) {
         StatusRuntimeException refusal = StatusMapper.toStatus(e);
         end(refusal.getStatus(), refusal.getTrailers());
@@ -96,6 +102,8 @@ final class TokenCalls {
 
     @Override
     public synchronized void sendMessage(R message) {
+      // Only a status makes the Java client retry with a token that has replaced an expired one.
+      closeUnless(senderCheck);
       if (!closed) {
         super.sendMessage(message);
       }

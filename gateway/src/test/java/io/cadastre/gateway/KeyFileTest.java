@@ -45,6 +45,29 @@ class KeyFileTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "ONE %s user='trino' groups='a b',c rw=s3://lake/a/,",
+        "ONE '%s' user=\u201ctrino\u201d, groups=\"a b\";c; rw='s3://lake/a/';",
+        "; old\nONE \"%s\" \"user=trino\" groups=\"a b,c\" rw=lake/a, # it's new"
+      })
+  void quotesAndFinalSeparatorsAreNotPartOfAValue(String line) throws IOException {
+    assertThat(new KeyFile(write(line.formatted(SECRET))).keys().get("ONE").toLine())
+        .isEqualTo("ONE " + SECRET + " user=trino groups=\"a b,c\" rw=s3://lake/a/");
+  }
+
+  @Test
+  void aSecretOrANameMayContainPunctuation() throws IOException {
+    String secret = ";a#b='c',0123456789;";
+    GatewayKey key =
+        new KeyFile(write("ONE " + secret + " user=o'brien ro=lake/a,b#1/")).keys().get("ONE");
+
+    assertThat(key.secret()).isEqualTo(secret);
+    assertThat(key.user()).isEqualTo("o'brien");
+    assertThat(key.allows("lake", "a,b#1/x", false)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "TWO %s user=a",
         "TWO %s ro=*",
         "TWO %s user=a ro=",
@@ -52,6 +75,10 @@ class KeyFileTest {
         "TWO %s user=a ro=/lake",
         "TWO %s user=a ro=s3://a/,s3://b/",
         "TWO %s user=\"a ro=*",
+        "TWO %s user='a ro=*",
+        "TWO %s user=a;b ro=*",
+        "TWO %s user=a ro=lake/a/,lake/b/",
+        "TWO %s user=a ro=lake/a/ ;rw=*",
         "TWO short user=a ro=*",
         "TWO user=a %s ro=*",
         "ONE %s user=a ro=*"

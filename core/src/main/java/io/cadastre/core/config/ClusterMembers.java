@@ -34,7 +34,7 @@ public final class ClusterMembers {
   public static ClusterMembers parse(String text) {
     List<ClusterMember> members = new ArrayList<>();
     Map<String, String> taken = new HashMap<>();
-    for (String entry : ListText.entries(text)) {
+    for (String entry : TypedText.entries(text)) {
       ClusterMember member = parseMember(entry);
       for (ClusterMember other : members) {
         if (other.name().equals(member.name())) {

@@ -135,7 +135,7 @@ public final class ConfigKey<T> {
    * @param text a value of this key
    */
   public String plain(String text) {
-    return type.plain(WrittenText.value(text));
+    return type.plain(value(text));
   }
 
   /**
@@ -146,17 +146,25 @@ public final class ConfigKey<T> {
    */
   public Optional<String> warning(String text, String field) {
     try {
-      String value = WrittenText.value(text);
-      type.parse(value);
-      return warningAbout(value).map(warning -> field + ": " + warning);
+      type.parse(value(text));
+      return warningAbout(text).map(warning -> field + ": " + warning);
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  /** As {@link #warning}, for a valid value without quotes. */
-  Optional<String> warningAbout(String value) {
-    return type.warning(value, defaultText());
+  /** As {@link #warning}, for a valid text. */
+  Optional<String> warningAbout(String text) {
+    return type.warning(value(text), defaultText()).or(() -> remark(text));
+  }
+
+  Optional<String> remark(String text) {
+    return WrittenText.remark(text, type);
+  }
+
+  /** The text without the blanks and quotes around it. */
+  String value(String text) {
+    return WrittenText.value(text, type);
   }
 
   /** The names that the key had in releases, which are aliases. */

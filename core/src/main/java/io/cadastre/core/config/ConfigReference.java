@@ -55,13 +55,12 @@ public final class ConfigReference {
       - **Bare numbers** far below the default cause a warning. For example, `cadastre.master.backup.keep=604800` means 10 minutes, not a
         week. Masters report the warning in their log and in `/health`, and commands on standard error. Add a unit to remove it.
       - **Booleans**: `true` or `false`, `yes` or `no`, `on` or `off`, `1` or `0`.
-      - **Lists** are separated by commas, semicolons or spaces. The superuser, the supergroup and the operators are one name each: a list
-        there is read as one name, with a warning.
-      - **Text and paths**: surrounding whitespace and quotes are removed. Put a comment on its own line, and write a backslash twice.
-        `~`, variables such as `$HOME`, and URIs in place of paths are refused. In single quotes, `$` and `#` are literal.
+      - **Comments, quotes and lists** follow the [rules for all text files](text-files.md). The superuser, the supergroup and the operators
+        are one name each: a list there is read as one name, with a warning.
+      - **Text and paths**: surrounding whitespace and quotes are removed. Write a backslash twice. `~`, variables such as `$HOME`, and
+        URIs in place of paths are refused. If the whole value is in single quotes, `$` is literal.
       - **Placeholders in paths**, such as `%HOME%`, `~alice` or `{{ dir }}`, are not expanded and cause a warning. Commands refuse to
         create a directory with such a name, but use one that exists.
-      - **Encoding**: UTF-8, or UTF-16 as Windows saves it.
       """;
 
   private static final String RENAMED =

@@ -11,8 +11,12 @@ import java.util.TreeMap;
  * always valid, because every value is parsed when the configuration is built.
  */
 public final class Configuration {
-  /** The value of one key, and the name or alias under which it was set. */
-  record Setting(String name, String text, Object value, String origin) {}
+  /**
+   * The value of one key, and the name or alias under which it was set.
+   *
+   * @param written the text as it was typed, with its quotes
+   */
+  record Setting(String name, String written, Object value, String origin) {}
 
   private static final Configuration DEFAULTS = new Configuration(Map.of(), List.of());
 
@@ -88,7 +92,7 @@ public final class Configuration {
     for (ConfigKey<?> key : ConfigKeys.all()) {
       Setting setting = settings.get(key);
       if (setting != null && key.scopes().contains(scope)) {
-        key.warningAbout(setting.text())
+        key.warningAbout(setting.written())
             .ifPresent(
                 warning -> warnings.add(setting.name() + ": " + warning + "; " + setting.origin()));
       }
@@ -106,7 +110,7 @@ public final class Configuration {
    */
   public String shown(ConfigKey<?> key) {
     Setting setting = settings.get(key);
-    return key.shown(setting == null ? defaultText(key) : setting.text());
+    return key.shown(setting == null ? defaultText(key) : key.value(setting.written()));
   }
 
   /** The values that were set, sorted by the name or alias that set them; secrets are masked. */
@@ -124,8 +128,7 @@ public final class Configuration {
    */
   public Configuration with(ConfigKey<?> key, String text, String origin) {
     Map<ConfigKey<?>, Setting> longer = new LinkedHashMap<>(settings);
-    longer.put(
-        key, new Setting(key.name(), WrittenText.value(text), key.parse(text, origin), origin));
+    longer.put(key, new Setting(key.name(), text, key.parse(text, origin), origin));
     return new Configuration(longer, formerNames);
   }
 }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -175,9 +176,18 @@ public final class ConfigurationLoader {
   private void put(ConfigKey<?> key, String name, String text, String origin) {
     try {
       Object value = key.parse(text, name, origin);
-      settings.put(key, new Configuration.Setting(name, WrittenText.value(text), value, origin));
+      settings.put(key, new Configuration.Setting(name, text, value, origin));
+      // A path that exists stays usable, whatever its name.
+      if (key.scopes().contains(scope) && isMissingPath(value)) {
+        key.remark(text).ifPresent(remark -> problems.add(name + ": " + remark + "; " + origin));
+      }
     } catch (MetadataException e) {
       problems.add(e.getMessage());
     }
+  }
+
+  private static boolean isMissingPath(Object value) {
+    Object present = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+    return present instanceof Path path && Files.notExists(path);
   }
 }

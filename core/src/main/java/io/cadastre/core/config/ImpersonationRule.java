@@ -20,7 +20,11 @@ public record ImpersonationRule(String engine, String target) {
     int equals = text.indexOf('=');
     if (equals < 0) {
       throw new IllegalArgumentException(
-          "'" + text + "' names no engine; write ENGINE=" + text + " for each entry");
+          "'"
+              + text
+              + "' names no engine; write ENGINE="
+              + text
+              + " for each entry, and put a name with spaces in quotes");
     }
     String engine = text.substring(0, equals);
     String target = text.substring(equals + 1);

@@ -53,7 +53,7 @@ final class PropertiesReader {
     for (int i = 0; i < lines.length; i++) {
       int first = i;
       String start = WrittenText.stripped(lines[i]);
-      if (start.isEmpty() || start.charAt(0) == '#' || start.charAt(0) == '!') {
+      if (start.isEmpty() || TypedText.isComment(start) || start.charAt(0) == '!') {
         continue;
       }
       StringBuilder logical = new StringBuilder(lines[i]);

@@ -118,7 +118,7 @@ public interface SecurityKeys {
                   + " log levels and collect debug bundles.");
 
   ConfigKey<List<String>> SECURITY_IMPERSONATORS =
-      key("cadastre.security.impersonators", ValueTypes.strings("user names"))
+      key("cadastre.security.impersonators", ValueTypes.userNames())
           .defaultValue("")
           .doc(
               "The users who may act as any user with any groups, and therefore as superusers,"

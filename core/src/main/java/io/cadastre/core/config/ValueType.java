@@ -30,6 +30,11 @@ public interface ValueType<T> {
     return Optional.empty();
   }
 
+  /** Whether the text has several entries, each of which may be in quotes. */
+  default boolean isList() {
+    return false;
+  }
+
   /** What a user should have written, as in "a duration from 10ms to 1m, such as 500ms". */
   String expected();
 

@@ -23,8 +23,18 @@ final class ValueTypes {
       String expected,
       String unit,
       String range,
-      Function<String, Optional<String>> warner)
+      Function<String, Optional<String>> warner,
+      boolean isList)
       implements ValueType<T> {
+    SimpleType(
+        Function<String, T> parser,
+        String expected,
+        String unit,
+        String range,
+        Function<String, Optional<String>> warner) {
+      this(parser, expected, unit, range, warner, false);
+    }
+
     SimpleType(Function<String, T> parser, String expected, String unit, String range) {
       this(parser, expected, unit, range, text -> Optional.empty());
     }
@@ -50,6 +60,10 @@ final class ValueTypes {
   private static final Pattern DRIVE = Pattern.compile("[A-Za-z]:(?:[/\\\\]|$)");
 
   private ValueTypes() {}
+
+  private static <T> ValueType<T> list(SimpleType<T> type) {
+    return new SimpleType<>(type.parser, type.expected, type.unit, type.range, type.warner, true);
+  }
 
   /** A whole number between two bounds, both included. */
   static ValueType<Integer> integer(int min, int max, String unit) {
@@ -143,17 +157,18 @@ final class ValueTypes {
   /** One or more of these, separated by commas. */
   static <E extends Enum<E>> ValueType<Set<E>> someOf(Class<E> choices) {
     ValueType<E> one = oneOf(choices);
-    return new SimpleType<>(
-        text -> {
-          Set<E> chosen = EnumSet.noneOf(choices);
-          for (String part : ListText.entries(text)) {
-            chosen.add(one.parse(part));
-          }
-          return Collections.unmodifiableSet(chosen);
-        },
-        one.expected().replace("one of", "one or more of"),
-        "choices",
-        one.range());
+    return list(
+        new SimpleType<>(
+            text -> {
+              Set<E> chosen = EnumSet.noneOf(choices);
+              for (String part : TypedText.entries(text)) {
+                chosen.add(one.parse(part));
+              }
+              return Collections.unmodifiableSet(chosen);
+            },
+            one.expected().replace("one of", "one or more of"),
+            "choices",
+            one.range()));
   }
 
   /** Any text, the empty one only if `emptyAllowed`. */
@@ -190,20 +205,33 @@ final class ValueTypes {
 
   /** Texts separated by commas; may be none. */
   static ValueType<List<String>> strings(String expected) {
-    return new SimpleType<>(
-        text -> text.isBlank() ? List.of() : List.copyOf(ListText.entries(text)),
-        expected + ", separated by commas",
-        "list",
-        "");
+    return list(
+        new SimpleType<>(
+            text -> text.isBlank() ? List.of() : List.copyOf(TypedText.entries(text)),
+            expected + ", separated by commas",
+            "list",
+            ""));
+  }
+
+  /** Users who get a right; may be none. */
+  static ValueType<List<String>> userNames() {
+    return list(
+        new SimpleType<>(
+            text -> NameList.parse(text).names(),
+            "user names, separated by commas",
+            "list",
+            "",
+            text -> NameList.parse(text).warning()));
   }
 
   static ValueType<List<ImpersonationRule>> impersonationRules() {
     ValueType<List<String>> entries = strings("ENGINE=USER, ENGINE=@GROUP or ENGINE=*");
-    return new SimpleType<>(
-        text -> entries.parse(text).stream().map(ImpersonationRule::parse).toList(),
-        entries.expected(),
-        entries.unit(),
-        "");
+    return list(
+        new SimpleType<>(
+            text -> entries.parse(text).stream().map(ImpersonationRule::parse).toList(),
+            entries.expected(),
+            entries.unit(),
+            ""));
   }
 
   /** A directory or file of this machine; a relative one is resolved against the working one. */
@@ -293,21 +321,22 @@ final class ValueTypes {
 
   /** One or more {@code host:port}, separated by commas, all different. */
   static ValueType<List<HostPort>> hostPorts() {
-    return new SimpleType<>(
-        text -> {
-          List<HostPort> addresses = new ArrayList<>();
-          for (String part : ListText.entries(text)) {
-            HostPort address = HostPort.parse(part);
-            if (addresses.contains(address)) {
-              throw new IllegalArgumentException(address + " is listed twice");
-            }
-            addresses.add(address);
-          }
-          return List.copyOf(addresses);
-        },
-        "one or more host:port, separated by commas",
-        "addresses",
-        "");
+    return list(
+        new SimpleType<>(
+            text -> {
+              List<HostPort> addresses = new ArrayList<>();
+              for (String part : TypedText.entries(text)) {
+                HostPort address = HostPort.parse(part);
+                if (addresses.contains(address)) {
+                  throw new IllegalArgumentException(address + " is listed twice");
+                }
+                addresses.add(address);
+              }
+              return List.copyOf(addresses);
+            },
+            "one or more host:port, separated by commas",
+            "addresses",
+            ""));
   }
 
   /** Options of a store, as a mount has them; may be empty. */
@@ -315,7 +344,7 @@ final class ValueTypes {
     Function<String, Map<String, String>> parser =
         text -> {
           Map<String, String> options = new LinkedHashMap<>();
-          for (String part : text.isBlank() ? List.<String>of() : ListText.entries(text)) {
+          for (String part : text.isBlank() ? List.<String>of() : TypedText.entries(text)) {
             int equals = part.indexOf('=');
             if (equals < 1) {
               throw new IllegalArgumentException("'" + part + "' is not NAME=VALUE");
@@ -327,19 +356,21 @@ final class ValueTypes {
           }
           return Map.copyOf(options);
         };
-    return new SimpleType<>(
-        parser,
-        "NAME=VALUE pairs, separated by commas",
-        "options",
-        "",
-        text -> BareNumbers.storeOptionWarnings(parser.apply(text)).stream().findFirst());
+    return list(
+        new SimpleType<>(
+            parser,
+            "NAME=VALUE pairs, separated by commas",
+            "options",
+            "",
+            text -> BareNumbers.storeOptionWarnings(parser.apply(text)).stream().findFirst()));
   }
 
   static ValueType<ClusterMembers> clusterMembers() {
-    return new SimpleType<>(
-        ClusterMembers::parse,
-        "NAME=HOST:RAFT:RPC:HTTP (three ports), one per master, separated by commas",
-        "members",
-        "1 to " + ClusterMembers.MAX_MEMBERS);
+    return list(
+        new SimpleType<>(
+            ClusterMembers::parse,
+            "NAME=HOST:RAFT:RPC:HTTP (three ports), one per master, separated by commas",
+            "members",
+            "1 to " + ClusterMembers.MAX_MEMBERS));
   }
 }

@@ -2,6 +2,7 @@ package io.cadastre.core.config;
 
 import io.cadastre.core.error.MetadataException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
 final class WrittenText {
   private static final String OPENING_QUOTES = "'\"\u2018\u201c";
   private static final String CLOSING_QUOTES = "'\"\u2019\u201d";
+  private static final Pattern FINAL_SEMICOLON = Pattern.compile("(?U);(?:\\s|$)");
   private static final Pattern VARIABLE = Pattern.compile("\\$(?:[A-Za-z_]\\w*|[{(])");
 
   /** More of a value than this helps nobody to recognise it. */
@@ -32,7 +34,7 @@ final class WrittenText {
    */
   static <T> T read(ValueType<T> type, String text, String name, String origin, boolean secret) {
     try {
-      return type.parse(value(text));
+      return type.parse(value(text, type));
     } catch (IllegalArgumentException e) {
       // The value of a secret must not come back in the message of its parser either.
       String problem =
@@ -58,14 +60,17 @@ final class WrittenText {
    *
    * @throws IllegalArgumentException saying what has no meaning here
    */
-  static String value(String text) {
+  static String value(String text, ValueType<?> type) {
     String stripped = stripped(text);
-    String inner = unquoted(stripped);
-    if (inner.equals(stripped)) {
+    boolean quoted = TypedText.isQuoted(stripped);
+    String inner = quoted ? stripped(TypedText.unquoted(stripped)) : stripped;
+    if (!quoted) {
       refuseComment(stripped);
-      refuseLoneQuote(stripped);
+      if (!type.isList() || TypedText.hasUnclosedQuote(stripped)) {
+        refuseLoneQuote(stripped);
+      }
     }
-    if (inner.equals(stripped) || "\"\u201c".indexOf(stripped.charAt(0)) >= 0) {
+    if (!quoted || "\"\u201c".indexOf(stripped.charAt(0)) >= 0) {
       refuseVariable(inner);
     }
     if (inner.chars().anyMatch(Character::isISOControl)) {
@@ -76,16 +81,19 @@ final class WrittenText {
     return inner;
   }
 
-  /** Without the pair of quotes around it, and the blanks inside them. */
-  static String unquoted(String text) {
-    int quote = text.length() < 2 ? -1 : OPENING_QUOTES.indexOf(text.charAt(0));
-    if (quote < 0 || text.charAt(text.length() - 1) != CLOSING_QUOTES.charAt(quote)) {
-      return text;
+  /** Says that a value is taken literally, if its end looks like a comment. */
+  static Optional<String> remark(String text, ValueType<?> type) {
+    String stripped = stripped(text);
+    if (type.isList()) {
+      return TypedText.hasRemark(stripped)
+          ? Optional.of(
+              "the whole value is read as a list, and none of it as a comment; separate entries with commas, and put a comment on its own line")
+          : Optional.empty();
     }
-    String inner = text.substring(1, text.length() - 1);
-    // "a","b" is not one value in quotes.
-    boolean pair = inner.indexOf(CLOSING_QUOTES.charAt(quote)) < 0;
-    return pair ? stripped(inner) : text;
+    return TypedText.hasRemark(stripped) || TypedText.has(stripped, FINAL_SEMICOLON)
+        ? Optional.of(
+            "the value seems to end with a comment or a separator, which would be part of it; put a comment on its own line, or the value in quotes")
+        : Optional.empty();
   }
 
   /** Without blanks around it: no-break spaces and characters without a width are blanks too. */
@@ -124,11 +132,10 @@ final class WrittenText {
   }
 
   private static void refuseComment(String text) {
-    for (int i = text.indexOf('#'); i >= 0; i = text.indexOf('#', i + 1)) {
-      if (i > 0 && isBlank(text.charAt(i - 1))) {
-        throw new IllegalArgumentException(
-            "a comment after a value would become part of it; put the comment on its own line");
-      }
+    // A value may have spaces, so dropping the comment could cut a path such as "/disk #2".
+    if (TypedText.has(text, TypedText.TRAILING_COMMENT)) {
+      throw new IllegalArgumentException(
+          "a comment after a value would become part of it; put the comment on its own line");
     }
   }
 

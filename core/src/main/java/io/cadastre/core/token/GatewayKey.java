@@ -1,5 +1,6 @@
 package io.cadastre.core.token;
 
+import io.cadastre.core.config.TypedText;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -7,9 +8,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +20,11 @@ import java.util.stream.Stream;
  */
 public record GatewayKey(
     String id, String secret, String user, List<String> groups, List<Grant> grants) {
-  private static final Pattern WORD = Pattern.compile("(?:[^\\h\"]++|\"[^\"]*+\")++|\"");
+  /** The secret is split off first, because it may contain separators and single quotes. */
+  private static final Pattern LINE = Pattern.compile("(?Us)\\s*+(\\S++)\\s++([^\\s#]\\S*+)(.*)");
+
+  private static final Pattern FINAL_SEPARATOR = Pattern.compile("[,;]++$");
+  private static final Pattern SECOND_PREFIX = Pattern.compile("/[,;]|[,;](?:s3[an]?://|r[ow]=)");
   private static final String FORM =
       "expected ACCESS_KEY SECRET user=NAME [groups=A,B], and ro=PREFIX or rw=PREFIX";
 
@@ -91,42 +96,58 @@ public record GatewayKey(
 
   /** Returns empty for a blank line or a comment. */
   public static Optional<GatewayKey> parse(String line) {
-    List<String> words =
-        WORD.matcher(line)
-            .results()
-            .map(MatchResult::group)
-            .takeWhile(word -> !word.startsWith("#"))
-            .toList();
-    if (words.isEmpty()) {
+    if (TypedText.withoutComment(line).isEmpty()) {
       return Optional.empty();
     }
-    require(!words.contains("\""), "a double quote is not closed");
-    require(words.size() > 2, FORM);
-    words = words.stream().map(word -> word.replace("\"", "")).toList();
+    Matcher parts = LINE.matcher(line);
+    require(parts.matches(), FORM);
+    String fields = TypedText.before(parts.group(3), TypedText.TRAILING_COMMENT);
+    require(!TypedText.hasRemark(fields), "a comment must start with #");
+    require(!TypedText.hasUnclosedQuote(fields), "a quote is not closed");
+    List<String> words = TypedText.words(fields);
+    require(!words.isEmpty(), FORM);
     String user = "";
     List<String> groups = new ArrayList<>();
     List<Grant> grants = new ArrayList<>();
-    for (int i = 2; i < words.size(); i++) {
-      String[] field = words.get(i).split("=", 2);
+    for (int i = 0; i < words.size(); i++) {
+      String word = TypedText.before(words.get(i), FINAL_SEPARATOR);
+      String[] field = TypedText.unquoted(word).split("=", 2);
       switch (field.length == 2 ? field[0] : "") {
         case "user" -> {
           require(user.isEmpty(), "user is set twice");
+          require(TypedText.items(word).size() == 1, "a key has one user");
           user = field[1];
         }
-        case "groups" ->
-            Stream.of(field[1].split(","))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
-                .forEach(groups::add);
-        case "ro", "rw" -> grants.add(Grant.parse(field[0].equals("rw"), field[1]));
+        case "groups" -> groups.addAll(groupsOf(word));
+        case "ro", "rw" -> {
+          require(
+              !TypedText.has(word, SECOND_PREFIX),
+              "write ro= or rw= before each prefix, or put a prefix with a comma or semicolon in quotes");
+          grants.add(Grant.parse(field[0].equals("rw"), field[1]));
+        }
         default ->
             throw new IllegalArgumentException(
                 "word "
-                    + (i + 1)
+                    + (i + 3)
                     + " does not start with user=, groups=, ro= or rw=; put a value with spaces in double quotes");
       }
     }
-    return Optional.of(new GatewayKey(words.get(0), words.get(1), user, groups, grants));
+    return Optional.of(
+        new GatewayKey(literal(parts.group(1)), literal(parts.group(2)), user, groups, grants));
+  }
+
+  private static String literal(String word) {
+    return TypedText.isQuoted(word) ? TypedText.unquoted(word) : word;
+  }
+
+  /** No name has a comma, so one separates names inside quotes too. */
+  private static List<String> groupsOf(String word) {
+    String list =
+        TypedText.items(word).stream().map(TypedText::unquoted).collect(Collectors.joining(","));
+    return Stream.of(list.substring(list.indexOf('=') + 1).split(","))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   /** Whether any grant covers the key, or every key with this prefix. */
@@ -146,7 +167,11 @@ public record GatewayKey(
 
   /** The line for the key file, which includes the secret. */
   public String toLine() {
-    StringJoiner line = new StringJoiner(" ").add(id).add(secret).add(field("user", user));
+    StringJoiner line =
+        new StringJoiner(" ")
+            .add(id)
+            .add(TypedText.isQuoted(secret) || secret.startsWith("#") ? '"' + secret + '"' : secret)
+            .add(field("user", user));
     if (!groups.isEmpty()) {
       line.add(field("groups", String.join(",", groups)));
     }
@@ -160,7 +185,9 @@ public record GatewayKey(
   }
 
   private static String field(String name, String value) {
-    return name + "=" + (value.matches("\\H*") ? value : '"' + value + '"');
+    return name
+        + "="
+        + (SECOND_PREFIX.matcher(value).find() ? '"' + value + '"' : TypedText.quoted(value));
   }
 
   private static void require(boolean condition, String problem) {

@@ -179,6 +179,59 @@ class ConfigurationLoaderTest {
   }
 
   @Test
+  @Tag("bad-input:config.remark")
+  void aPathThatSeemsToEndWithACommentMustExistOrBeQuoted(@TempDir Path disk) throws IOException {
+    refusedFor(
+        "put a comment on its own line, or the value in quotes",
+        "cadastre.master.storage.dir=/srv/store ; the fast disk",
+        "cadastre.master.storage.dir=/srv/store; fast",
+        "cadastre.master.storage.dir=/srv/store;",
+        "cadastre.security.groups.file=/etc/groups // from LDAP");
+
+    Path formatted = Files.createDirectory(disk.resolve("store ; fast"));
+    Configuration upgraded = master("; a comment\ncadastre.master.storage.dir=" + formatted);
+    assertThat(upgraded.get(ConfigKeys.MASTER_STORAGE_DIR)).isEqualTo(formatted);
+    assertThat(upgraded.warnings(ConfigScope.MASTER))
+        .singleElement()
+        .asString()
+        .contains("comment", file + ":2");
+    for (String literal : List.of("\"/srv/a ; b\"", "/srv/a;b#c")) {
+      assertThat(master("cadastre.master.storage.dir=" + literal).warnings(ConfigScope.MASTER))
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aRemarkOrHalfANameDoesNotBecomeAnImpersonator() throws IOException {
+    for (String list :
+        List.of("trino ; hive was removed", "trino, Anna Schmidt", "trino // hive")) {
+      Configuration configuration = master("cadastre.security.impersonators=" + list);
+      assertThat(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS)).containsExactly("trino");
+      assertThat(configuration.warnings(ConfigScope.MASTER))
+          .singleElement()
+          .asString()
+          .contains("ignored", file + ":1");
+    }
+  }
+
+  @Test
+  void anEntryOfAListMayBeQuoted() throws IOException {
+    Configuration configuration =
+        master(
+            """
+            cadastre.security.impersonators="Anna Schmidt", 'a #1'
+            cadastre.security.impersonation.rules=hive="Mary Ann"; trino = 'a, b'
+            """);
+
+    assertThat(configuration.get(ConfigKeys.SECURITY_IMPERSONATORS))
+        .containsExactly("Anna Schmidt", "a #1");
+    assertThat(configuration.get(ConfigKeys.SECURITY_IMPERSONATION_RULES))
+        .containsExactly(
+            new ImpersonationRule("hive", "Mary Ann"), new ImpersonationRule("trino", "a, b"));
+    assertThat(configuration.warnings(ConfigScope.MASTER)).isEmpty();
+  }
+
+  @Test
   @Tag("bad-input:config.quote")
   void aLoneQuoteIsNoPartOfAPath() {
     refusedFor(

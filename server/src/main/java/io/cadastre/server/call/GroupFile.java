@@ -2,6 +2,8 @@ package io.cadastre.server.call;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.FileText;
+import io.cadastre.core.config.NameList;
+import io.cadastre.core.config.TypedText;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
@@ -26,15 +28,22 @@ final class GroupFile {
   /** Enough for several hundred thousand memberships. */
   private static final int MAX_BYTES = 8 << 20;
 
-  private static final Pattern COMMENT = Pattern.compile("(?:^|\\s)#.*");
-  private static final Pattern SEPARATOR = Pattern.compile("(?U)[\\s,;]+");
-  private static final Pattern NOT_IN_A_NAME = Pattern.compile("[=*\"\\\\]");
+  private static final int MAX_REPORTED_LINES = 5;
+
+  private static final Pattern EQUALS = Pattern.compile("=");
+  private static final Pattern COMMA = Pattern.compile(",");
+  private static final Pattern NEEDS_QUOTES = Pattern.compile("[*\"\\\\]");
 
   private final Path file;
-  private volatile Map<String, List<String>> byUser;
+  private volatile Contents contents;
   private volatile Optional<String> rejection = Optional.empty();
   private String loaded;
   private String previous;
+
+  /**
+   * @param doubts one for each ambiguous line
+   */
+  private record Contents(Map<String, List<String>> byUser, List<String> doubts) {}
 
   /**
    * @throws MetadataException INVALID_ARGUMENT if the file cannot be loaded
@@ -44,19 +53,40 @@ final class GroupFile {
     try {
       loaded = FileText.read(file, MAX_BYTES);
       previous = loaded;
-      byUser = parse(loaded);
+      use(parse(loaded));
     } catch (IOException e) {
       throw MetadataException.invalid(ConfigKeys.SECURITY_GROUPS_FILE.name(), describe(e));
     }
   }
 
   List<String> groupsOf(String user) {
-    return byUser.getOrDefault(user, List.of());
+    return contents.byUser().getOrDefault(user, List.of());
   }
 
   /** Why the current file is not in use. */
   Optional<String> rejection() {
     return rejection;
+  }
+
+  /** The lines in use that are ambiguous, and how they were read. */
+  Optional<String> ambiguity() {
+    List<String> doubts = contents.doubts();
+    if (doubts.isEmpty()) {
+      return Optional.empty();
+    }
+    int shown = Math.min(doubts.size(), MAX_REPORTED_LINES);
+    return Optional.of(
+        file
+            + ": "
+            + String.join(". ", doubts.subList(0, shown))
+            + (shown < doubts.size()
+                ? ". " + (doubts.size() - shown) + " more lines are ambiguous"
+                : ""));
+  }
+
+  private void use(Contents parsed) {
+    contents = parsed;
+    ambiguity().ifPresent(doubt -> LOG.warn("The group file is ambiguous: {}", doubt));
   }
 
   /** Loads a new text when it is read for the second time, so not while an editor writes it. */
@@ -66,7 +96,7 @@ final class GroupFile {
       if (text.equals(loaded)) {
         rejection = Optional.empty();
       } else if (text.equals(previous)) {
-        byUser = parse(text);
+        use(parse(text));
         loaded = text;
         rejection = Optional.empty();
         LOG.info("Reloaded the group file {}", file);
@@ -86,33 +116,34 @@ final class GroupFile {
     return text.startsWith(file.toString()) ? text : file + ": " + text;
   }
 
-  /** An error does not quote the line, because /health shows it without authentication. */
-  private static Map<String, List<String>> parse(String text) throws IOException {
+  /** No message quotes a line, because /health shows it without authentication. */
+  private static Contents parse(String text) throws IOException {
     Map<String, List<String>> byUser = new HashMap<>();
+    List<String> doubts = new ArrayList<>();
     List<String> lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
-      String line = COMMENT.matcher(lines.get(i)).replaceFirst("").strip();
+      String line = TypedText.withoutComment(lines.get(i));
       if (line.isEmpty()) {
         continue;
       }
-      int equals = line.indexOf('=');
-      if (equals <= 0) {
-        throw new IOException("line " + (i + 1) + ": expected GROUP = USER, USER");
+      String place = "line " + (i + 1) + ": ";
+      List<String> sides = TypedText.split(line, EQUALS);
+      String group = TypedText.unquoted(sides.get(0).strip());
+      if (sides.size() != 2 || group.isEmpty() || TypedText.has(sides.get(0), COMMA)) {
+        throw new IOException(place + "expected GROUP = USER, USER");
       }
-      String group = line.substring(0, equals).strip();
-      String users = line.substring(equals + 1);
-      if (group.contains(",") || NOT_IN_A_NAME.matcher(group + users).find()) {
+      if (TypedText.has(line, NEEDS_QUOTES)) {
         throw new IOException(
-            "line "
-                + (i + 1)
-                + ": expected one group and its users, without quotes, backslashes or wildcards");
+            place
+                + "expected no wildcard, continued line or unclosed quote; put a name with * or \\ in double quotes");
       }
-      SEPARATOR
-          .splitAsStream(users)
-          .filter(user -> !user.isEmpty())
+      NameList users = NameList.parse(sides.get(1));
+      users.warning().ifPresent(warning -> doubts.add(place + warning));
+      users
+          .names()
           .forEach(user -> byUser.computeIfAbsent(user, unused -> new ArrayList<>()).add(group));
     }
     byUser.replaceAll((user, groups) -> List.copyOf(new LinkedHashSet<>(groups)));
-    return byUser;
+    return new Contents(byUser, doubts);
   }
 }

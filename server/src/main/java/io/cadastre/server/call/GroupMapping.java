@@ -122,6 +122,7 @@ public final class GroupMapping implements AutoCloseable {
                       + reason)
           .map(WarningCode.GROUP_FILE_REJECTED::warning)
           .ifPresent(warnings::add);
+      file.ambiguity().map(WarningCode.GROUP_FILE_AMBIGUOUS::warning).ifPresent(warnings::add);
     }
     if (host != null) {
       host.failure()

@@ -34,6 +34,8 @@ public enum WarningCode {
   ISSUER_UNREACHABLE,
   /** The group file has changed and cannot be loaded. */
   GROUP_FILE_REJECTED,
+  /** A line of the group file can be read in several ways. */
+  GROUP_FILE_AMBIGUOUS,
   /** The host does not report the groups of users. */
   GROUP_LOOKUP_FAILING,
   /** The newest confirmed backup is too old, or there is none. */

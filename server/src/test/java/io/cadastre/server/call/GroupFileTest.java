@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupFileTest {
@@ -43,7 +45,7 @@ class GroupFileTest {
         "a, b = bob",
         "a = b = bob",
         "etl = *",
-        "etl = \"bob\"",
+        "etl = \"bob",
         "etl = bob, \\"
       })
   @Tag("bad-input:security.groups")
@@ -52,6 +54,63 @@ class GroupFileTest {
     assertThatThrownBy(() -> new GroupFile(path))
         .hasMessageContainingAll("cadastre.security.groups.file", path + ": line 2: expected")
         .hasMessageNotContaining("bob");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          alice, bob,                    | alice/bob          |
+          alice; bob;                    | alice/bob          |
+          alice # and bob                | alice              |
+          o'brien, a#1                   | o'brien/a#1        |
+          "Anna Schmidt", 'bob'          | Anna Schmidt/bob   |
+          \u201cAnna Schmidt\u201d       | Anna Schmidt       |
+          "CORP\\bob", "a, b #1"         | CORP\\bob/a, b #1  |
+          alice bob                      | alice/bob          | separate name
+          alice ; bob                    | alice/bob          | read as names
+          alice, Anna Schmidt, bob       | alice/bob          | are ignored
+          Anna Schmidt                   |                    | are ignored
+          alice ; bob has left           | alice              | comment
+          alice; has left, bob           | alice              | comment
+          alice ;bob                     | alice              | comment
+          alice, a#1 ; bob               | alice/a#1          | comment
+          alice // bob                   | alice              | comment
+          alice (not bob, Anna)          | alice              | comment
+          alice - bob has left           | alice              | comment
+          alice, 'Anna, bob              | alice              | not closed
+          """)
+  @Tag("bad-input:security.groups.ambiguous")
+  void onlyUnambiguousNamesBecomeMembers(String list, String members, String warning)
+      throws IOException {
+    Path path = write("; staff = bob\npayroll = " + list);
+    GroupFile file = new GroupFile(path);
+
+    List<String> expected = members == null ? List.of() : List.of(members.split("/"));
+    assertThat(expected).allMatch(user -> file.groupsOf(user).equals(List.of("payroll")));
+    assertThat(List.of("alice", "bob", "Anna", "Schmidt", "has", "left", "and"))
+        .allMatch(user -> expected.contains(user) || file.groupsOf(user).isEmpty());
+    if (warning == null) {
+      assertThat(file.ambiguity()).isEmpty();
+    } else {
+      assertThat(file.ambiguity().orElseThrow())
+          .contains(path + ": line 2: ", warning)
+          .doesNotContain("alice");
+    }
+  }
+
+  @Test
+  void anAmbiguousLineDoesNotKeepARemovedMember() throws IOException {
+    GroupFile file = new GroupFile(write("payroll = alice, bob"));
+
+    write("payroll = alice ; bob has left");
+    file.reload();
+    file.reload();
+
+    assertThat(file.groupsOf("alice")).containsExactly("payroll");
+    assertThat(file.groupsOf("bob")).isEmpty();
   }
 
   @Test

@@ -71,8 +71,23 @@ final class FileMover {
     }
     if (old.sameFile(attributes)) {
       removeHardLink(source, from, attributes);
+    } else if (attributes.isSymlink() && leadsTo(from, old)) {
+      throw new UfsException(
+          Kind.REFUSED,
+          "Cannot rename "
+              + tree.uriOf(source)
+              + ": it is a symbolic link to the destination, whose contents would be lost. To"
+              + " remove the link, delete it");
     } else {
       rename(source, from, attributes, destination, to);
+    }
+  }
+
+  private static boolean leadsTo(Path link, FileAttributes file) {
+    try {
+      return FileAttributes.ofTarget(link).sameFile(file);
+    } catch (IOException e) {
+      return false;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cadastre.ufs.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStep;
@@ -10,6 +11,7 @@ import io.cadastre.ufs.testing.AbstractUnderFileSystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,5 +83,19 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
   @Override
   protected int raceRounds() {
     return 2_000;
+  }
+
+  @Test
+  void aLinkDoesNotReplaceTheFileThatItLeadsTo() throws IOException {
+    Path data = Files.writeString(root.resolve("data"), "contents");
+    Files.createSymbolicLink(root.resolve("near"), Path.of("data"));
+    Files.createSymbolicLink(root.resolve("far"), root.resolve("near"));
+
+    for (String link : List.of("near", "far")) {
+      assertThatThrownBy(() -> store().replace(link, "data", null, null, soon()))
+          .hasMessageContaining("symbolic link to the destination");
+    }
+
+    assertThat(data).hasContent("contents");
   }
 }

@@ -57,6 +57,28 @@ arguments() {
   done
 }
 
+# The arguments of a check that runs seeds on stores. Sets $SEEDS, $FIRST_SEED, and $STORE, which is empty for all stores.
+read_seed_arguments() { # seeds by default, seeds with --small, arguments...
+  local default=$1 small=$2 number usage="usage: ${0##*/} [--small] [--store NAME] [--seeds N] [--first-seed S] [--seed S]"
+  shift 2
+  SEEDS='' FIRST_SEED=1 STORE=''
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --small) default=$small ;;
+      --store) STORE=${2:?"$usage"}; shift ;;
+      --seeds) SEEDS=${2:?"$usage"}; shift ;;
+      --first-seed) FIRST_SEED=${2:?"$usage"}; shift ;;
+      --seed) FIRST_SEED=${2:?"$usage"} SEEDS=1; shift ;;
+      *) die "$usage" ;;
+    esac
+    shift
+  done
+  SEEDS=${SEEDS:-$default}
+  for number in "$SEEDS" "$FIRST_SEED"; do
+    [[ $number =~ ^[1-9][0-9]{0,8}$ ]] || die "'$number' is not a number from 1 to 999999999; $usage"
+  done
+}
+
 start_cluster() { # options of `local start`...
   cadastre local start --masters 3 --dir "$WORK/cluster" --base-port "$PORT" "$@"
   export CADASTRE_MASTERS=127.0.0.1:$((PORT + 1)),127.0.0.1:$((PORT + 4)),127.0.0.1:$((PORT + 7))

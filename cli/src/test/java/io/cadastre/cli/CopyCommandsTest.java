@@ -24,6 +24,7 @@ import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -192,6 +193,7 @@ final class CopyCommandsTest {
     interruptCp(intoTheStore, copy, () -> null);
 
     assertThat(home.resolve("said")).content().doesNotContain(" remains ", "Internal error");
+    assertThat(home.toFile().list()).noneMatch(name -> name.endsWith(".tmp"));
     assertThat(copy).doesNotExist();
     if (intoTheStore) {
       assertThat(asked())
@@ -238,15 +240,18 @@ final class CopyCommandsTest {
     try (FileChannel bytes =
         FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       bytes.write(ByteBuffer.wrap(new byte[] {1, 2, 3}));
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> Files.exists(copy) && Files.size(copy) == 3);
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> hasFileOfSize(3));
+      assertThat(Files.exists(copy)).as("the partial copy has its name").isEqualTo(intoTheStore);
       meanwhile.call();
       cp.destroy();
       assertThat(cp.waitFor(60, TimeUnit.SECONDS)).isTrue();
     } finally {
       cp.destroyForcibly();
     }
+  }
+
+  private boolean hasFileOfSize(long bytes) {
+    return Stream.of(home.toFile().listFiles()).anyMatch(file -> file.length() == bytes);
   }
 
   @Test

@@ -50,10 +50,16 @@ class ArchitectureTest {
           "io.cadastre.core.tls",
           "io.cadastre.core.config",
           "io.cadastre.core.error",
+          "io.cadastre.core.file",
           "javax.naming..",
           "javax.net.ssl..",
           "javax.security.auth.x500..",
           "org.slf4j..");
+
+  @ArchTest
+  static final ArchRule FILE =
+      onlyImports(
+          "io.cadastre.core.file", "io.cadastre.core.thread", "com.sun.jna..", "org.slf4j..");
 
   @ArchTest static final ArchRule SECRET = onlyImports("io.cadastre.core.secret");
 

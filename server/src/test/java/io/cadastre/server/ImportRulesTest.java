@@ -280,7 +280,7 @@ class ImportRulesTest {
 
   @ArchTest
   static final ArchRule JNA =
-      onlyIn(List.of("io.cadastre.ufs.local..", "io.cadastre.ufs.testing.."), "com.sun.jna..");
+      onlyIn(List.of("io.cadastre.core.file..", "io.cadastre.ufs.testing.."), "com.sun.jna..");
 
   @ArchTest static final ArchRule S3 = onlyIn(List.of("io.cadastre.ufs.s3.."), "software.amazon..");
 

@@ -1,6 +1,8 @@
 package io.cadastre.cli.base;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -34,6 +36,9 @@ public final class CliFailure extends RuntimeException {
 
   /** A file of this machine failed: the system's own message is often only the file's name. */
   public static CliFailure ofFile(String what, IOException e) {
+    if (e instanceof InterruptedIOException || e instanceof ClosedByInterruptException) {
+      return new CliFailure(ExitCodes.INTERRUPTED, "Interrupted", e);
+    }
     String reason = String.valueOf(e.getMessage());
     if (e instanceof NoSuchFileException) {
       reason += ": no such file or directory on this machine";

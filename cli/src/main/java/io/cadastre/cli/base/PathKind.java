@@ -1,6 +1,7 @@
 package io.cadastre.cli.base;
 
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -13,8 +14,13 @@ public final class PathKind {
 
   /** Empty if nothing is there. */
   public static Optional<InodeKind> at(MetadataClient client, NamespacePath path) {
+    return status(client, path).map(FileStatus::getKind);
+  }
+
+  /** Empty if nothing is there. */
+  public static Optional<FileStatus> status(MetadataClient client, NamespacePath path) {
     try {
-      return Optional.of(client.getStatus(path.toString()).value().getKind());
+      return Optional.of(client.getStatus(path.toString()).value());
     } catch (MetadataException e) {
       if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.NOT_A_DIRECTORY) {
         return Optional.empty();

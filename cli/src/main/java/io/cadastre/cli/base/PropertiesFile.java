@@ -1,11 +1,11 @@
 package io.cadastre.cli.base;
 
+import io.cadastre.core.file.PendingFile;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -39,14 +39,13 @@ public final class PropertiesFile {
 
   /** Replaces a small file as a whole. */
   public static void writeText(Path file, String text) {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try {
       Files.createDirectories(file.toAbsolutePath().getParent());
-      Files.writeString(temporary, text);
-      Files.move(
-          temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+      try (PendingFile pending = PendingFile.beside(file, PendingFile.LOGGED)) {
+        pending.write(text.getBytes(StandardCharsets.UTF_8)).publish();
+      }
     } catch (IOException e) {
-      throw CliFailure.local("Cannot write " + file + ": " + e.getMessage(), e);
+      throw CliFailure.ofFile("Cannot write " + file, e);
     }
   }
 

@@ -25,8 +25,8 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
   protected abstract ExitCodes run(MetadataClient client, T item) throws Exception;
 
   /**
-   * Asks the user about one, if need be. Done for all before anything is done with the first one,
-   * so that nothing was done when the user says no. One that fails here is reported and left out.
+   * Plans one item, or asks the user about it. Runs for all items before the first one is changed,
+   * so that nothing was done if the user declines. An item that fails here is reported and skipped.
    */
   protected void ask(MetadataClient client, T item) throws Exception {}
 

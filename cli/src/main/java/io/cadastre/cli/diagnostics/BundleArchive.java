@@ -1,8 +1,11 @@
 package io.cadastre.cli.diagnostics;
 
+import io.cadastre.core.file.PendingFile;
+import io.cadastre.core.file.PendingFile.Option;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,17 +19,17 @@ import java.util.zip.ZipOutputStream;
  */
 final class BundleArchive implements AutoCloseable {
   private final Path target;
-  private final Path temporary;
+  private final PendingFile pending;
   private final String directory;
+  private final OutputStream buffer;
   private final ZipOutputStream zip;
 
   BundleArchive(Path target) throws IOException {
     this.target = target;
     directory = safe(target.getFileName().toString().replaceFirst("(?i)(?<=.)\\.zip$", ""));
-    temporary = Files.createTempFile(target.getParent(), "cadastre-debug-", ".partial");
-    // For Ctrl-C.
-    temporary.toFile().deleteOnExit();
-    zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(temporary)));
+    pending = PendingFile.beside(target, PendingFile.LOGGED, Option.EXCLUSIVE, Option.PRIVATE);
+    buffer = new BufferedOutputStream(Channels.newOutputStream(pending.channel()));
+    zip = new ZipOutputStream(buffer);
   }
 
   /** The path of a master's file. A master chooses its name, but not where the file is unpacked. */
@@ -80,18 +83,15 @@ final class BundleArchive implements AutoCloseable {
 
   /** Gives the archive its name, and returns its size in bytes. */
   long finish() throws IOException {
-    zip.close();
-    Files.move(temporary, target);
+    zip.finish();
+    buffer.flush();
+    pending.publish();
     return Files.size(target);
   }
 
   /** Deletes an unfinished archive. */
   @Override
   public void close() throws IOException {
-    try {
-      zip.close();
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    pending.close();
   }
 }

@@ -97,8 +97,8 @@ public final class WatchCommand extends ClusterCommand {
                     ? Json.object().put("position", end).toString()
                     : "Continue with --from " + end);
       } else {
-        try (PositionFile file = new PositionFile(positionFile)) {
-          watch(feeds, file.read().orElse(start), file::write);
+        try (PositionFile file = new PositionFile(positionFile, output())) {
+          watch(feeds, file.resume(start), file::write);
         }
       }
       return ExitCodes.OK;

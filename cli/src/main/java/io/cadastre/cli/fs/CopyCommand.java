@@ -1,10 +1,8 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.CliFailure;
-import io.cadastre.cli.base.ExitCodes;
-import io.cadastre.cli.base.PathPatterns;
-import io.cadastre.cli.base.RepeatedCommand;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.ReadOptions;
 import io.cadastre.client.StoreFiles;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -14,86 +12,54 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Copies files between the namespace and this machine, or within the namespace. */
-abstract class CopyCommand extends RepeatedCommand<CopyEnd> {
+abstract class CopyCommand extends TransferCommand {
   /** For the help of these commands. */
   static final String ABOUT_BYTES =
       "Data is copied directly between this machine and the store, which must be a"
           + " file system that is also available on this machine (file: mounts). An"
           + " existing destination file is kept unless -f is given. A partial copy is"
-          + " removed, even after Ctrl-C or SIGTERM.";
+          + " removed, even after Ctrl-C or SIGTERM. Sources with the same name are refused, and"
+          + " so is a copy onto a source.";
 
   @Option(names = "-p", description = "Create missing parent directories of the destination.")
   private boolean parents;
 
-  @Option(names = "-f", description = "Replace an existing file once the copy is complete.")
+  @Option(
+      names = "-f",
+      description = "Replace an existing file once the copy is complete, and keep its permissions.")
   private boolean force;
 
-  @Mixin private PathPatterns patterns;
-
   private Destination inNamespace;
-
-  abstract List<CopyEnd> sources();
 
   abstract CopyEnd destination();
 
   @Override
-  protected final List<CopyEnd> items(MetadataClient client) {
-    List<CopyEnd> items = new ArrayList<>();
-    for (CopyEnd source : sources()) {
-      if (source.isLocal()) {
-        items.add(source);
-      } else {
-        patterns.expand(client, List.of(source.path())).stream()
-            .map(path -> path.equals(source.path()) ? source : CopyEnd.of(path))
-            .forEach(items::add);
-      }
+  final Transfer resolve(MetadataClient client, CopyEnd source) {
+    Path from = sourceFile(client, source);
+    if (destination().isLocal()) {
+      CopyEnd target = localTarget(source);
+      return new Transfer(source, target, from, target.local());
     }
-    return items;
+    if (inNamespace == null) {
+      // Another program's new file can be the source under another name.
+      MetadataClient syncing =
+          client.withReadOptions(ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+      inNamespace = new Destination(syncing, destination());
+    }
+    inNamespace.refuseLinkToDirectory();
+    NamespacePath target = inNamespace.of(source.name(), this::needsDirectory);
+    return new Transfer(
+        source, CopyEnd.of(target), from, inNamespace.fileOf(source.name()).orElse(null));
   }
 
-  @Override
-  protected final ExitCodes run(MetadataClient client, CopyEnd source) {
-    FileCopy copy = new FileCopy(output(), source.text());
-    String made;
-    long bytes;
-    try (FileChannel from = FileChannel.open(file(client, source))) {
-      if (destination().isLocal()) {
-        Path file = local(source);
-        made = file.equals(destination().local()) ? text() : "file:" + file;
-        bytes =
-            force
-                ? new Replacement(copy).onThisMachine(from, file)
-                : copy.toThisMachine(from, file);
-      } else {
-        NamespacePath path = inNamespace(client, source);
-        made = path.toString();
-        bytes = toStore(client, copy, from, path);
-      }
-    } catch (IOException e) {
-      throw CliFailure.ofFile("Cannot read " + source.text(), e);
-    }
-    if (json()) {
-      output()
-          .json(
-              Json.object()
-                  .put("source", source.text())
-                  .put("destination", made)
-                  .put("bytes", bytes));
-    }
-    return ExitCodes.OK;
+  private boolean needsDirectory() {
+    return several() || destination().endsWithSlash();
   }
 
-  private String text() {
-    return destination().text();
-  }
-
-  private static Path file(MetadataClient client, CopyEnd source) {
+  private static Path sourceFile(MetadataClient client, CopyEnd source) {
     if (!source.isLocal()) {
       String path = source.path().toString();
       return StoreFiles.readable(path, client.getStatus(path).value());
@@ -104,37 +70,62 @@ abstract class CopyCommand extends RepeatedCommand<CopyEnd> {
     return source.local();
   }
 
-  /** The new file on this machine; its directory is made if it shall be. */
-  private Path local(CopyEnd source) {
-    Path end = destination().local();
-    boolean directory = Files.isDirectory(end);
-    if (!directory && (several() || destination().endsWithSlash())) {
-      throw CliFailure.usage(text() + " is not a local directory");
+  private CopyEnd localTarget(CopyEnd source) {
+    CopyEnd end = destination();
+    if (Files.isDirectory(end.local())) {
+      Path file = end.local().resolve(source.name());
+      end = new CopyEnd(null, file, "file:" + file);
+    } else if (needsDirectory()) {
+      throw CliFailure.usage(end.text() + " is not a local directory");
     }
-    Path file = directory ? end.resolve(source.name()) : end;
+    Path file = end.local();
+    if (force && Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
+      throw CliFailure.usage(
+          file
+              + " is a device, pipe or socket, which -f would remove; redirect `fs cat` to it instead");
+    }
+    return end;
+  }
+
+  @Override
+  final void execute(MetadataClient client, Transfer transfer) {
+    String source = transfer.source().text();
+    CopyEnd target = transfer.target();
+    long bytes;
+    try (FileChannel from = FileChannel.open(transfer.sourceFile())) {
+      FileCopy copy = new FileCopy(output(), source, from);
+      bytes =
+          target.isLocal()
+              ? toThisMachine(copy, target.local())
+              : toNamespace(client, copy, target.path());
+    } catch (IOException e) {
+      throw CliFailure.ofFile("Cannot read " + source, e);
+    }
+    if (json()) {
+      output()
+          .json(
+              Json.object()
+                  .put("source", source)
+                  .put("destination", target.text())
+                  .put("bytes", bytes));
+    }
+  }
+
+  private long toThisMachine(FileCopy copy, Path file) {
     Path parent = file.toAbsolutePath().getParent();
-    if (parents && parent != null) {
+    if (parents && parent != null && !Files.isDirectory(parent)) {
       try {
         Files.createDirectories(parent);
       } catch (IOException e) {
         throw CliFailure.ofFile("Cannot create " + parent, e);
       }
     }
-    return file;
+    return copy.toThisMachine(file, force);
   }
 
-  private NamespacePath inNamespace(MetadataClient client, CopyEnd source) {
-    if (inNamespace == null) {
-      inNamespace = new Destination(client, destination());
-    }
-    return inNamespace.of(source.name(), () -> several() || destination().endsWithSlash());
-  }
-
-  private long toStore(MetadataClient client, FileCopy copy, FileChannel from, NamespacePath path) {
+  private long toNamespace(MetadataClient client, FileCopy copy, NamespacePath path) {
     try {
-      return force
-          ? new Replacement(copy).inNamespace(client, from, path, parents)
-          : copy.toStore(client, from, path, parents).bytes();
+      return copy.toNamespace(client, path, force, parents);
     } catch (MetadataException e) {
       if (e.code() == ErrorCode.NOT_FOUND && Files.isDirectory(Path.of(path.parent().toString()))) {
         throw new MetadataException(

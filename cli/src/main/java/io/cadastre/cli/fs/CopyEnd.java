@@ -42,6 +42,11 @@ record CopyEnd(NamespacePath path, Path local, String text) {
     return local != null;
   }
 
+  /** Equal for two spellings of one path. */
+  Object key() {
+    return isLocal() ? local.toAbsolutePath() : path;
+  }
+
   /** The last component; empty for a root. */
   String name() {
     Path last = isLocal() ? local.toAbsolutePath().normalize().getFileName() : null;

@@ -1,6 +1,7 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.CliFailure;
+import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Output;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.client.CompleteOptions;
@@ -10,218 +11,211 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.client.StoreFiles;
 import io.cadastre.core.api.proto.Done;
-import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.Acl;
-import io.cadastre.core.inode.InodeAcls;
+import io.cadastre.core.file.PendingFile;
+import io.cadastre.core.file.Unfinished;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
+import java.util.EnumSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
- * Makes one file from the bytes of another: on this machine, or in the namespace and its store.
- * What could not be made whole is removed again, also when the process is told to end.
+ * Writes the bytes of one source to a local file, or to a file of the namespace. A partial copy is
+ * removed, also after Ctrl-C or SIGTERM. Each method returns the number of bytes.
  */
 final class FileCopy {
   private static final int STEP_BYTES = 1 << 20;
 
-  /** A command that is told to end waits no longer than this for a master. */
+  /** How long a command that is terminated waits for a master. */
   private static final Duration FORGET_TIMEOUT = Duration.ofSeconds(5);
+
+  /** After these failures, a change may have taken effect, or may still. */
+  private static final Set<ExitCodes> IN_DOUBT =
+      EnumSet.of(ExitCodes.UNKNOWN, ExitCodes.PARTIAL, ExitCodes.INTERNAL);
 
   private final Output output;
   private final String source;
+  private final FileChannel from;
 
   /**
-   * The name of the file in the same directory that the copy will replace; null if there is none.
+   * @param source as the user has named it
    */
-  private final String replaced;
-
-  /**
-   * @param source as the user calls it
-   */
-  FileCopy(Output output, String source) {
-    this(output, source, null);
-  }
-
-  private FileCopy(Output output, String source, String replaced) {
+  FileCopy(Output output, String source, FileChannel from) {
     this.output = output;
     this.source = source;
-    this.replaced = replaced;
+    this.from = from;
   }
 
-  /** Returns a copy that gets the mode of its sibling with this name, as cp(1) keeps it. */
-  FileCopy replacing(String name) {
-    return new FileCopy(output, source, name);
-  }
-
-  /** Returns the number of bytes. */
-  long toThisMachine(FileChannel from, Path file) {
-    try (Unfinished begun = new Unfinished()) {
-      long bytes = copy(from, file, Acl.NONE, begun);
-      begun.keep();
+  long toThisMachine(Path target, boolean replace) {
+    try (PendingFile file =
+        replace
+            ? PendingFile.beside(target, output::warnEachTime)
+            : PendingFile.beside(target, output::warnEachTime, PendingFile.Option.EXCLUSIVE)) {
+      long bytes = copyTo(file);
+      file.publish();
       return bytes;
+    } catch (IOException e) {
+      throw failure(target, e);
     }
   }
-
-  /** A complete copy in the namespace. */
-  record Stored(long inodeId, long bytes) {}
 
   /**
-   * @param parents whether to create missing parent directories
+   * A new file is written in place, while its entry is incomplete. A replacement is written under a
+   * temporary name, and the master renames it.
    */
-  Stored toStore(MetadataClient client, FileChannel from, NamespacePath path, boolean parents) {
-    long inodeId;
-    long bytes;
+  long toNamespace(MetadataClient client, NamespacePath target, boolean replace, boolean parents) {
+    NamespacePath path = replace ? target.parent().child(PendingFile.temporaryName()) : target;
     try (Unfinished begun = new Unfinished()) {
-      Done made =
-          client.createFile(path.toString(), FileOptions.DEFAULT.withParents(parents)).value();
-      inodeId = made.getInodeId();
-      begun.add(() -> forget(client.withTimeout(FORGET_TIMEOUT), path, inodeId));
-      Path file = StoreFiles.at(path.toString(), made.getStoreUri());
-      bytes = copy(from, file, lostAcl(client, path), begun);
-      begun.keep();
-    }
-    complete(client, path, inodeId);
-    return new Stored(inodeId, bytes);
-  }
-
-  /** The ACL of the replaced file, unless the new file at this path has inherited the same one. */
-  private Acl lostAcl(MetadataClient client, NamespacePath path) {
-    if (replaced == null) {
-      return Acl.NONE;
-    }
-    try {
-      FileStatus old =
-          client
-              .getStatus(
-                  path.parent().child(replaced).toString(),
-                  ReadOptions.DEFAULT.withSyncIntervalMillis(0))
-              .value();
-      return !old.hasAcl()
-              || old.getAcl().equals(client.getStatus(path.toString()).value().getAcl())
-          ? Acl.NONE
-          : InodeAcls.of(old.getAcl());
-    } catch (MetadataException e) {
-      if (e.code() == ErrorCode.NOT_FOUND) {
-        return Acl.NONE;
+      Done created = create(client, path, parents);
+      Draft draft = new Draft(client, path, created.getInodeId(), target);
+      begun.add(draft::forget);
+      Path stored = StoreFiles.at(path.toString(), created.getStoreUri());
+      long bytes;
+      try (PendingFile file =
+          PendingFile.at(stored, stored.resolveSibling(target.name()), output::warnEachTime)) {
+        // The file must go before its entry, or a sync could load it as a complete file.
+        begun.add(file::discard);
+        bytes = copyTo(file);
+        draft.syncTarget();
+        file.seal();
+        begun.keep();
+        file.keep();
       }
-      throw e;
-    }
-  }
-
-  private void complete(MetadataClient client, NamespacePath path, long inodeId) {
-    try {
-      client.completeFile(path.toString(), CompleteOptions.DEFAULT.withInodeId(inodeId));
-    } catch (MetadataException e) {
-      output.note(
-          "All data of "
-              + path
-              + " was written to the store. If the file is still incomplete, run: cadastre fs"
-              + " complete --id "
-              + inodeId
-              + " "
-              + ShellWords.quote(path));
-      throw e;
-    }
-  }
-
-  /** The store is left alone: what is there under this name may be another program's. */
-  private void forget(MetadataClient client, NamespacePath path, long inodeId) {
-    try {
-      client.delete(
-          path.toString(), DeleteOptions.DEFAULT.withCadastreOnly(true).withInodeId(inodeId));
-    } catch (MetadataException e) {
-      output.note(
-          path
-              + " remains as an incomplete file until it expires or you remove it with"
-              + " `cadastre fs rm --cadastre-only --literal "
-              + ShellWords.quote(path)
-              + "`: "
-              + e.getMessage());
-    }
-  }
-
-  /** Copies into a new file, to its disk. */
-  private long copy(FileChannel from, Path file, Acl lost, Unfinished begun) {
-    try (FileChannel to =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      Object created = fileKey(file);
-      begun.add(() -> remove(file, created));
-      if (replaced != null && Files.isRegularFile(file.resolveSibling(replaced))) {
-        Set<PosixFilePermission> mode =
-            without(lost, Files.getPosixFilePermissions(file.resolveSibling(replaced)));
-        // Some file systems show one mode for all files, and refuse chmod.
-        if (!mode.equals(Files.getPosixFilePermissions(file))) {
-          Files.setPosixFilePermissions(file, mode);
-        }
-      }
-      long done = copy(from, to);
-      to.force(true);
-      return done;
+      draft.publish();
+      return bytes;
     } catch (IOException e) {
-      throw CliFailure.ofFile("Cannot copy " + source + " to " + file, e);
-    } finally {
-      output.clearProgress();
+      throw failure(target, e);
     }
   }
 
-  /** Without its ACL, a file's mask would become the rights of its group. */
-  private static Set<PosixFilePermission> without(Acl lost, Set<PosixFilePermission> mode) {
-    int kept = lost.modeWithout(mode.stream().mapToInt(FileCopy::bit).sum());
-    return mode.stream().filter(each -> (kept & bit(each)) != 0).collect(Collectors.toSet());
+  private static Done create(MetadataClient client, NamespacePath path, boolean parents) {
+    try {
+      return client.createFile(path.toString(), FileOptions.DEFAULT.withParents(parents)).value();
+    } catch (MetadataException e) {
+      throw IN_DOUBT.contains(ExitCodes.of(e.code()))
+          ? e.with("hint", "nothing was copied; " + path + " may remain as an incomplete file")
+          : e;
+    }
   }
 
-  private static int bit(PosixFilePermission permission) {
-    return 0400 >> List.of(PosixFilePermission.values()).indexOf(permission);
+  private CliFailure failure(Object target, IOException e) {
+    return CliFailure.ofFile("Cannot copy " + source + " to " + target, e);
   }
 
-  /** Reads up to the end, wherever that is: a pipe has no size, a file under /proc says 0. */
-  private long copy(FileChannel from, FileChannel to) throws IOException {
+  /** Reads to the end, because a pipe has no size, and a file in /proc reports 0. */
+  private long copyTo(PendingFile file) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocateDirect(STEP_BYTES);
     String size = from.size() > 0 ? " of " + SizeText.human(from.size()) : "";
     long done = 0;
-    while (from.read(buffer) >= 0) {
-      buffer.flip();
-      while (buffer.hasRemaining()) {
-        done += to.write(buffer);
+    try {
+      while (from.read(buffer) >= 0) {
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+          done += file.channel().write(buffer);
+        }
+        buffer.clear();
+        output.progress(SizeText.human(done) + size);
       }
-      buffer.clear();
-      output.progress(SizeText.human(done) + size);
+    } finally {
+      output.clearProgress();
     }
     return done;
   }
 
-  /** The device and inode number, where the file system has them. */
-  private static Object fileKey(Path file) throws IOException {
-    return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-        .fileKey();
-  }
+  /** The incomplete entry of a copy, which is at its target or will replace it. */
+  private final class Draft {
+    private final MetadataClient client;
+    private final NamespacePath path;
+    private final long id;
+    private final NamespacePath target;
+    private volatile boolean complete;
 
-  /** Removes a partial copy, unless another writer has replaced it meanwhile. */
-  private void remove(Path file, Object created) {
-    try {
-      if (Objects.equals(fileKey(file), created)) {
-        Files.deleteIfExists(file);
+    Draft(MetadataClient client, NamespacePath path, long id, NamespacePath target) {
+      this.client = client;
+      this.path = path;
+      this.id = id;
+      this.target = target;
+    }
+
+    private boolean replaces() {
+      return !path.equals(target);
+    }
+
+    /** The master replaces only a version that it knows. */
+    void syncTarget() {
+      try {
+        if (replaces()) {
+          client.getStatus(target.toString(), ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+        }
+      } catch (MetadataException e) {
+        // The target is new, or the rename will report the problem.
       }
-    } catch (NoSuchFileException e) {
-      // Another program has removed it.
-    } catch (IOException e) {
-      output.note("A partial copy remains at " + file + ": " + e.getMessage());
+    }
+
+    /** In doubt it keeps the copy, because the source may be a pipe that cannot be read again. */
+    void publish() throws IOException {
+      try (Unfinished unpublished = new Unfinished()) {
+        unpublished.add(this::explainRemainingSteps);
+        client.completeFile(path.toString(), CompleteOptions.DEFAULT.withInodeId(id));
+        complete = true;
+        try {
+          if (replaces()) {
+            client.rename(path.toString(), target.toString(), true);
+          }
+        } catch (MetadataException e) {
+          if (!IN_DOUBT.contains(ExitCodes.of(e.code())) && tryDelete()) {
+            unpublished.keep();
+          }
+          throw e;
+        }
+        unpublished.keep();
+      }
+    }
+
+    private void explainRemainingSteps() {
+      String quoted = ShellWords.quote(path);
+      String text = "All data was written to " + path + ".";
+      if (!complete) {
+        text += " If it is still incomplete, run: cadastre fs complete --id " + id + " " + quoted;
+      }
+      if (replaces()) {
+        text += complete ? " " : "\n";
+        text += "If it still has this temporary name, run: cadastre fs mv --literal --overwrite ";
+        text += quoted + " " + ShellWords.quote(target);
+      }
+      output.note(text);
+    }
+
+    private boolean tryDelete() {
+      try {
+        client.delete(path.toString(), DeleteOptions.DEFAULT.withInodeId(id));
+        return true;
+      } catch (MetadataException e) {
+        return e.code() == ErrorCode.NOT_FOUND;
+      }
+    }
+
+    /** Leaves the store alone, because its file of this name may be another program's. */
+    void forget() {
+      try {
+        client
+            .withTimeout(FORGET_TIMEOUT)
+            .delete(path.toString(), DeleteOptions.DEFAULT.withCadastreOnly(true).withInodeId(id));
+      } catch (MetadataException e) {
+        output.note(
+            path
+                + " remains as an incomplete file until it expires or you remove it with"
+                + " `cadastre fs rm --cadastre-only --literal "
+                + ShellWords.quote(path)
+                + "`: "
+                + e.getMessage());
+      }
     }
   }
 }

@@ -18,19 +18,14 @@ import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.PendingFile;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,23 +120,15 @@ final class InventoryCommand extends ClusterCommand {
   }
 
   private Served exportToFile(MetadataClient client) throws IOException {
-    boolean replaces = Files.exists(file);
-    Path target = replaces ? file.toRealPath() : file;
-    Path partial = target.resolveSibling(".inventory-" + UUID.randomUUID() + ".tmp");
-    partial.toFile().deleteOnExit();
-    try (FileChannel channel =
-        FileChannel.open(partial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      if (replaces) {
-        Files.setPosixFilePermissions(partial, Files.getPosixFilePermissions(target));
-      }
-      Writer writer = Channels.newWriter(channel, StandardCharsets.UTF_8);
-      Served served = export(client, writer::write, UnaryOperator.identity());
-      writer.flush();
-      channel.force(false);
-      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+    Path target = Files.exists(file) ? file.toRealPath() : file;
+    try (PendingFile pending = PendingFile.beside(target, output()::warn)) {
+      Served served =
+          export(
+              client,
+              text -> pending.write(text.getBytes(StandardCharsets.UTF_8)),
+              UnaryOperator.identity());
+      pending.publish();
       return served;
-    } finally {
-      Files.deleteIfExists(partial);
     }
   }
 

@@ -1,13 +1,13 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.CliFailure;
-import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.PathKind;
-import io.cadastre.cli.base.PathsCommand;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,11 +19,11 @@ import picocli.CommandLine.Option;
       "Rename a file or directory, or move several into a directory.",
       "Each source is moved in one operation. If the destination is a directory, the"
           + " sources are moved into it and keep their names. With -T or --overwrite, the"
-          + " destination is the new path itself.",
+          + " destination is the new path itself. Sources with the same name are refused.",
       "In an object store, a rename copies every object. The command then shows the progress,"
           + " and waits for as long as the rename advances."
     })
-final class MvCommand extends PathsCommand {
+final class MvCommand extends TransferCommand {
   @Option(
       names = "--overwrite",
       description =
@@ -57,13 +57,19 @@ final class MvCommand extends PathsCommand {
   }
 
   @Override
-  protected List<NamespacePath> paths() {
-    return ends.sources().stream().map(CopyEnd::path).toList();
+  List<CopyEnd> sources() {
+    return ends.sources();
   }
 
   @Override
-  protected ExitCodes run(MetadataClient client, NamespacePath source) {
-    NamespacePath target = target(client, source);
+  Transfer resolve(MetadataClient client, CopyEnd source) {
+    return new Transfer(source, CopyEnd.of(target(client, source.path())), null, null);
+  }
+
+  @Override
+  void execute(MetadataClient client, Transfer transfer) {
+    NamespacePath source = transfer.source().path();
+    NamespacePath target = transfer.target().path();
     String notice =
         client.rename(source.toString(), target.toString(), overwrite || force).value().getNotice();
     output().clearProgress();
@@ -77,7 +83,6 @@ final class MvCommand extends PathsCommand {
     } else if (!notice.isEmpty()) {
       output().note(notice);
     }
-    return ExitCodes.OK;
   }
 
   private NamespacePath target(MetadataClient client, NamespacePath source) {
@@ -91,6 +96,11 @@ final class MvCommand extends PathsCommand {
     }
     if (destination == null) {
       destination = new Destination(client, end);
+    }
+    // Replacing one link by another is how users switch between versions of a directory.
+    if (destination.isLinkToDirectory()
+        && !PathKind.at(client, source).equals(Optional.of(InodeKind.SYMLINK))) {
+      destination.refuseLinkToDirectory();
     }
     return destination.of(
         source.name(),

@@ -64,7 +64,7 @@ final class TouchCommand extends EachPathCommand {
 
   private boolean createOnMount(MetadataClient client, NamespacePath path) {
     try (FileChannel nothing = FileChannel.open(NOTHING)) {
-      new FileCopy(output(), NOTHING.toString()).toStore(client, nothing, path, false);
+      new FileCopy(output(), NOTHING.toString(), nothing).toNamespace(client, path, false, false);
       return true;
     } catch (IOException e) {
       throw CliFailure.ofFile("Cannot create " + path, e);

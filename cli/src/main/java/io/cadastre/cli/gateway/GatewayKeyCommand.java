@@ -8,6 +8,9 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.token.GatewayKey;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -103,9 +106,24 @@ public final class GatewayKeyCommand extends CliCommand {
         throw new IOException(file + " is not UTF-8 (perhaps UTF-16); save it as UTF-8");
       }
       String separator = present.isEmpty() || present.endsWith("\n") ? "" : "\n";
-      Files.writeString(file, separator + key.toLine() + "\n", StandardOpenOption.APPEND);
+      appendWhole(file, separator + key.toLine() + "\n");
     } catch (IOException e) {
       throw CliFailure.ofFile("Cannot add the key", e);
+    }
+  }
+
+  /** A line that a full disk has cut would grant a shorter, and so a wider, prefix. */
+  private static synchronized void appendWhole(Path file, String line) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.APPEND)) {
+      channel.lock();
+      long size = channel.size();
+      try {
+        Channels.newOutputStream(channel).write(line.getBytes(StandardCharsets.UTF_8));
+        channel.force(false);
+      } catch (IOException e) {
+        channel.truncate(size);
+        throw e;
+      }
     }
   }
 }

@@ -9,6 +9,7 @@ import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -171,5 +172,39 @@ class SecurityCommandsTest {
 
     assertThat(run("security", "init", tls().toString(), MEMBERS).exit()).isEqualTo(4);
     assertThat(trusted).hasContent("theirs");
+  }
+
+  @Test
+  void renewalKeepsTheModeThatAnOperatorHasSet() throws Exception {
+    run("security", "init", tls().toString(), MEMBERS);
+    Path key = tls().resolve("m1/key.pem");
+    String old = Files.readString(key);
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
+    run("security", "renew", tls().toString());
+    assertThat(key).content().isNotEqualTo(old);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+        .isEqualTo("rw-r-----");
+  }
+
+  @Test
+  void failedRenewalKeepsTheKeyOfTheOldCertificate() throws Exception {
+    run("security", "init", tls().toString(), MEMBERS);
+    X509Certificate old = certificate("m1");
+    Path trusted = tls().resolve("m1/ca.pem");
+    Files.delete(trusted);
+    Files.createDirectory(trusted);
+    assertThat(run("security", "renew", tls().toString()).exit()).isNotZero();
+    Files.copy(tls().resolve("ca.pem"), trusted, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(certificate("m1")).isEqualTo(old);
+    assertThat(tls().resolve("m1").toFile().list()).hasSize(3);
+  }
+
+  @Test
+  void initKeepsTheKeysOfAnotherCa() throws Exception {
+    Path folder = Files.createDirectories(tls().resolve("m1"));
+    Files.writeString(folder.resolve("certificate.pem"), "from the company's CA");
+    Files.writeString(folder.resolve("key.pem"), "the only copy");
+    assertThat(run("security", "init", tls().toString(), MEMBERS).err()).contains("move it away");
+    assertThat(folder.resolve("key.pem")).hasContent("the only copy");
   }
 }

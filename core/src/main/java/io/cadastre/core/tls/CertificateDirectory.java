@@ -2,17 +2,18 @@ package io.cadastre.core.tls;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.PendingFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class CertificateDirectory {
   /**
    * With a new CA.
    *
-   * @throws MetadataException ALREADY_EXISTS if one is there
+   * @throws MetadataException ALREADY_EXISTS if the directory holds a CA or certificates
    */
   public static CertificateDirectory create(Path directory, String name) {
     if (Files.exists(keyFile(directory, AUTHORITY))) {
@@ -66,6 +67,14 @@ public final class CertificateDirectory {
           ErrorCode.ALREADY_EXISTS,
           file(directory, AUTHORITY)
               + " already exists, and is never overwritten; move it away, or choose another directory");
+    }
+    List<Path> issued = Files.isDirectory(directory) ? folders(directory) : List.of();
+    if (!issued.isEmpty()) {
+      throw new MetadataException(
+          ErrorCode.ALREADY_EXISTS,
+          issued.get(0)
+              + " holds a certificate of another CA, which a new CA could overwrite; move it away,"
+              + " or choose another directory");
     }
     return writing(
         directory,
@@ -111,8 +120,9 @@ public final class CertificateDirectory {
 
   static void save(Path directory, String name, CertificateMaker.Issued authority)
       throws GeneralSecurityException, IOException {
-    write(keyFile(directory, name), authority.keyPem());
-    write(file(directory, name), authority.certificatePem());
+    write(
+        new Output(keyFile(directory, name), authority.keyPem()),
+        new Output(file(directory, name), authority.certificatePem()));
   }
 
   /** Makes or renews what a master needs. */
@@ -171,9 +181,10 @@ public final class CertificateDirectory {
           List<Path> files =
               List.of(folder.resolve(CERTIFICATE), folder.resolve(KEY), folder.resolve(TRUSTED));
           try {
-            write(files.get(0), made.certificatePem());
-            write(files.get(1), made.keyPem());
-            write(files.get(2), maker.authority().certificatePem());
+            write(
+                new Output(files.get(0), made.certificatePem()),
+                new Output(files.get(1), made.keyPem()),
+                new Output(files.get(2), maker.authority().certificatePem()));
             return new ReloadingTls(
                 new TlsFiles(Optional.of(files.get(0)), Optional.of(files.get(1)), files.get(2)));
           } finally {
@@ -201,7 +212,7 @@ public final class CertificateDirectory {
       writing(
           folder,
           () -> {
-            write(folder.resolve(TRUSTED), trusted());
+            write(new Output(folder.resolve(TRUSTED), trusted()));
             return null;
           });
     }
@@ -215,6 +226,10 @@ public final class CertificateDirectory {
   }
 
   private List<Path> folders() {
+    return folders(directory);
+  }
+
+  private static List<Path> folders(Path directory) {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.filter(path -> Files.exists(path.resolve(CERTIFICATE))).sorted().toList();
     } catch (IOException e) {
@@ -232,9 +247,10 @@ public final class CertificateDirectory {
         () -> {
           CertificateMaker.Issued made = making.run();
           Files.createDirectories(folder);
-          write(folder.resolve(KEY), made.keyPem());
-          write(folder.resolve(CERTIFICATE), made.certificatePem());
-          write(folder.resolve(TRUSTED), trusted());
+          write(
+              new Output(folder.resolve(KEY), made.keyPem()),
+              new Output(folder.resolve(CERTIFICATE), made.certificatePem()),
+              new Output(folder.resolve(TRUSTED), trusted()));
           if (CertificateHosts.of(made.certificate()).isEmpty()) {
             writeForBrowser(folder, made);
           }
@@ -251,8 +267,9 @@ public final class CertificateDirectory {
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
     String password = HexFormat.of().formatHex(random);
-    write(folder.resolve(BROWSER_PASSWORD_FILE), password + "\n");
-    write(folder.resolve(BROWSER_FILE), made.pkcs12(password));
+    write(
+        new Output(folder.resolve(BROWSER_PASSWORD_FILE), password + "\n"),
+        new Output(folder.resolve(BROWSER_FILE), made.pkcs12(password)));
   }
 
   static <T> T writing(Path where, Making<T> making) {
@@ -270,20 +287,36 @@ public final class CertificateDirectory {
     return MetadataException.invalid("directory", where + " cannot be used: " + e);
   }
 
-  private static void write(Path file, String text) throws IOException {
-    write(file, text.getBytes(StandardCharsets.UTF_8));
+  private record Output(Path file, ByteBuffer contents) {
+    Output(Path file, byte[] contents) {
+      this(file, ByteBuffer.wrap(contents));
+    }
+
+    Output(Path file, String text) {
+      this(file, text.getBytes(StandardCharsets.UTF_8));
+    }
   }
 
-  /** Never readable by others, not even for a moment. */
-  private static void write(Path file, byte[] content) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(temporary);
-    Files.createFile(
-        temporary,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    // A power cut after the rename must not leave an empty file in place of a key.
-    Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(
-        temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+  /**
+   * Writes all files before it replaces any, so that a full disk cannot separate a key from its
+   * certificate.
+   */
+  private static void write(Output... outputs) throws IOException {
+    List<PendingFile> files = new ArrayList<>();
+    try {
+      for (Output output : outputs) {
+        PendingFile file =
+            PendingFile.beside(output.file(), PendingFile.LOGGED, PendingFile.Option.PRIVATE);
+        files.add(file);
+        file.write(output.contents().array()).seal();
+      }
+      for (PendingFile file : files) {
+        file.publish();
+      }
+    } finally {
+      for (PendingFile file : files) {
+        file.close();
+      }
+    }
   }
 }

@@ -109,6 +109,12 @@ class BadPathsTest extends RunningMaster {
   }
 
   @Test
+  @Tag("bad-input:rename.same.name")
+  void twoSourcesWithOneName() {
+    shell.run("fs", "mv", "-f", "/file", "/full/file", "/other").refuses(4, "would also become");
+  }
+
+  @Test
   @Tag("bad-input:rename.not.empty")
   void ontoADirectoryThatIsNotEmpty() {
     shell

@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The users are numbers that have no name on any usual machine. */
 class AclCommandsTest extends CommandsAgainstMaster {
@@ -56,11 +60,48 @@ class AclCommandsTest extends CommandsAgainstMaster {
   }
 
   @Test
-  void aCopyThatLosesAnAclDoesNotGiveTheMaskToTheGroup() throws IOException {
-    Path file = fileWithAcl("lost");
-    fs("put", "-f", Files.writeString(directory.resolve("new"), "new").toString(), "/w/lost/file");
+  void aReplacedFileKeepsItsAcl() throws IOException {
+    Path file = fileWithAcl("kept");
+    fs("put", "-f", Files.writeString(directory.resolve("new"), "new").toString(), "/w/kept/file");
     assertThat(file).hasContent("new");
-    assertThat(mode(file)).isEqualTo("rw-------");
+    assertThat(fs("stat", "/w/kept/file").out()).contains(ACL);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "put -f SOURCE /w/PLACE",
+        "get -f /w/source FILE",
+        "inventory /w/source --csv --file FILE"
+      })
+  void aReplacedFileDoesNotGainTheDefaultAclOfItsDirectory(String command) throws IOException {
+    String name = command.substring(0, command.indexOf(' '));
+    Path file = Files.createFile(Files.createDirectory(store.resolve(name)).resolve("file"));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    Setfacl.set(
+        file.getParent(),
+        "default:user::rwx,default:user:70001:rwx,default:group::---,default:mask::rwx,"
+            + "default:other::---");
+    Path source = Files.writeString(store.resolve("source"), "new");
+    fs("load-metadata", "-F", "/w");
+    Map<String, String> values =
+        Map.of(
+            "SOURCE",
+            source.toString(),
+            "FILE",
+            file.toString(),
+            "/w/PLACE",
+            "/w/" + name + "/file");
+
+    fs(
+        Stream.of(command.split(" "))
+            .map(word -> values.getOrDefault(word, word))
+            .toArray(String[]::new));
+
+    assertThat(file).isNotEmptyFile();
+    assertThat(mode(file)).isEqualTo("rw-r-----");
+    fs("load-metadata", "-F", "/w/" + name);
+    assertThat(fs("getfacl", "/w/" + name + "/file").out()).doesNotContain("70001");
   }
 
   @Test

@@ -1,13 +1,16 @@
 package io.cadastre.server.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.server.badinput.Said;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WatchCommandTest extends CommandsAgainstMaster {
   private static final int USAGE = ExitCodes.USAGE.code();
@@ -52,5 +55,41 @@ class WatchCommandTest extends CommandsAgainstMaster {
     tryFs("watch", "/a", "--from", "").refuses(USAGE, "complete position");
     fs("feed", "remove", "/a");
     tryFs("feed", "remove", "/a").refuses(notFound, "feed list");
+  }
+
+  private Said watchOnce(String path, Path positionFile) {
+    return fs("watch", path, "--once", "--position-file", positionFile.toString());
+  }
+
+  @Test
+  void anEmptyPositionFileIsReported() throws IOException {
+    fs("mkdir", "/emptied");
+    fs("feed", "create", "/emptied");
+    Path file = Files.createFile(directory.resolve("emptied"));
+    assertThat(watchOnce("/emptied", file).err()).contains("is empty", "--existing");
+    assertThat(watchOnce("/emptied", file).err()).isEmpty();
+  }
+
+  /** As with `docker run -v FILE`. */
+  @Test
+  void aPositionFileMayBeABindMount(@TempDir Path container) throws Exception {
+    fs("mkdir", "/bound");
+    fs("feed", "create", "/bound");
+    Path onHost = Files.writeString(directory.resolve("on-host"), " ".repeat(1_000));
+    Path file = Files.createFile(container.resolve("position"));
+    assumeTrue(succeeds("mount", "--bind", onHost.toString(), file.toString()), "needs root");
+    try {
+      watchOnce("/bound", file);
+      fs("mkdir", "/bound/new");
+      assertThat(watchOnce("/bound", file).out()).contains("/bound/new");
+      assertThat(watchOnce("/bound", onHost).out()).isEmpty();
+      assertThat(container.toFile().list()).containsOnly("position", "position.lock");
+    } finally {
+      assertThat(succeeds("umount", file.toString())).isTrue();
+    }
+  }
+
+  private static boolean succeeds(String... words) throws IOException, InterruptedException {
+    return new ProcessBuilder(words).start().waitFor() == 0;
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.file.Libc;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.AclEntry;
 import io.cadastre.core.inode.AclEntry.Scope;

@@ -4,6 +4,7 @@ import static io.cadastre.ufs.local.FileAttributes.PERMISSIONS;
 import static io.cadastre.ufs.local.FileAttributes.SETGID;
 import static io.cadastre.ufs.local.FileAttributes.STICKY;
 
+import io.cadastre.core.file.Libc;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsCaller;

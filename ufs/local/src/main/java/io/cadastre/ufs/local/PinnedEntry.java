@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.file.Libc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.file.Libc;
 import io.cadastre.ufs.spi.UfsCaller;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.local;
+package io.cadastre.core.file;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
@@ -14,17 +14,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The functions of Linux's C library that the JDK lacks, called through JNA. Failures become the
  * JDK's exceptions. Check {@link #unavailableReason} before any other method. Thread-safe.
  */
-final class Libc {
-  static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
-
-  private static final Logger LOG = LoggerFactory.getLogger(Libc.class);
+public final class Libc {
+  public static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
   private static final int EPERM = 1;
   private static final int ENOENT = 2;
@@ -72,7 +69,8 @@ final class Libc {
         Native.register(Calls.class, Platform.C_LIBRARY_NAME);
         return Optional.empty();
       } catch (LinkageError | RuntimeException e) {
-        LOG.warn("Cannot load the JNA native library, which reads the ACLs of local mounts", e);
+        LoggerFactory.getLogger(Libc.class)
+            .warn("Cannot load the JNA native library, which reads the ACLs of local files", e);
         return Optional.of(
             "the master cannot load the JNA library. Restart it with -Djna.tmpdir=DIRECTORY, which"
                 + " must be writable and allow execution");
@@ -80,6 +78,10 @@ final class Libc {
     }
 
     static native long lgetxattr(byte[] path, byte[] name, byte[] value, long size);
+
+    static native int lsetxattr(byte[] path, byte[] name, byte[] value, long size, int flags);
+
+    static native int lremovexattr(byte[] path, byte[] name);
 
     static native int openat(int directory, byte[] path, int flags);
 
@@ -96,12 +98,12 @@ final class Libc {
   }
 
   /** Why the functions cannot be called, with the remedy if there is one. */
-  static Optional<String> unavailableReason() {
+  public static Optional<String> unavailableReason() {
     return Calls.UNAVAILABLE;
   }
 
   /** A C string. */
-  static byte[] terminated(String text) {
+  public static byte[] terminated(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return Arrays.copyOf(bytes, bytes.length + 1);
   }
@@ -112,7 +114,7 @@ final class Libc {
    * @param name from {@link #terminated}
    * @return no bytes if the entry lacks the attribute; empty if its file system does not support it
    */
-  static Optional<byte[]> attribute(Path path, byte[] name) throws IOException {
+  public static Optional<byte[]> attribute(Path path, byte[] name) throws IOException {
     byte[] file = terminated(path.toString());
     for (int size = USUAL_ATTRIBUTE_BYTES; ; size = MAX_ATTRIBUTE_BYTES) {
       byte[] value = new byte[size];
@@ -128,13 +130,26 @@ final class Libc {
     }
   }
 
+  /** Sets an extended attribute, without following a symbolic link at the end of the path. */
+  static void setAttribute(Path path, byte[] name, byte[] value) throws IOException {
+    if (Calls.lsetxattr(terminated(path.toString()), name, value, value.length, 0) < 0) {
+      throw failure(path.toString(), Native.getLastError());
+    }
+  }
+
+  static void removeAttribute(Path path, byte[] name) throws IOException {
+    if (Calls.lremovexattr(terminated(path.toString()), name) < 0) {
+      throw failure(path.toString(), Native.getLastError());
+    }
+  }
+
   /** Returns an {@code O_PATH} descriptor of what the path leads to. */
-  static int open(Path path) throws IOException {
+  public static int open(Path path) throws IOException {
     return open(AT_FDCWD, path.toString(), O_PATH_CLOEXEC);
   }
 
   /** Returns an {@code O_PATH} descriptor of a directory's entry, even if it is a symbolic link. */
-  static int openIn(int directory, String name) throws IOException {
+  public static int openIn(int directory, String name) throws IOException {
     int noFollow = Platform.isARM() || Platform.isPPC() ? 0100000 : 0400000;
     return open(directory, name, O_PATH_CLOEXEC | noFollow);
   }
@@ -148,24 +163,24 @@ final class Libc {
   }
 
   /** Closing an {@code O_PATH} descriptor cannot fail. */
-  static void close(int descriptor) {
+  public static void close(int descriptor) {
     Calls.close(descriptor);
   }
 
-  static Optional<String> userName(int uid) throws IOException {
+  public static Optional<String> userName(int uid) throws IOException {
     return lookUp(
         (record, text, size, found) -> Calls.getpwuid_r(uid, record, text, size, found),
         Libc::name);
   }
 
-  static Optional<String> groupName(int gid) throws IOException {
+  public static Optional<String> groupName(int gid) throws IOException {
     return lookUp(
         (record, text, size, found) -> Calls.getgrgid_r(gid, record, text, size, found),
         Libc::name);
   }
 
   /** The id of a user's primary group; empty if this host does not know the user. */
-  static Optional<Integer> primaryGroup(String user) throws IOException {
+  public static Optional<Integer> primaryGroup(String user) throws IOException {
     return lookUp(
         (record, text, size, found) ->
             Calls.getpwnam_r(terminated(user), record, text, size, found),

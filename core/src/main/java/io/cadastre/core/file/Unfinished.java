@@ -1,8 +1,7 @@
-package io.cadastre.cli.fs;
+package io.cadastre.core.file;
 
-import io.cadastre.cli.base.CliFailure;
-import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.thread.Threads;
+import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -12,15 +11,15 @@ import java.util.Deque;
  * SIGTERM. The command may still be running while the hook runs. Used by the command's thread and
  * the hook's thread.
  */
-final class Unfinished implements AutoCloseable {
+public final class Unfinished implements AutoCloseable {
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private final Thread hook = Threads.daemon("undo", this::undo);
   private boolean settled;
 
   /**
-   * @throws CliFailure INTERRUPTED if the process is already shutting down
+   * @throws InterruptedIOException if the process is already shutting down
    */
-  Unfinished() {
+  public Unfinished() throws InterruptedIOException {
     try {
       Runtime.getRuntime().addShutdownHook(hook);
     } catch (IllegalStateException e) {
@@ -31,10 +30,10 @@ final class Unfinished implements AutoCloseable {
   /**
    * Registers the action that undoes a step which has just begun.
    *
-   * @throws CliFailure INTERRUPTED if the earlier steps are already undone; this step is then
+   * @throws InterruptedIOException if the earlier steps are already undone; this step is then
    *     undone too
    */
-  synchronized void add(Runnable step) {
+  public synchronized void add(Runnable step) throws InterruptedIOException {
     if (settled) {
       step.run();
       throw interrupted();
@@ -45,9 +44,9 @@ final class Unfinished implements AutoCloseable {
   /**
    * Keeps all steps, so that they are never undone.
    *
-   * @throws CliFailure INTERRUPTED if they are already undone
+   * @throws InterruptedIOException if they are already undone
    */
-  synchronized void keep() {
+  public synchronized void keep() throws InterruptedIOException {
     if (settled) {
       throw interrupted();
     }
@@ -71,7 +70,7 @@ final class Unfinished implements AutoCloseable {
     }
   }
 
-  private static CliFailure interrupted() {
-    return new CliFailure(ExitCodes.INTERRUPTED, "Interrupted");
+  private static InterruptedIOException interrupted() {
+    return new InterruptedIOException("interrupted");
   }
 }

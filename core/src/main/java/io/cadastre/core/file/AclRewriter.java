@@ -26,8 +26,10 @@ final class AclRewriter {
   private static final int POSIX_ENTRY_BYTES = 8;
 
   // RFC 7530, section 6.2.1.
+  private static final int ACE4_ACCESS_DENIED = 1;
   private static final int ACE4_IDENTIFIER_GROUP = 0x40;
   private static final byte[] NFS4_OWNING_GROUP = "GROUP@".getBytes(UTF_8);
+  private static final byte[] NFS4_EVERYONE = "EVERYONE@".getBytes(UTF_8);
 
   private record Entry(int tag, int rights, int id) {}
 
@@ -96,10 +98,14 @@ final class AclRewriter {
     return out.array();
   }
 
-  /** Each entry for {@code GROUP@} names the old group instead. */
+  /**
+   * What {@code GROUP@} was allowed goes to the old group by its id. What it was denied is denied
+   * to everyone, because Linux's server does not enforce a named denial in a file without group
+   * rights.
+   */
   static byte[] nfs4ForOtherGroup(byte[] acl, int oldGid) {
     ByteBuffer in = ByteBuffer.wrap(acl);
-    // An id is at most 4 bytes longer than GROUP@, and an entry has at least 16.
+    // A new name is at most 4 bytes longer than GROUP@, and an entry has at least 16.
     ByteBuffer out = ByteBuffer.allocate(2 * acl.length).putInt(in.getInt());
     while (in.hasRemaining()) {
       int type = in.getInt();
@@ -107,7 +113,10 @@ final class AclRewriter {
       int rights = in.getInt();
       byte[] who = new byte[in.getInt()];
       in.get(who).position(in.position() + padding(who));
-      if (Arrays.equals(who, NFS4_OWNING_GROUP)) {
+      if (Arrays.equals(who, NFS4_OWNING_GROUP) && type == ACE4_ACCESS_DENIED) {
+        who = NFS4_EVERYONE;
+        flags &= ~ACE4_IDENTIFIER_GROUP;
+      } else if (Arrays.equals(who, NFS4_OWNING_GROUP)) {
         who = Integer.toUnsignedString(oldGid).getBytes(UTF_8);
         flags |= ACE4_IDENTIFIER_GROUP;
       }

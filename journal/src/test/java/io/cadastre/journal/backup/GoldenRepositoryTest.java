@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,19 +43,22 @@ class GoldenRepositoryTest {
 
   @TempDir Path directory;
 
-  static IntStream layouts() {
-    return IntStream.rangeClosed(1, Manifest.FORMAT);
+  /** Each layout, and a backup that release 0.2.0 made of {@code format-10}. */
+  static Stream<String> layouts() {
+    return Stream.concat(
+        IntStream.rangeClosed(1, Manifest.FORMAT).mapToObj(Integer::toString),
+        Stream.of("2-level-10"));
   }
 
-  private static StateHash recorded(int layout) throws Exception {
-    Path folder = RESOURCES.resolve(layout == 1 ? "format-4" : "repository-" + layout);
+  private static StateHash recorded(String layout) throws Exception {
+    Path folder = RESOURCES.resolve(layout.equals("1") ? "format-4" : "repository-" + layout);
     String[] words = Files.readString(folder.resolve("state-hash")).strip().split(" ");
     return new StateHash(words[0], Long.parseLong(words[1]));
   }
 
   @ParameterizedTest
   @MethodSource("layouts")
-  void itIsRestoredToTheRecordedStateHash(int layout) throws Exception {
+  void itIsRestoredToTheRecordedStateHash(String layout) throws Exception {
     Repository repository =
         new Repository(new DirectoryFiles(RESOURCES.resolve("repository-" + layout)));
     BackupReader reader = new BackupReader(repository, repository.find(""), Progress.NONE);
@@ -66,7 +70,7 @@ class GoldenRepositoryTest {
 
   @ParameterizedTest
   @MethodSource("layouts")
-  void aMasterIsMadeOfIt(int layout) throws Exception {
+  void aMasterIsMadeOfIt(String layout) throws Exception {
     Path storage = directory.resolve("storage");
     JournalRestore restore =
         new JournalRestore(RESOURCES.resolve("repository-" + layout), Progress.NONE);
@@ -84,7 +88,7 @@ class GoldenRepositoryTest {
    */
   @ParameterizedTest
   @MethodSource("layouts")
-  void theSameRowsGiveTheSameFiles(int layout) throws Exception {
+  void theSameRowsGiveTheSameFiles(String layout) throws Exception {
     TestFiles.copy(RESOURCES.resolve("repository-" + layout), directory.resolve("repository"));
     DirectoryFiles files = new DirectoryFiles(directory.resolve("repository"));
     Backup backup = new Repository(files).find("");
@@ -94,7 +98,7 @@ class GoldenRepositoryTest {
       BackupWriter.Result again =
           new BackupWriter(files, backup.manifest().source(), Progress.NONE, hash -> List.of())
               .write(store, 0, 1_000);
-      assertThat(again.manifest().format()).isEqualTo(layout);
+      assertThat(again.manifest().format()).isEqualTo(backup.manifest().format());
       assertThat(again.newChunks()).isZero();
     }
   }
@@ -102,7 +106,7 @@ class GoldenRepositoryTest {
   /** Runs the commands of "Verify a backup without Cadastre" as the manual has them. */
   @ParameterizedTest
   @MethodSource("layouts")
-  void theToolsOfTheSystemComputeTheStateHash(int layout) throws Exception {
+  void theToolsOfTheSystemComputeTheStateHash(String layout) throws Exception {
     assumeTrue(
         Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
         "Missing tool: jq or lz4");

@@ -3,36 +3,39 @@
 import hashlib
 import io
 import os
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from datetime import datetime, timezone
 from glob import has_magic
 from operator import itemgetter
-from typing import Any, Optional, Union
+from typing import Any, Callable, Optional, Union
+from weakref import WeakValueDictionary
 
 from fsspec import AbstractFileSystem
 from fsspec.callbacks import NoOpCallback
 from fsspec.compression import compr
 from fsspec.core import get_compression
-from fsspec.implementations.local import LocalFileSystem
+from fsspec.utils import isfilelike
 
-from .copying import Copier
 from .identity import Identity
 from .inventory import read_inventory
 from .links import check_target, follow_links, refuse_linked_directory
 from .masters import Masters
-from .moving import Mover, plan_moves
 from .namespace import NAME_FIELDS, Entry, Namespace
 from .newfile import NewCompressedFile, NewFile, NewTextFile
 from .options import warn_of_unknown
+from .pairing import local, pair_copies, pair_moves
 from .paths import PathLike, Paths, normalize, topmost
-from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern, pair_literally
+from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern
+from .plans import Pairs
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
+from .transactions import FileTransaction
+from .transfers import Copier, Mover
 from .waiting import Timeout, wait_for
 from .watching import Watch
 from .writing import Writer, is_listed
 
-_WHOLE = "_reads_whole_file"  # fsspec passes the arguments of `get_file` on to `open`.
+_WHOLE = "_reads_whole_file"  # An argument that fsspec's `open` passes on to `_open`.
 
 
 class CadastreFileSystem(AbstractFileSystem):
@@ -40,6 +43,7 @@ class CadastreFileSystem(AbstractFileSystem):
 
     protocol = "cadastre"
     root_marker = "/"
+    _transaction: Optional[FileTransaction]
 
     def __init__(self, masters: Union[str, list[str]] = "", token: str = "", tls_ca: str = "", user: str = "",
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
@@ -58,6 +62,7 @@ class CadastreFileSystem(AbstractFileSystem):
         self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait))
         self._writer = Writer(self._namespace, drivers)
         self._copier = Copier(self._namespace, self._reader, self._writer)
+        self._new_files: WeakValueDictionary[str, NewFile] = WeakValueDictionary()
 
     @classmethod
     def _strip_protocol(cls, path: Any) -> Any:
@@ -79,7 +84,12 @@ class CadastreFileSystem(AbstractFileSystem):
         return bool(self._type(path))
 
     def isfile(self, path: PathLike) -> bool:
-        return self._type(path) == "file"
+        """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
+        return self._type(path) == "file" or bool(self._being_written(normalize(path)))
+
+    def _being_written(self, path: str) -> Optional[NewFile]:
+        file = self._new_files.get(path)
+        return file if file and file.autocommit and not file.closed and not file.deleted else None
 
     def modified(self, path: PathLike) -> datetime:
         return datetime.fromtimestamp(self.info(path)["mtime"], timezone.utc)
@@ -218,7 +228,7 @@ class CadastreFileSystem(AbstractFileSystem):
         if not exist_ok and self.exists(path):
             raise FileExistsError(f"File exists: {normalize(path)}")
         try:
-            self._namespace.change("mkdir", path=normalize(path), parents=create_parents)
+            self._namespace.create("mkdir", normalize(path), create_parents)
         except FileExistsError:
             if not (exist_ok and self.isdir(path)):
                 raise
@@ -227,7 +237,14 @@ class CadastreFileSystem(AbstractFileSystem):
         self.mkdir(path, exist_ok=exist_ok)
 
     def rm_file(self, path: PathLike) -> None:
-        self._namespace.change("delete", path=normalize(path))
+        self._delete(normalize(path), recursive=False)
+
+    def _delete(self, path: str, recursive: bool) -> None:
+        file = self._being_written(path)
+        with suppress(FileNotFoundError) if file else nullcontext():
+            self._namespace.delete(path, recursive)
+        if file:
+            file.mark_deleted()
 
     def rmdir(self, path: PathLike) -> None:
         entry = self.info(path)
@@ -248,7 +265,7 @@ class CadastreFileSystem(AbstractFileSystem):
         missing = {}
         for target in topmost(list(set(targets))) if recursive else sorted(set(targets), reverse=True):
             try:
-                self._namespace.delete(target, recursive)
+                self._delete(target, recursive)
             except (FileNotFoundError, NotADirectoryError) as error:
                 missing[target] = error
         if missing and not (isinstance(path, list) and all(map(self._namespace.mounts().is_in_bucket, missing))):
@@ -261,8 +278,7 @@ class CadastreFileSystem(AbstractFileSystem):
             raise ValueError("maxdepth must be at least 1")
         # The arguments of S3's API, such as SSEKMSKeyId, apply to the copies of a move between mounts.
         mover = Mover(self._namespace, self._copier, overwrite, {name: kwargs[name] for name in kwargs if name[0].isupper()})
-        for source, destination in plan_moves(self, self._namespace.mounts(), path1, path2, recursive):
-            mover.move(source, destination, maxdepth if recursive else None)
+        mover.move(pair_moves(self, path1, path2, recursive), maxdepth if recursive else None)
 
     # Bytes
 
@@ -274,11 +290,17 @@ class CadastreFileSystem(AbstractFileSystem):
             io.TextIOWrapper(io.BytesIO(), kwargs.get("encoding"), kwargs.get("errors"), kwargs.get("newline")).close()
         if mode.strip("tb") not in ("w", "x"):
             return super().open(path, mode, block_size, cache_options, compression, **kwargs)
-        if "b" not in mode:
-            text = {name: kwargs.pop(name, None) for name in ("encoding", "errors", "newline")}
-            return NewTextFile(self.open(path, mode.strip("t") + "b", block_size, cache_options, compression, **kwargs), **text)
-        file = super().open(path, mode, block_size, cache_options, **kwargs)
-        return NewCompressedFile(file, compr[compression](file, mode="w")) if compression else file
+        text = None if "b" in mode else {name: kwargs.pop(name, None) for name in ("encoding", "errors", "newline")}
+        file = outermost = super().open(path, mode.strip("tb") + "b", block_size, cache_options, **kwargs)
+        try:
+            if compression:
+                file.wrapped_by(outermost := NewCompressedFile(file, compr[compression](file, mode="w")))
+            if text:
+                file.wrapped_by(outermost := NewTextFile(outermost, **text))
+        except BaseException:
+            file.discard()
+            raise
+        return outermost
 
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
@@ -286,7 +308,19 @@ class CadastreFileSystem(AbstractFileSystem):
             return self._reader.open(self._namespace.status(normalize(path)), kwargs, whole)
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
-        return NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
+        file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
+        self._new_files[file.path] = file
+        return file
+
+    @property
+    def transaction(self) -> FileTransaction:
+        if self._transaction is None:
+            self._transaction = FileTransaction(self)
+        return self._transaction
+
+    def start_transaction(self) -> FileTransaction:
+        self._intrans, self._transaction = True, FileTransaction(self)
+        return self.transaction
 
     def cat_file(self, path: PathLike, start: Optional[int] = None, end: Optional[int] = None, **kwargs: Any) -> bytes:
         return self._reader.read(self._namespace.status(normalize(path)), start, end, kwargs)
@@ -306,28 +340,72 @@ class CadastreFileSystem(AbstractFileSystem):
         with self.open(path, "xb" if mode == "create" else "wb", **kwargs) as file:
             file.write(value)
 
+    def touch(self, path: PathLike, truncate: bool = True, **kwargs: Any) -> None:
+        """Without `truncate`, keeps even a file that the cluster has not seen yet."""
+        if truncate or not self._namespace.lookup(normalize(path), fresh=True):
+            with suppress(FileExistsError) if not truncate else nullcontext():
+                return self.pipe_file(path, b"", "overwrite" if truncate else "create", **kwargs)
+        raise NotImplementedError(f"{normalize(path)} exists, and touch cannot set its time")
+
+    # Copies
+
+    def put(self, lpath: Paths, rpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
+            **kwargs: Any) -> None:
+        self._each(self.put_file, pair_copies(self, "put", lpath, rpath, recursive, maxdepth), callback, kwargs)
+
     def put_file(self, lpath: PathLike, rpath: PathLike, callback: Any = None, mode: str = "overwrite", **kwargs: Any) -> None:
         if os.path.isdir(lpath):
             self.makedirs(rpath, exist_ok=True)
             return
         callback = callback or NoOpCallback()
         callback.set_size(os.path.getsize(lpath))
-        with open(lpath, "rb") as source, self.open(rpath, "xb" if mode == "create" else "wb", **kwargs) as file:
-            while data := source.read(self.blocksize):
-                callback.relative_update(file.write(data))
+        with self._copier.upload(local(lpath), normalize(rpath)) as source:
+            with self.open(rpath, "xb" if mode == "create" else "wb", **kwargs) as file:
+                while data := source.read(self.blocksize):
+                    callback.relative_update(file.write(data))
 
     def get(self, rpath: Paths, lpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
             **kwargs: Any) -> None:
-        rpath, lpath = pair_literally(self, rpath, lpath, LocalFileSystem().isdir, recursive, maxdepth)
-        super().get(rpath, lpath, recursive, callback or NoOpCallback(), **_depth(maxdepth), **kwargs)
+        self._each(self.get_file, pair_copies(self, "get", rpath, lpath, recursive, maxdepth), callback, kwargs)
 
-    def get_file(self, rpath: PathLike, lpath: Any, *args: Any, **kwargs: Any) -> None:
-        super().get_file(rpath, lpath, *args, **kwargs, **{_WHOLE: True})
+    def get_file(self, rpath: PathLike, lpath: Any = None, callback: Any = None, outfile: Any = None, **kwargs: Any) -> None:
+        if outfile is None and isfilelike(lpath):
+            outfile = lpath
+        entry = self._namespace.status(normalize(rpath))
+        if outfile is None and entry["type"] == "directory":
+            os.makedirs(lpath, exist_ok=True)
+            return
+        callback = callback or NoOpCallback()
+        kwargs[_WHOLE] = True
+        with self.open(rpath, "rb", **kwargs) as source:
+            callback.set_size(getattr(source, "size", None))
+            with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
+                while data := source.read(self.blocksize):
+                    out.write(data)
+                    callback.relative_update(len(data))
+
+    def _each(self, transfer: Callable[..., None], pairs: Pairs, callback: Any, options: dict[str, Any]) -> None:
+        self._copier.check(pairs)
+        callback = callback or NoOpCallback()
+        callback.set_size(len(pairs))
+        for source, target in callback.wrap(pairs):
+            if hasattr(type(callback), "branched"):
+                with callback.branched(source, target) as child:
+                    transfer(source, target, callback=child, **options)
+            else:  # Old versions of fsspec add the child to the options.
+                callback.branch(source, target, options)
+                transfer(source, target, **options)
 
     def copy(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None,
              on_error: Optional[str] = None, **kwargs: Any) -> None:
-        path1, path2 = pair_literally(self, path1, path2, self.isdir, recursive, maxdepth)
-        super().copy(path1, path2, recursive, on_error=on_error, **_depth(maxdepth), **kwargs)
+        pairs = pair_copies(self, "copy", path1, path2, recursive, maxdepth)
+        self._copier.check(pairs)
+        for source, target in pairs:
+            try:
+                self.cp_file(source, target, **kwargs)
+            except FileNotFoundError:
+                if on_error == "raise" or on_error is None and not recursive:
+                    raise
 
     def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
         entry = self._namespace.status(normalize(path1))
@@ -335,11 +413,6 @@ class CadastreFileSystem(AbstractFileSystem):
             self.makedirs(path2, exist_ok=True)
         else:
             self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
-
-
-def _depth(maxdepth: Optional[int]) -> dict[str, int]:
-    """Old versions of fsspec do not know this argument."""
-    return {} if maxdepth is None else {"maxdepth": maxdepth}
 
 
 def _seconds(option: str, value: Union[float, str]) -> float:

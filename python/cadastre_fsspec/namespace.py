@@ -1,10 +1,11 @@
 """The routes of the HTTP API that the file system uses. All paths here are normalized."""
 
 import json
+import posixpath
 from contextlib import contextmanager, suppress
 from typing import Any, Iterator, Optional
 
-from .errors import Interrupted, NoAnswer, code_of
+from .errors import Interrupted, NoAnswer, Refusal, code_of
 from .identity import header_value
 from .listing import Listing, of_one_state
 from .masters import Masters
@@ -43,12 +44,20 @@ class Namespace:
                 return 0
             raise
 
-    def refresh(self, path: str) -> Optional[Entry]:
-        """Makes the cluster compare a path with its store. Returns the new status, or None if the file is gone."""
+    def refresh(self, path: str, access: str = "") -> Optional[Entry]:
+        """Makes the cluster compare a path with its store. Returns the new status, or None if the file is gone.
+
+        Raises PermissionError unless the caller has the rights `access`, such as "w".
+        """
+        query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
         try:
-            return _entry(self._masters.get("status", {"path": path, "sync-interval": "0"}, self._read_headers, json.load))
+            return _entry(self._masters.get("status", query, self._read_headers, json.load))
         except FileNotFoundError:
             return None
+        except NoAnswer as error:
+            if access and error.refusal and error.refusal.code == "INVALID_ARGUMENT":  # Masters of earlier releases lack `access`.
+                return self.refresh(path)
+            raise
 
     def try_refresh(self, path: str) -> None:
         """For callers whose own result does not depend on it."""
@@ -69,9 +78,10 @@ class Namespace:
         entry = self.lookup(path)
         return str(entry["type"]) if entry else ""
 
-    def children(self, path: str, recursive: bool = False, fields: str = "") -> list[Entry]:
+    def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False) -> list[Entry]:
         """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields."""
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
+        query |= {"sync-interval": "0"} if fresh else {}
         headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {})
         listing = Listing(path)
         while not listing.complete:
@@ -95,6 +105,18 @@ class Namespace:
     def mounts(self) -> Mounts:
         return Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"])
 
+    def create(self, route: str, path: str, parents: bool = True, **body: Any) -> Entry:
+        """`route` is "create" or "mkdir". The cluster refuses if one of its directories has vanished from the store."""
+        try:
+            return self.change(route, path=path, parents=parents, **body)
+        except OSError as error:
+            if not parents or code_of(error) != "OUT_OF_SYNC":
+                raise
+            directory = posixpath.dirname(path)
+            while not self.lookup(directory, fresh=True):
+                directory = posixpath.dirname(directory)
+            return self.change(route, path=path, parents=True, **body)
+
     def delete(self, path: str, recursive: bool) -> None:
         """The cluster refuses to delete files that it has not loaded. A count loads the directories that were never listed."""
         try:
@@ -104,6 +126,20 @@ class Namespace:
                 raise
             self.total_bytes(path)
             self.change("delete", path=path, recursive=True)
+
+    def delete_version(self, entry: Entry) -> None:
+        """Deletes a file only if it still has the contents of this status, and a directory only if it is empty."""
+        path, fingerprint = entry["name"], entry.get("fingerprint") if entry["type"] == "file" else None
+        if fingerprint:
+            try:
+                self.change("delete", path=path, id=entry["id"], fingerprint=fingerprint)
+                return
+            except OSError as error:
+                if code_of(error) != "INVALID_ARGUMENT":  # Masters before 0.3.0 lack `fingerprint`.
+                    raise
+            if (now := self.refresh(path)) and now.get("fingerprint") != fingerprint:
+                raise Refusal("INODE_CHANGED", f"The file has other contents: {path}", "never", "failed").exception()
+        self.change("delete", path=path, id=entry["id"])
 
     def change(self, route: str, **body: Any) -> Entry:
         done: Entry = self._masters.post(route, body, self._change_headers)

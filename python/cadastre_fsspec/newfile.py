@@ -1,28 +1,127 @@
 """The file objects for writing."""
 
-import inspect
 import io
+import logging
 import sys
+import weakref
 from contextlib import suppress
-from typing import Any, Callable
+from typing import Any, Callable, Optional
 
+from .endings import Ending
 from .stores import is_object
 from .writing import Draft
 
-# Their `with` blocks close a file in the same way after an exception as after a success.
-_WRAPPING_LIBRARIES = ("fsspec", "pandas", "pyarrow")
+_LOG = logging.getLogger("cadastre_fsspec")
+
+
+class _Upload:
+    """The bytes of a NewFile on their way to the store. It is either published or discarded, once."""
+
+    def __init__(self, draft: Draft, out: Any, autocommit: bool) -> None:
+        self.out = out
+        self._draft = draft
+        self._autocommit = autocommit
+        self._path = draft.destination
+        self._ending = Ending()
+        self.settled = False
+        self._discarded = False
+        self.wanted = False  # Whether to publish the file if it is never closed.
+
+    def close(self, failure: Optional[BaseException]) -> None:
+        if self.settled:
+            return
+        if failure := failure or self._ending.exception():
+            self.discard()
+            _report_if_silent(failure, self._path)
+        elif self._ending.is_after_failed_program() or sys.is_finalizing() and is_object(self._draft.uri):
+            self.discard()
+            _LOG.warning("%s was not written, because the program ended without closing it", self._path)
+        elif self._autocommit:
+            self.commit()
+        else:
+            self._end(self.out.close)
+
+    def check_not_discarded(self) -> None:
+        if self._discarded:
+            raise OSError(f"{self._path} cannot be committed: writing it has failed")
+
+    def commit(self) -> None:
+        self.check_not_discarded()
+        if not self.settled:
+            self._end(self._store_object if is_object(self._draft.uri) else self.out.close)
+            self.settled = True
+            self._draft.publish()
+
+    def _store_object(self) -> None:
+        out = self.out
+        if out.tell() == 0:
+            # For an empty file, s3fs leaves out the arguments of `open`, such as the encryption, and the condition.
+            out.closed = True
+            out.discard()
+            out.fs.touch(out.path, **out.kwargs | out.s3_additional_kwargs)
+        else:
+            out.close()
+            if not self._autocommit:
+                out.commit()
+
+    def _end(self, step: Callable[[], None]) -> None:
+        try:
+            step()
+        except BaseException as error:
+            self.discard(upload_failed=True)
+            # s3fs recognizes a lost exclusive upload only by a field that stores other than AWS leave out.
+            response = getattr(error.__cause__, "response", None)
+            if self._draft.exclusive and isinstance(response, dict) and response["Error"].get("Code") == "PreconditionFailed":
+                raise FileExistsError(f"File exists: {self._path}") from error
+            raise
+
+    def discard(self, upload_failed: bool = False) -> None:
+        if self.settled:
+            return
+        self.settled = self._discarded = True
+        with suppress(Exception):
+            if not is_object(self._draft.uri):
+                self.out.close()
+            else:
+                self.out.closed = True  # Else its finalizer would publish a part of the file.
+                if not sys.is_finalizing():  # The thread of s3fs has stopped by then, so a request would never return.
+                    self.out.discard()
+        if upload_failed and is_object(self._draft.uri):
+            self._draft.withdraw_after_failed_upload()
+        else:
+            self._draft.withdraw()
+
+    def __del__(self) -> None:
+        """Programs rely on files that they never close, as DuckDB does for compressed output."""
+        try:
+            if self.wanted and self._autocommit:
+                self.close(None)
+            self.discard()
+        except Exception as error:
+            _LOG.warning("%s was never closed, and was not written: %s", self._path, error)
+
+
+def _report_if_silent(failure: BaseException, path: str) -> None:
+    """These two exceptions look like a success."""
+    if isinstance(failure, GeneratorExit):
+        raise OSError(f"{path} was not written, because its generator was closed inside the `with` block. "
+                      "If the file is complete then, catch GeneratorExit inside the block")
+    if isinstance(failure, SystemExit) and not failure.code:
+        _LOG.warning("%s was not written, because the program exited inside the `with` block", path)
+
+
+# The collector finalizes a cycle in any order. This keeps each upload out of its file's cycle, so that wrappers flush first.
+_uploads: dict["weakref.ref[NewFile]", _Upload] = {}
 
 
 class NewFile(io.BufferedIOBase):
     """A file that is being written. `close` publishes it, or `commit` in a transaction. A write that fails discards it."""
 
     def __init__(self, draft: Draft, out: Any, autocommit: bool) -> None:
-        self._draft = draft
-        self._out = out
-        self._settled = False
-        self._discarded = False
-        self._written = False
-        self.failed = False  # A wrapper sets this to make `close` discard the file.
+        self._upload = _uploads[weakref.ref(self, _uploads.pop)] = _Upload(draft, out, autocommit)
+        self._wrappers: list["weakref.ref[Any]"] = []
+        self.failure: Optional[BaseException] = None  # A wrapper sets this to make `close` discard the file.
+        self.deleted = False
         self.autocommit = autocommit
         self.path = draft.destination
 
@@ -32,83 +131,53 @@ class NewFile(io.BufferedIOBase):
     def write(self, data: Any) -> int:
         if self.closed:
             raise ValueError(f"{self.path} is closed")
-        self._written = True
+        # PyArrow drops an unwritten file if it rejects a schema or an option. That must not empty the old file.
+        self._upload.wanted = not self.deleted
         try:
-            return int(self._out.write(data))
+            return int(self._upload.out.write(data))
         except BaseException:
             self.discard()
             raise
 
     def tell(self) -> int:
-        return int(self._out.tell())
+        return int(self._upload.out.tell())
 
     def close(self) -> None:
         if not self.closed:
             super().close()
-            if self.failed or _is_in_exit_of_failed_block():
-                self.discard()
-            elif self.autocommit:
-                self.commit()
-            else:
-                self._end_upload(self._out.close)
+            self._upload.close(self.failure)
+
+    def mark_deleted(self) -> None:
+        """The program has deleted the path, as DuckDB does after a failure. Only `close` can still publish the file."""
+        self.deleted, self._upload.wanted = True, False
+
+    def wrapped_by(self, wrapper: Any) -> None:
+        self._wrappers.append(weakref.ref(wrapper))
+
+    def finish(self) -> None:
+        """Prepares the commit of a transaction. A wrapper that is still open may hold the end of the file."""
+        for reference in reversed(self._wrappers):
+            if wrapper := reference():
+                wrapper.close()
+        self._upload.check_not_discarded()
 
     def commit(self) -> None:
-        if self._discarded:
-            raise OSError(f"{self.path} cannot be committed: writing it has failed")
-        if not self._settled:
-            super().close()
-            if is_object(self._draft.uri) and self._out.tell() == 0:
-                # For an empty file, s3fs leaves out the arguments of `open`, such as the encryption, and the condition.
-                self._out.kwargs |= self._out.s3_additional_kwargs | ({"IfNoneMatch": "*"} if self._out.mode == "xb" else {})
-            self._end_upload(self._out.close)
-            if is_object(self._draft.uri) and not self.autocommit:
-                self._end_upload(self._out.commit)
-            self._settled = True
-            self._draft.publish()
-
-    def _end_upload(self, step: Callable[[], None]) -> None:
-        try:
-            step()
-        except BaseException as error:
-            self._abandon(upload_failed=True)
-            # s3fs recognizes a lost exclusive upload only by a field that stores other than AWS leave out.
-            response = getattr(error.__cause__, "response", None)
-            if self._draft.exclusive and isinstance(response, dict) and response["Error"].get("Code") == "PreconditionFailed":
-                raise FileExistsError(f"File exists: {self.path}") from error
-            raise
+        super().close()
+        self._upload.commit()
 
     def discard(self) -> None:
         """Leaves the path as it was before this file was opened."""
-        if not self._settled:
-            self._abandon(upload_failed=False)
-
-    def _abandon(self, upload_failed: bool) -> None:
-        self._settled = self._discarded = True
         super().close()
-        if not is_object(self._draft.uri):
-            with suppress(Exception):
-                self._out.close()
-            self._draft.withdraw(stored=True)
-            return
-        self._out.closed = True  # Else its finalizer would publish a part of the file.
-        with suppress(Exception):
-            self._out.discard()
-        if upload_failed:
-            self._draft.withdraw_after_failed_upload()
-        else:
-            self._draft.withdraw(stored=False)
+        self._upload.discard()
 
-    def __exit__(self, kind: Any, *rest: Any) -> None:
+    def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
         if kind is not None:
-            self.discard()
+            super().close()
+            self._upload.close(failure or kind())
         self.close()
 
     def __del__(self) -> None:
-        # PyArrow drops its open file if it rejects a schema or an option. That must not empty the old file.
-        if not self.closed and not self._written:
-            self.discard()
-        with suppress(Exception):
-            self.close()
+        """Leaves the decision to the finalizer of the upload."""
 
 
 class NewCompressedFile(io.BufferedIOBase):
@@ -137,14 +206,13 @@ class NewCompressedFile(io.BufferedIOBase):
                 self._compressor.close()
             except BaseException:
                 self._file.discard()
-                raise
+                if not self._file.failure or isinstance(self._file.failure, GeneratorExit):  # Else report the first exception.
+                    raise
             self._file.close()
 
-    def __exit__(self, kind: Any, *rest: Any) -> None:
+    def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
         if kind is not None:
-            self._file.failed = True
-            with suppress(Exception):  # The first exception is the one to report.
-                self.close()
+            self._file.failure = failure or kind()
         self.close()
 
 
@@ -155,19 +223,3 @@ class NewTextFile(io.TextIOWrapper):
         if kind is not None:
             self.buffer.__exit__(kind, value, traceback)
         self.close()
-
-
-def _is_in_exit_of_failed_block() -> bool:
-    """Whether a wrapping library's `__exit__` is on the stack with the current exception as an argument.
-
-    An exception alone is no sign of a failed write: a program may close a complete file in an `except` or `finally` clause.
-    """
-    failure = sys.exc_info()[1]
-    frame = inspect.currentframe() if isinstance(failure, (Exception, KeyboardInterrupt)) else None
-    while frame:
-        if frame.f_code.co_name == "__exit__" and frame.f_globals.get("__name__", "").partition(".")[0] in _WRAPPING_LIBRARIES:
-            names, rest, _, values = inspect.getargvalues(frame)
-            if any(argument is failure for argument in (*map(values.get, names), *values.get(rest or "", ()))):
-                return True
-        frame = frame.f_back
-    return False

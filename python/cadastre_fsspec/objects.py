@@ -38,12 +38,14 @@ class Original:
         self._head = driver.call_s3("head_object", **self._address)
 
     def encryption(self, destination_uri: str, of_mount: Arguments, moving: bool) -> Arguments:
-        """A move keeps a KMS key, as a rename does. A copy keeps it within its bucket, unless the mount names a key."""
-        own = self._fields(_ENCRYPTION)
-        same_bucket = destination_uri.split("/")[2] == self._address["Bucket"]
-        if "SSEKMSKeyId" in own and (moving or same_bucket and "SSEKMSKeyId" not in of_mount):
+        """Within its bucket, a move keeps a KMS key, as a rename does. A copy keeps it unless the mount names a key.
+
+        Another bucket does not get the key, which works only in its own region.
+        """
+        own = self._fields(_ENCRYPTION) if destination_uri.split("/")[2] == self._address["Bucket"] else {}
+        if "SSEKMSKeyId" in own and (moving or "SSEKMSKeyId" not in of_mount):
             return own
-        return of_mount or (own if same_bucket else {})
+        return of_mount or own
 
     def properties(self, uploaded: bool) -> Arguments:
         """What a move must name to keep it. Only CopyObject, which s3fs uses for small objects, keeps headers and tags itself."""

@@ -1,8 +1,12 @@
 """Where the bytes are: store URIs, and the fsspec drivers for them."""
 
+import re
+import sys
 from typing import Any, NamedTuple
 
 from fsspec import get_filesystem_class
+
+MIN_S3FS = "2022.11.0"  # As in pyproject.toml.
 
 
 class StoreFile(NamedTuple):
@@ -23,6 +27,7 @@ class Drivers:
         """The driver for a store URI, and the path to pass to it."""
         scheme, _, rest = uri.partition("://")
         driver = get_filesystem_class(scheme)
+        _check_s3fs(driver)
         # The cluster renames and deletes in the store, so a driver's cached listing would be wrong.
         options: dict[str, Any] = {"use_listings_cache": False}
         options |= driver._get_kwargs_from_urls(uri)
@@ -30,6 +35,21 @@ class Drivers:
         # Store URIs are not escaped. The HDFS drivers would parse one as a URL, and take the file `a?b` for `a`.
         path = "/" + rest.partition("/")[2] if scheme == "hdfs" else driver._strip_protocol(uri)
         return driver(**options), path
+
+
+def _check_s3fs(driver: type) -> None:
+    """Current versions of s3fs restrict botocore, so a resolver may choose a very old one to satisfy boto3."""
+    if driver.__module__.partition(".")[0] == "s3fs":
+        version = getattr(sys.modules["s3fs"], "__version__", "")
+        if (numbers := _numbers(version)) and numbers < _numbers(MIN_S3FS):
+            raise ImportError(f"cadastre needs s3fs {MIN_S3FS} or later for S3, but {version} is installed. "
+                              f"Run: pip install 's3fs>={MIN_S3FS}'")
+
+
+def _numbers(version: str) -> tuple[int, ...]:
+    """The first two numbers. Empty for a development version without them."""
+    found = re.match(r"(\d+)\.(\d+)", version)
+    return tuple(map(int, found.groups())) if found else ()
 
 
 def is_object(uri: str) -> bool:

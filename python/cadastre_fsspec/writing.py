@@ -6,15 +6,15 @@ drivers cannot create a file exclusively, so a slow writer would overwrite the f
 Only the cluster deletes in a store: it checks the inode id under its lock, so no writer removes the file of another.
 """
 
+import io
 import os
 import posixpath
 import re
-import shutil
 import uuid
 from contextlib import suppress
-from typing import Any, Callable, Optional
+from typing import IO, Any, Callable, Optional
 
-from .attributes import copy_local_acl, inherit_attributes, mode_of
+from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, local_permissions, make_private
 from .errors import NoAnswer, code_of
 from .namespace import Entry, Namespace
 from .objects import mount_encryption, with_encryption
@@ -29,12 +29,19 @@ def is_listed(entry: Entry) -> bool:
     return not entry["incomplete"] and not (entry["name"].endswith(".tmp") and _TEMPORARY.fullmatch(entry["name"]))
 
 
+def temporary_name() -> str:
+    return f".cadastre-{uuid.uuid4()}.tmp"
+
+
 def temporary_beside(path: str) -> str:
-    return posixpath.join(posixpath.dirname(path), f".cadastre-{uuid.uuid4()}.tmp")
+    return posixpath.join(posixpath.dirname(path), temporary_name())
 
 
 class Draft:
-    """A file that the cluster has allowed, and whose bytes go to `uri`. `publish` makes it the file at `destination`."""
+    """A file that the cluster has allowed, and whose bytes go to `uri`. `publish` makes it the file at `destination`.
+
+    A file that moves or replaces another one is private until then, and then gets the permissions of that original.
+    """
 
     def __init__(self, namespace: Namespace, path: str, created: Entry, destination: str, exclusive: bool,
                  original: Optional[Entry]) -> None:
@@ -45,41 +52,54 @@ class Draft:
         self.destination = destination
         self.temporary = path != destination
         self.uri: str = created.get("storeUri", "")
-        self._original = original  # The file that is moved or replaced, whose mode and owner this one gets.
+        self._original = original
         self._local_file: Optional[os.stat_result] = None
+        self._stored = False  # Whether this writer has made a file in the store that `withdraw` must remove.
 
-    def opened(self) -> None:
-        """Call this before the first byte is written, so that a private local file is never readable by others."""
-        if path := local_path(self.uri):
-            self._local_file = os.lstat(path)
-            replaced = posixpath.join(posixpath.dirname(path), posixpath.basename(self.destination))
-            moved = self._original and self._original["name"] != self.destination
-            if self.temporary and not moved and copy_local_acl(replaced, path):
-                return
-            with suppress(OSError):  # Not every file system has modes, and there may be no old file.
-                if self._original:
-                    os.chmod(path, mode_of(self._original))
-                elif self.temporary:
-                    shutil.copymode(replaced, path)
+    def open_local(self) -> IO[bytes]:
+        descriptor = create_local(local_path(self.uri), private=bool(self._original))
+        self._local_file, self._stored = os.fstat(descriptor), True
+        return open(descriptor, "wb")
+
+    def opened_by_driver(self) -> None:
+        """Call this before the first byte is written."""
+        if not is_object(self.uri):
+            self._stored = True
+            if self._original:
+                make_private(self._namespace, self._path, self._original)
 
     def publish(self) -> None:
         """Call this after the store has all bytes."""
-        if not self.temporary and is_object(self.uri):
-            self._record_object()
-            self._inherit()
-            return
         try:
-            self._namespace.change("complete", path=self._path, id=self._id)
-            self._inherit()
+            if not self.temporary and is_object(self.uri):
+                self._record_object()
+            else:
+                self._stored = True
+                self._find_replaced()
+                self._inherit_locally()
+                self._namespace.change("complete", path=self._path, id=self._id)
+            if self._original and self._original["type"] == "file" and not self._original["incomplete"]:
+                inherit_in_cluster(self._namespace, self._path, self._original)
             if self.temporary:
                 self._rename()
-        except OSError:
-            self.withdraw(stored=True)
+        except BaseException as error:
+            if self._stored:
+                self.withdraw()
+            elif not isinstance(error, Exception):
+                self._namespace.try_refresh(self._path)
             raise
 
-    def _inherit(self) -> None:
-        if self._original:
-            inherit_attributes(self._namespace, self._path, self._original)
+    def _find_replaced(self) -> None:
+        """During a long write, the old file may have got other permissions, or may have appeared."""
+        if self.temporary and not self.exclusive and (not self._original or self._original["name"] == self.destination):
+            self._original = _as_original(self._namespace.refresh(self.destination)) or self._original
+
+    def _inherit_locally(self) -> None:
+        """The cluster cannot set an ACL."""
+        if self._original and self._local_file and (permissions := local_permissions(self._original)):
+            with io.FileIO(local_path(self.uri)) as file:  # `open` is gone when Python closes files at its exit.
+                if os.path.samestat(self._local_file, os.fstat(file.fileno())):
+                    inherit_locally(file.fileno(), permissions)
 
     def _record_object(self) -> None:
         """The object is already visible, so a refusal must not be reported as if nothing had changed."""
@@ -107,12 +127,12 @@ class Draft:
                     raise
             self._namespace.refresh(self.destination)
 
-    def withdraw(self, stored: bool) -> None:
+    def withdraw(self) -> None:
         """Removes the entry, and the store's file if this writer has made one. An entry that stays expires."""
         if self._id:
             replaced = self._is_replaced()
             with suppress(OSError, NoAnswer):
-                self._namespace.change("delete", path=self._path, id=self._id, cadastreOnly=not stored or replaced)
+                self._namespace.change("delete", path=self._path, id=self._id, cadastreOnly=not self._stored or replaced)
             if replaced:
                 self._namespace.try_refresh(self._path)
 
@@ -125,13 +145,20 @@ class Draft:
 
     def withdraw_after_failed_upload(self) -> None:
         """The object may exist nevertheless: this writer's, or the one that has made an exclusive upload fail."""
-        self.withdraw(stored=False)
+        self.withdraw()
         self._namespace.try_refresh(self._path)
 
 
-def _initial_mode(original: Optional[Entry]) -> dict[str, str]:
-    """The owner needs write permission to complete a file."""
-    return {"mode": f"{mode_of(original) | 0o200:04o}"} if original else {}
+def _as_original(replaced: Optional[Entry]) -> Optional[Entry]:
+    """The entry, if it has permissions to pass on. A link passes on those of its target."""
+    if replaced and replaced["type"] == "directory":
+        raise IsADirectoryError(f"{replaced['name']} is a directory, not a file")
+    is_file = replaced and replaced["type"] == "file" and not replaced["incomplete"]
+    return replaced if replaced and (is_file or os.path.isfile(local_path(replaced.get("storeUri", "")))) else None
+
+
+def _initial_mode(original: Optional[Entry]) -> dict[str, Any]:
+    return {"mode": f"{PRIVATE:04o}"} if original else {}
 
 
 class Writer:
@@ -156,7 +183,7 @@ class Writer:
                 if exclusive:
                     raise
         else:
-            draft.withdraw(stored=False)
+            draft.withdraw()
         return self._open_draft(self._draft_beside(path, exclusive, original), autocommit, options)
 
     def _draft(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
@@ -173,38 +200,43 @@ class Writer:
             return self._draft_beside(path, exclusive, original)
 
     def _draft_beside(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
-        there = self._namespace.refresh(path)
-        if there and there["type"] == "directory":
-            raise IsADirectoryError(f"{path} is a directory, not a file")
-        replaced = there if there and there["type"] == "file" and not there["incomplete"] else None
+        # The rename would ignore the mode of the file that it replaces.
+        replaced = _as_original(self._namespace.refresh(path, access="w"))
         return self._create(temporary_beside(path), path, exclusive, original or replaced)
 
-    def _create(self, path: str, destination: str, exclusive: bool, original: Optional[Entry], **more: bool) -> Draft:
-        created = self._namespace.change("create", path=path, parents=True, **_initial_mode(original), **more)
+    def _create(self, path: str, destination: str, exclusive: bool, original: Optional[Entry], **more: Any) -> Draft:
+        created = self._namespace.create("create", path, **_initial_mode(original), **more)
         draft = Draft(self._namespace, path, created, destination, exclusive, original)
         if not draft.uri:
-            draft.withdraw(stored=False)
+            draft.withdraw()
             raise outside_mounts(destination)
         return draft
 
     def _open_draft(self, draft: Draft, autocommit: bool, options: dict[str, Any]) -> tuple[Draft, Any]:
         try:
-            driver, path = self._drivers.locate(draft.uri)
-            # Not `open`, which would add the file to the driver's own transaction.
-            options = options | {"autocommit": autocommit or not is_object(draft.uri)}
-            if is_object(draft.uri):
-                options = with_encryption(driver, options, mount_encryption(self._namespace.mounts().options(draft.destination)))
-            out = None
-            if not draft.temporary and (draft.exclusive or not is_object(draft.uri)):
-                with suppress(NotImplementedError):  # Old versions of s3fs have no such mode.
-                    out = driver._open(path, "xb", **options)
-            if out is None:
-                out = driver._open(path, "wb", **options)
-            draft.opened()
+            if local_path(draft.uri):
+                return draft, draft.open_local()
+            out = self._open_with_driver(draft, autocommit, options)
+            try:
+                draft.opened_by_driver()
+            except BaseException:
+                with suppress(Exception):
+                    out.close()
+                raise
             return draft, out
         except BaseException:
-            draft.withdraw(stored=False)
+            draft.withdraw()
             raise
+
+    def _open_with_driver(self, draft: Draft, autocommit: bool, options: dict[str, Any]) -> Any:
+        driver, path = self._drivers.locate(draft.uri)
+        # Not `open`, which would add the file to the driver's own transaction.
+        options = options | {"autocommit": autocommit or not is_object(draft.uri)}
+        if is_object(draft.uri):
+            options = with_encryption(driver, options, mount_encryption(self._namespace.mounts().options(draft.destination)))
+            if draft.exclusive:  # Old versions of s3fs have no mode "xb", or ignore it for small files.
+                options["IfNoneMatch"] = "*"
+        return driver._open(path, "wb", **options)
 
     def upload(self, path: str, send: Callable[[str], None], original: Optional[Entry]) -> None:
         """Replaces an object by a call that takes its URI."""

@@ -1,5 +1,6 @@
 """Moves and copies between mounts, which may show the same files."""
 
+import grp
 import os
 import shutil
 import uuid
@@ -10,7 +11,7 @@ from typing import Any, Callable, Iterator
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
-from cadastre_fsspec.writing import Draft
+from cadastre_fsspec.masters import Masters
 from conftest import Place, files_in, fill, new_place
 
 Mount = Callable[..., str]
@@ -89,20 +90,58 @@ def test_overlaps_are_refused_through_a_second_mount(fs: CadastreFileSystem, loc
     assert files_in(fs, local) == {name: name for name in names}
 
 
-def test_a_source_that_changes_during_its_move_stays(
-        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    fill(fs, place, "a")
-    publish = Draft.publish
+def before_delete(monkeypatch: pytest.MonkeyPatch, action: Callable[[dict[str, Any]], object]) -> None:
+    post = Masters.post
 
-    def publish_and_change(draft: Draft) -> None:
-        publish(draft)
+    def send(masters: Masters, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
+        if route == "delete":
+            action(body)
+        return post(masters, route, body, headers)
+
+    monkeypatch.setattr(Masters, "post", send)
+
+
+@pytest.mark.parametrize("synced", [True, False])
+def test_a_source_that_changes_just_before_its_delete_stays(
+        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, synced: bool) -> None:
+    def change(body: dict[str, Any]) -> None:
         place.store.pipe_file(place.store_path + "/a", b"newer")
-        fill(fs, place)
+        if synced:
+            fill(fs, place)
 
-    monkeypatch.setattr(Draft, "publish", publish_and_change)
+    fill(fs, place, "a")
+    before_delete(monkeypatch, change)
     with pytest.raises(OSError, match="was not deleted"):
         fs.mv(place.path + "/a", mount(tmp_path))
     assert files_in(fs, place) == {"a": "newer"}
+
+
+def test_a_move_checks_its_source_itself_if_the_master_cannot(
+        fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def as_in_release_0_2(body: dict[str, Any]) -> None:
+        if "fingerprint" in body:
+            body["unknownMember"] = body.pop("fingerprint")
+            Path(local.store_path, "b").write_text("newer")
+            fill(fs, local)
+
+    fill(fs, local, "a", "b")
+    before_delete(monkeypatch, as_in_release_0_2)
+    other = mount(tmp_path)
+    with pytest.raises(OSError, match="was not deleted"):
+        fs.mv(local.path + "/b", other)
+    fs.mv(local.path + "/a", other)
+    assert files_in(fs, local) == {"b": "newer"}
+
+
+def test_a_directory_moves_with_its_unloaded_files_and_keeps_later_ones(
+        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(fs, place, "d/a")
+    place.store.pipe_file(place.store_path + "/d/unloaded", b"unloaded")
+    before_delete(monkeypatch, lambda body: place.store.pipe_file(place.store_path + "/d/late", b"late"))
+    with pytest.raises(OSError, match="was not deleted"):
+        fs.mv(place.path + "/d", mount(tmp_path), recursive=True)
+    assert sorted(os.listdir(tmp_path / "d")) == ["a", "unloaded"]
+    assert place.store.cat_file(place.store_path + "/d/late") == b"late"
 
 
 @pytest.mark.parametrize("overwrite", [True, False])
@@ -111,7 +150,7 @@ def test_modes_survive_a_move_and_the_move_back(
     modes = {"": "0750", "/a": "0600", "/e": "0700", "/e/b": "0440"}
     fill(fs, place, "d/a", "d/e/b")
     for name, mode in modes.items():
-        fs._namespace.change("attributes", path=f"{place.path}/d{name}", mode=mode)
+        fs._namespace.change("attributes", path=f"{place.path}/d{name}", mode=mode, group=grp.getgrgid(os.getegid()).gr_name)
     other = mount(tmp_path)
     for source, destination in ((place.path, other), (other, place.path)):
         fs.mv(source + "/d", destination, recursive=True, overwrite=overwrite)
@@ -136,7 +175,7 @@ def test_a_moved_object_keeps_its_properties(
     memory_fs._namespace.change("attributes", path=memory.path + "/a", mode="0640", owner="alice", group="staff")
     if method == "multipart copy":
         monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
-    moved = memory.path.replace("/memory", "/memory-alias") + "/b"
+    moved = memory.path.replace("/memory", "/memory-again") + "/b"
     memory_fs.mv(memory.path + "/a", moved, overwrite=method != "upload")
     head = describe(memory, "b")
     assert {name: head.get(name) for name in properties} == properties
@@ -160,14 +199,23 @@ def test_new_objects_get_the_encryption_of_their_mount(memory_fs: CadastreFileSy
     try:
         memory_fs.touch(memory.path + "/empty")
         memory_fs.copy(memory.path + "/a", memory.path + "/copy")
-        memory_fs.mv(memory.path.replace("/memory", "/memory-alias") + "/a", memory.path + "/moved")
+        memory_fs.copy(memory.path + "/a", memory.path + "/b", ServerSideEncryption="aws:kms", SSEKMSKeyId="own")
+        memory_fs.mv(memory.path.replace("/memory", "/memory-again") + "/a", memory.path + "/moved")
+        memory_fs.mv(memory.path.replace("/memory", "/memory-alias") + "/b", memory.path + "/from-other-bucket")
         with memory_fs.transaction:
             memory_fs.pipe_file(memory.path + "/multipart", b"a")
         memory_fs.pipe_file(memory.path + "/chosen", b"a", ServerSideEncryption="AES256")
     finally:
         memory_fs._namespace.change("mounts/update", path="/memory", removeOptions=list(encryption))
-    keys = [describe(memory, name).get("SSEKMSKeyId") for name in ("empty", "copy", "multipart", "chosen", "moved")]
-    assert keys == ["of-mount"] * 3 + [None, "own"]
+    names = ("empty", "copy", "multipart", "from-other-bucket", "chosen", "moved")
+    assert [describe(memory, name).get("SSEKMSKeyId") for name in names] == ["of-mount"] * 4 + [None, "own"]
+
+
+@pytest.mark.s3
+def test_a_key_does_not_move_to_another_bucket(memory_fs: CadastreFileSystem, memory: Place) -> None:
+    memory_fs.pipe_file(memory.path + "/a", b"a", ServerSideEncryption="aws:kms", SSEKMSKeyId="of-another-region")
+    memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", "/memory-alias") + "/b")
+    assert describe(memory, "b").get("SSEKMSKeyId") is None
 
 
 @pytest.mark.s3

@@ -90,10 +90,13 @@ class PythonTest {
         DEBIAN_PYTHON,
         "-m",
         "not s3 and not engines",
+        "tests/test_acls.py",
+        "tests/test_interruptions.py",
         "tests/test_links.py",
         "tests/test_mounts.py",
         "tests/test_names.py",
         "tests/test_reading.py",
+        "tests/test_transfers.py",
         "tests/test_writing.py");
   }
 

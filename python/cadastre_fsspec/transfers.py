@@ -1,0 +1,197 @@
+"""Every copy, download, upload and move passes through this module, which applies four rules:
+
+1. Plan first. `Plan` refuses a call that would overwrite its own files, before anything changes.
+2. Publish only after success. Bytes go to a `NewFile` in the namespace, or to a `local_target` outside it.
+3. Delete only what was copied. A move deletes one version of each file, and only empty directories.
+4. Grant no more. Both kinds of target get their permissions from attributes.py.
+
+A write without a source opens a `NewFile` directly. A bucket copies objects itself; other bytes pass through this process.
+"""
+
+import posixpath
+import shutil
+from contextlib import contextmanager
+from typing import IO, Any, Iterator, Optional
+
+from .attributes import inherit_in_cluster
+from .downloads import local_target
+from .errors import code_of
+from .mounts import Mounts
+from .namespace import Entry, Namespace
+from .newfile import NewFile
+from .objects import Original, mount_encryption, with_encryption
+from .plans import LocalPath, Pairs, Plan, same_file
+from .reading import Reader, check_complete, readable
+from .stores import is_object
+from .writing import Writer, is_listed, temporary_beside
+
+_BLOCK_BYTES = 4 << 20
+
+
+class Copier:
+    """Copies single files. A call with several files passes them all to `check` first."""
+
+    def __init__(self, namespace: Namespace, reader: Reader, writer: Writer) -> None:
+        self._namespace = namespace
+        self._reader = reader
+        self._writer = writer
+
+    def check(self, pairs: Pairs, moving: bool = False) -> Mounts:
+        mounts = self._namespace.mounts()
+        Plan(self._namespace, mounts, pairs, moving).check()
+        return mounts
+
+    @contextmanager
+    def download(self, entry: Entry, target: LocalPath) -> Iterator[IO[bytes]]:
+        """The file to which the block writes the contents of `entry`."""
+        self.check([(entry["name"], target)])
+        with local_target(target) as out:
+            yield out
+
+    @contextmanager
+    def upload(self, source: LocalPath, target: str) -> Iterator[IO[bytes]]:
+        """The file from which the block reads the contents of `target`."""
+        with open(source, "rb") as file:
+            self.check([(source, target)])
+            yield file
+
+    def copy(self, entry: Entry, target: str, options: dict[str, Any], moving: bool = False, exclusive: bool = False,
+             deferred: Optional[list[NewFile]] = None) -> None:
+        """In a transaction, `deferred` receives the file that is to be committed."""
+        mounts = self.check([(entry["name"], target)], moving)
+        if moving and self._is_second_name(entry, target, mounts, options):
+            raise same_file(entry["name"], target)
+        autocommit = deferred is None
+        in_bucket = _are_objects(entry, target, mounts) and autocommit and not exclusive
+        options = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
+        moved = entry if moving else None
+        if in_bucket:
+            self._writer.upload(target, lambda uri: self._reader.copy_object(entry, uri, options), moved)
+            return
+        with self._reader.open(entry, {}, whole=True) as old:
+            with NewFile(*self._writer.open(target, exclusive, autocommit, options, moved), autocommit) as new:
+                if deferred is not None:
+                    deferred.append(new)
+                shutil.copyfileobj(old, new, _BLOCK_BYTES)
+
+    def _is_second_name(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any]) -> bool:
+        """Detects what no plan can see, such as the alias of an access point.
+
+        Equal fingerprints prove nothing in a bucket. A new file that appears in both directories does.
+        """
+        directory, name = posixpath.split(entry["name"])
+        there = self._namespace.lookup(target, fresh=True) if name == posixpath.basename(target) else None
+        if not there or there.get("fingerprint") != entry.get("fingerprint"):
+            return False
+        probe = temporary_beside(target)
+        twin = posixpath.join(directory, posixpath.basename(probe))
+        options = self._arguments(entry, target, mounts, options, moving=False, uploaded=True)
+        try:
+            NewFile(*self._writer.open(probe, False, True, options), True).commit()
+            return bool(self._namespace.refresh(twin))
+        finally:
+            if self._namespace.lookup(probe, fresh=True):
+                self._namespace.change("delete", path=probe)
+            self._namespace.try_refresh(twin)
+
+    def _arguments(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any], moving: bool,
+                   uploaded: bool) -> dict[str, Any]:
+        """Adds what one object takes over from another to the caller's options."""
+
+        def describe(driver: Any, path: str, file: Entry) -> dict[str, Any]:
+            original = Original(driver, path)
+            encryption = original.encryption(mounts.uri(target), mount_encryption(mounts.options(target)), moving)
+            return (original.properties(uploaded) if moving else {}) | with_encryption(driver, options, encryption)
+
+        return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else options
+
+
+def _are_objects(entry: Entry, target: str, mounts: Mounts) -> bool:
+    return is_object(readable(entry)["storeUri"]) and is_object(mounts.uri(target))
+
+
+class Mover:
+    """Moves files and directory trees, by renames in the cluster. Only a move between mounts copies bytes."""
+
+    def __init__(self, namespace: Namespace, copier: Copier, overwrite: bool, options: dict[str, Any]) -> None:
+        self._namespace = namespace
+        self._copier = copier
+        self._options = options
+        self._overwrite = overwrite
+
+    def move(self, pairs: Pairs, maxdepth: Optional[int]) -> None:
+        """Merges a directory into an existing one. Entries more than `maxdepth` levels below a source stay there."""
+        pairs = list(dict.fromkeys(pairs))
+        self._copier.check(pairs, moving=True)
+        for source, target in pairs:
+            self._move(source, target, maxdepth)
+
+    def _move(self, source: str, target: str, maxdepth: Optional[int]) -> None:
+        entry = self._namespace.status(source)
+        check_complete(entry)
+        if source == target:
+            return
+        if maxdepth is not None and entry["type"] == "directory":
+            self._move_children(entry, target, maxdepth)
+        else:
+            try:
+                self._rename(source, target)
+            except OSError as error:
+                onto_mount_point = code_of(error) == "MOUNT_INSIDE" and not self._namespace.mounts().has_mount_point(source)
+                if code_of(error) not in ("NOT_EMPTY", "CROSS_MOUNT") and not onto_mount_point:
+                    raise
+            else:
+                return
+            self._move_in_steps(source, target)
+
+    def _rename(self, source: str, target: str) -> None:
+        try:
+            self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
+        except FileNotFoundError:
+            if not self._namespace.kind(source):
+                raise
+            self._namespace.create("mkdir", posixpath.dirname(target))
+            self._namespace.change("rename", source=source, destination=target, overwrite=self._overwrite)
+
+    def _move_in_steps(self, source: str, target: str) -> None:
+        if not self._overwrite and self._namespace.kind(target):
+            raise FileExistsError(f"File exists: {target}")
+        if not (entry := self._namespace.refresh(source)):
+            raise FileNotFoundError(f"No such file or directory: {source}")
+        if entry["type"] == "symlink":
+            raise OSError(f"{source} is a symbolic link, which cannot move to another mount. Copy it, and then delete it")
+        if entry["type"] == "directory":
+            self._move_children(entry, target, None)
+        else:
+            self._copier.copy(entry, target, self._options, moving=True, exclusive=not self._overwrite)
+            self._delete_moved(entry, target)
+
+    def _move_children(self, directory: Entry, target: str, maxdepth: Optional[int]) -> None:
+        if maxdepth == 0:
+            return
+        source = directory["name"]
+        children = [child["name"] for child in self._namespace.children(source, fresh=True) if is_listed(child)]
+        pairs = [(child, posixpath.join(target, posixpath.basename(child))) for child in children]
+        self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
+        created = self._namespace.create("mkdir", target, mode="0700")["changed"]
+        if created:  # A repeated move finds the directory, and leaves its permissions alone.
+            inherit_in_cluster(self._namespace, target, directory, filling=True)
+        for pair in pairs:
+            self._move(*pair, maxdepth and maxdepth - 1)
+        if created:
+            inherit_in_cluster(self._namespace, target, directory)
+        if maxdepth is None or not self._namespace.children(source):
+            self._delete_moved(directory, target)
+
+    def _delete_moved(self, entry: Entry, target: str) -> None:
+        try:
+            self._namespace.delete_version(entry)
+        except FileNotFoundError:
+            pass
+        except OSError as error:
+            if code_of(error) in ("INODE_CHANGED", "OUT_OF_SYNC", "NOT_EMPTY"):
+                if not self._namespace.lookup(entry["name"], fresh=True):
+                    return
+                raise OSError(f"{entry['name']} has changed while it was moved to {target}, so it was not deleted. "
+                              "Move it again when its writer has finished") from error
+            raise

@@ -1,0 +1,209 @@
+"""Writes that end with something other than an ordinary exception or `close`."""
+
+import gc
+import gzip
+import io
+import subprocess
+import sys
+from asyncio import CancelledError
+from contextlib import nullcontext
+from pathlib import Path
+from typing import Any, Callable, Generator
+
+import fsspec
+import pytest
+
+from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.masters import Masters
+from conftest import Place, files_in, fill
+
+Opener = Callable[[CadastreFileSystem, str], Any]
+OPENERS: dict[str, Opener] = {
+    "open": lambda fs, path: fs.open(path, "w"),
+    "open gzip": lambda fs, path: fs.open(path, "w", compression="gzip"),
+    "fsspec.open": lambda fs, path: fsspec.open("cadastre://" + path, "w", **fs.storage_options),
+    "fsspec.open bz2": lambda fs, path: fsspec.open("cadastre://" + path, "wt", compression="bz2", **fs.storage_options),
+    "TextIOWrapper": lambda fs, path: io.TextIOWrapper(fs.open(path, "wb")),
+    "gzip.open": lambda fs, path: gzip.open(fs.open(path, "wb"), "wt")}
+each_opener = pytest.mark.parametrize("opener", OPENERS.values(), ids=OPENERS)
+
+
+@each_opener
+def test_any_exception_in_a_block_keeps_the_old_file(
+        fs: CadastreFileSystem, local: Place, opener: Opener, caplog: pytest.LogCaptureFixture) -> None:
+    fill(fs, local, "old")
+    for failure in (ValueError(), SystemExit(143), CancelledError(), KeyboardInterrupt(), SystemExit(0)):
+        assert not caplog.text
+        with pytest.raises(type(failure)), opener(fs, local.path + "/old") as file:
+            file.write("half")
+            raise failure
+        del file
+        assert files_in(fs, local) == {"old": "old"}
+    assert "was not written" in caplog.text  # The exit code 0 would hide that.
+
+
+@pytest.mark.parametrize("name", ["open", "open gzip", "fsspec.open"])
+def test_a_generator_that_is_closed_in_a_block_says_that_it_wrote_nothing(fs: CadastreFileSystem, local: Place, name: str) -> None:
+    def write() -> Generator[None, None, None]:
+        with OPENERS[name](fs, local.path + "/old") as file:
+            file.write("half")
+            yield
+
+    fill(fs, local, "old")
+    next(generator := write())
+    with pytest.raises(OSError, match="catch GeneratorExit"):
+        generator.close()
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def test_a_context_manager_of_the_program_publishes_its_log_after_a_failure(fs: CadastreFileSystem, local: Place) -> None:
+    class Logged:
+        def __enter__(self) -> None:
+            self.log = io.TextIOWrapper(fs.open(local.path + "/log", "wb"))
+
+        def __exit__(self, *failure: Any) -> None:
+            self.log.write("failed")
+            self.log.close()
+
+    with pytest.raises(SystemExit), Logged():
+        raise SystemExit
+    assert files_in(fs, local) == {"log": "failed"}
+
+
+@pytest.mark.parametrize("name", ["open", "fsspec.open", "TextIOWrapper"])
+def test_a_file_in_a_garbage_cycle_is_published_whole(fs: CadastreFileSystem, local: Place, name: str) -> None:
+    cycle = [file := OPENERS[name](fs, local.path + "/a"), file.__enter__()]
+    cycle[1].write("start" * 10_000)
+    cycle[1].write("end")
+    cycle.append(cycle)
+    del cycle, file
+    gc.collect()
+    assert fs.cat_file(local.path + "/a").endswith(b"startend")
+
+
+@pytest.mark.parametrize("route", ["complete", "rename"])
+def test_an_interrupted_close_leaves_no_temporary_file(
+        fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch, route: str) -> None:
+    post = Masters.post
+
+    def interrupt(masters: Masters, name: str, *more: Any) -> Any:
+        if name == route:
+            raise KeyboardInterrupt
+        return post(masters, name, *more)
+
+    fill(fs, local, "old")
+    monkeypatch.setattr(Masters, "post", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        fs.pipe_file(local.path + "/old", b"new")
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def run_without_close(fs: CadastreFileSystem, place: Place, end: str) -> str:
+    """Writes one file through a global variable, and one through a local variable."""
+    fill(fs, place, "a", "b")
+    program = f"""
+import sys
+from cadastre_fsspec import CadastreFileSystem
+fs = CadastreFileSystem(**{fs.storage_options})
+a = fs.open("{place.path}/a", "w")
+a.write("new" * 10_000)
+a.write("end")
+def main():
+    b = fs.open("{place.path}/b", "wb")
+    b.write(b"new")
+    {end}
+main()"""
+    return subprocess.run([sys.executable, "-c", program], cwd=Path(__file__).parents[1], capture_output=True, text=True,
+                          timeout=60).stderr
+
+
+@pytest.mark.parametrize("end, published", [("pass", True), ("sys.exit(143)", False), ("1 / 0", False)])
+def test_a_program_that_fails_does_not_publish_its_open_files(
+        fs: CadastreFileSystem, local: Place, end: str, published: bool) -> None:
+    assert run_without_close(fs, local, end).count("was not written") == (0 if published else 2)
+    assert files_in(fs, local) == ({"a": "new" * 10_000 + "end", "b": "new"} if published else {"a": "a", "b": "b"})
+
+
+@pytest.mark.s3
+def test_an_upload_that_is_open_at_exit_is_reported_and_does_not_hang(fs: CadastreFileSystem, bucket: Place) -> None:
+    assert "/a was not written" in run_without_close(fs, bucket, "pass")
+    assert files_in(fs, bucket) == {"a": "a", "b": "new"}
+
+
+def test_a_transaction_with_a_failed_file_publishes_none_and_ends(fs: CadastreFileSystem, local: Place) -> None:
+    with pytest.raises(OSError, match="cannot be committed"), fs.transaction:
+        fs.pipe_file(local.path + "/a", b"a")
+        with pytest.raises(SystemExit), fs.open(local.path + "/b", "wb"):
+            raise SystemExit(1)
+        fs.pipe_file(local.path + "/c", b"c")
+    fs.pipe_file(local.path + "/later", b"later")
+    assert files_in(fs, local) == {"later": "later"}
+
+
+@pytest.mark.parametrize("closed", [True, False])
+def test_a_transaction_publishes_the_end_of_a_wrapped_file(fs: CadastreFileSystem, local: Place, closed: bool) -> None:
+    with fs.transaction:
+        file = fs.open(local.path + "/a", "w", compression="gzip")
+        with file if closed else nullcontext():
+            file.write("text")
+    assert gzip.decompress(fs.cat_file(local.path + "/a")) == b"text"
+
+
+def test_a_transaction_does_not_replace_a_file_that_the_caller_may_not_write(
+        fs: CadastreFileSystem, local: Place, options: dict[str, Any]) -> None:
+    fill(fs, local, "old")
+    fs._namespace.change("attributes", path=local.path, mode="0777")
+    stranger = CadastreFileSystem(options["masters"], user="stranger")
+    with pytest.raises(PermissionError), stranger.transaction:
+        stranger.open(local.path + "/old", "wb")
+    assert files_in(fs, local) == {"old": "old"}
+
+
+@pytest.mark.s3  # Debian's Python has no DuckDB either.
+@pytest.mark.parametrize("name", ["a.csv", "a.csv.gz", "a.parquet"])
+def test_a_failed_copy_of_duckdb_leaves_no_file(fs: CadastreFileSystem, place: Place, name: str) -> None:
+    import duckdb
+
+    connection = duckdb.connect(config={"threads": 1})
+    connection.register_filesystem(fs)
+    url = f"cadastre://{place.path}/{name}"
+    failing = f"copy (select if(i = 250000, error('wrong row'), i % 10) from range(300000) t(i)) to '{url}'"
+    for expected in ([], [f"{place.store_path}/{name}"]):
+        with pytest.raises(duckdb.Error, match="wrong row"):
+            connection.sql(failing)
+        assert [path for path in place.store.find(place.store_path) if not path.endswith("/")] == expected
+        connection.sql(f"copy (select 7 as i) to '{url}'")
+        assert connection.sql(f"from '{url}'").fetchall() == [(7,)]
+
+
+@pytest.mark.s3  # Nor PyArrow.
+def test_an_interrupted_writer_of_pyarrow_keeps_the_old_file(fs: CadastreFileSystem, local: Place) -> None:
+    import pyarrow.fs
+
+    fill(fs, local, "old")
+    arrow = pyarrow.fs.PyFileSystem(pyarrow.fs.FSSpecHandler(fs))
+    with pytest.raises(SystemExit), arrow.open_output_stream(local.path + "/old") as stream:
+        stream.write(b"half")
+        raise SystemExit(143)
+    assert files_in(fs, local) == {"old": "old"}
+
+
+@pytest.mark.engines
+@pytest.mark.parametrize("method, more", [("to_csv", {}), ("to_csv", {"compression": "zip"}), ("to_csv", {"compression": "gzip"}),
+                                          ("to_pickle", {})])
+def test_an_interrupted_writer_of_pandas_keeps_the_old_file(
+        fs: CadastreFileSystem, place: Place, method: str, more: dict[str, Any]) -> None:
+    import pandas
+
+    class Signal:
+        def __str__(self, *ignored: Any) -> Any:
+            raise SystemExit(143)
+
+        __reduce_ex__ = __str__
+
+    fill(fs, place, "old")
+    write = getattr(pandas.DataFrame({"a": [*range(200_000), Signal()]}), method)
+    with pytest.raises(SystemExit):
+        write(f"cadastre://{place.path}/old", storage_options=fs.storage_options, **more)
+    gc.collect()
+    assert files_in(fs, place) == {"old": "old"}

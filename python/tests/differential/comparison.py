@@ -20,7 +20,7 @@ class Comparison:
         name = uuid.uuid4().hex
         self._store, self._fs, self._counts = store, fs, counts
         self._bare, self._mounted = f"{store.root}/{name}/bare", f"{store.root}/{name}/mounted"
-        self._first, self._second = (f"{mount}/{name}/mounted" for mount in mounts)
+        self._first, self._second = (f"{mount}/{name}/mounted" for mount in mounts[:2])
         self._tree: Tree = {}
 
     def run(self, steps: list[Step]) -> Optional[str]:

@@ -73,6 +73,7 @@ class PythonDifferentialTest {
             "differential",
             "/first",
             "/second",
+            "/disk",
             "--seed=" + Long.getLong("cadastre.differential.first", 1),
             "--seeds=" + Integer.getInteger("cadastre.differential.seeds", 5));
     Map<String, String> environment = new HashMap<>(variables);
@@ -83,6 +84,8 @@ class PythonDifferentialTest {
           MountOptions.DEFAULT.withWritable(true).withShared(true).withProperties(options);
       master.client().mount("/first", uri, shared);
       master.client().mount("/second", uri, shared);
+      Path disk = Files.createDirectory(directory.resolve("disk"));
+      master.client().mount("/disk", "file://" + disk, MountOptions.DEFAULT.withWritable(true));
       System.out.println(PythonProcess.run(command, master, environment, directory.resolve("log")));
     }
   }

@@ -75,11 +75,13 @@ final class ParentDirectories {
     if (!resolution.parentExists() && !parents) {
       throw MetadataException.notFound(path.ancestor(there.size()));
     }
+    boolean ownTrash =
+        mode.equals(TrashDirectory.PRIVATE) && TrashDirectory.mayCreate(context, resolution);
     Permissions.check(
         context.caller(),
         path.ancestor(there.size() - 1),
         deepest.access(),
-        Permissions.WRITE | Permissions.EXECUTE);
+        ownTrash ? Permissions.EXECUTE : Permissions.WRITE | Permissions.EXECUTE);
     List<JournalRecord> records = new ArrayList<>();
     long parentId = deepest.id();
     Acl acl = deepest.access().acl();

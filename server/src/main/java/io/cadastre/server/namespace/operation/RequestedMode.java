@@ -34,6 +34,9 @@ public record RequestedMode(int mode, int unmasked) {
    * nearest ancestor for a file, and from this mode for a directory.
    */
   public RequestedMode ofParents(PermissionRules rules, Resolution entry, boolean isFile) {
+    if (TrashDirectory.isMissingAbove(entry)) {
+      return TrashDirectory.PRIVATE;
+    }
     if (rules != PermissionRules.HDFS) {
       return DIRECTORY;
     }

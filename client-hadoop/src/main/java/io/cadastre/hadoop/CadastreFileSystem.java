@@ -4,7 +4,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -23,6 +25,8 @@ import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileChecksum;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
+import org.apache.hadoop.fs.FsServerDefaults;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Options;
@@ -37,6 +41,7 @@ import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.DelegationTokenIssuer;
 import org.apache.hadoop.util.Progressable;
 
 /**
@@ -59,7 +64,8 @@ public final class CadastreFileSystem extends FileSystem {
   private TrashRoots trashRoots;
   private Reads reads;
   private Writes writes;
-  private MoveGuard moves;
+  private Side side;
+  private long timeoutMillis;
 
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
@@ -74,11 +80,12 @@ public final class CadastreFileSystem extends FileSystem {
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     cluster = new Cluster(settings, user);
     stores = new Stores(configuration, user);
-    moves = new MoveGuard(uri);
-    reads = new Reads(cluster, stores, moves, settings);
-    writes = new Writes(cluster, stores, moves);
+    side = new ClusterSide(cluster, stores);
+    reads = new Reads(cluster, stores, settings);
+    writes = new Writes(cluster, stores, side);
+    timeoutMillis = Settings.timeoutMillis(settings);
     workingDirectory = getHomeDirectory();
-    trashRoots = new TrashRoots(this, cluster, user.getShortUserName());
+    trashRoots = new TrashRoots(this, cluster, stores);
   }
 
   @Override
@@ -113,10 +120,14 @@ public final class CadastreFileSystem extends FileSystem {
 
   /**
    * Returns the stores of all mounts for which this engine has a file system, so that a job
-   * collects their delegation tokens.
+   * collects their delegation tokens. {@code hadoop fs -expunge} gets null, because it would empty
+   * the children's trash instead of this file system's.
    */
   @Override
   public FileSystem[] getChildFileSystems() {
+    if (Routine.current().expunges()) {
+      return null;
+    }
     Set<FileSystem> children = new LinkedHashSet<>();
     try {
       for (String storeUri : cluster.mounts().storeUris()) {
@@ -131,6 +142,11 @@ public final class CadastreFileSystem extends FileSystem {
       throw new UncheckedIOException(e);
     }
     return children.toArray(new FileSystem[0]);
+  }
+
+  @Override
+  public DelegationTokenIssuer[] getAdditionalTokenIssuers() {
+    return StoreTokens.of(getChildFileSystems(), timeoutMillis);
   }
 
   @Override
@@ -153,6 +169,33 @@ public final class CadastreFileSystem extends FileSystem {
   public Path getTrashRoot(Path path) {
     Optional<Path> inMount = path == null ? Optional.empty() : trashRoots.of(makeQualified(path));
     return inMount.orElse(super.getTrashRoot(path));
+  }
+
+  @Override
+  public Collection<FileStatus> getTrashRoots(boolean allUsers) {
+    List<FileStatus> roots = new ArrayList<>(super.getTrashRoots(allUsers));
+    roots.addAll(trashRoots.inMounts(allUsers));
+    return roots;
+  }
+
+  /**
+   * Has the trash interval of the path's store, which overrides the client's. If that store is
+   * unreachable, this fails, and so the shell deletes nothing.
+   */
+  @Override
+  @SuppressWarnings("deprecation")
+  public FsServerDefaults getServerDefaults(Path path) throws IOException {
+    FsServerDefaults own = getServerDefaults();
+    return new FsServerDefaults(
+        own.getBlockSize(),
+        own.getBytesPerChecksum(),
+        own.getWritePacketSize(),
+        own.getReplication(),
+        own.getFileBufferSize(),
+        own.getEncryptDataTransfer(),
+        path == null ? 0 : trashRoots.intervalOfStore(makeQualified(path)),
+        own.getChecksumType(),
+        own.getKeyProviderUri());
   }
 
   @Override
@@ -180,6 +223,10 @@ public final class CadastreFileSystem extends FileSystem {
     return qualified.toUri().getPath();
   }
 
+  private Path qualified(Path path) {
+    return Stores.qualified(this, path);
+  }
+
   private interface Call<T> {
     T run(String path) throws IOException;
   }
@@ -203,18 +250,31 @@ public final class CadastreFileSystem extends FileSystem {
     }
   }
 
+  /** Like {@link #find}, for the listing of one directory, which may be the source of a copy. */
+  private <T> T list(Path path, Call<T> call) throws IOException {
+    return find(
+        path,
+        name -> {
+          Copies.beforeListing(side, qualified(path));
+          return call.run(name);
+        });
+  }
+
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
+    Copies.beforeStatus(qualified(path));
     Entry entry = find(path, cluster::status);
     if (entry.isUploading()) {
       throw new FileNotFoundException(entry.path() + " does not exist until its upload ends");
+    } else if (entry.isDirectory()) {
+      Copies.afterStatusOfDirectory(side, qualified(path));
     }
     return entry.status(root);
   }
 
   @Override
   public FileStatus[] listStatus(Path path) throws IOException {
-    List<Entry> entries = find(path, cluster::listAll);
+    List<Entry> entries = list(path, cluster::listAll);
     entries.removeIf(Entry::isIncomplete);
     FileStatus[] statuses = new FileStatus[entries.size()];
     for (int i = 0; i < statuses.length; i++) {
@@ -226,7 +286,7 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   protected RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path, PathFilter filter)
       throws IOException {
-    Listing listing = find(path, name -> cluster.list(name, false));
+    Listing listing = list(path, name -> cluster.list(name, false));
     return new Statuses(listing, root, status -> filter.accept(status.getPath()));
   }
 
@@ -264,7 +324,12 @@ public final class CadastreFileSystem extends FileSystem {
         new OpenFileParameters()
             .withMandatoryKeys(Collections.emptySet())
             .withOptions(new Configuration(false));
-    return find(path, name -> reads.open(name, none));
+    return open(path, none);
+  }
+
+  private FSDataInputStream open(Path path, OpenFileParameters parameters) throws IOException {
+    return find(
+        path, name -> Copies.open(side, qualified(path), () -> reads.open(name, parameters)));
   }
 
   /** Opens a file. Failures are reported through the future, as Hadoop expects. */
@@ -273,7 +338,7 @@ public final class CadastreFileSystem extends FileSystem {
       Path path, OpenFileParameters parameters) {
     CompletableFuture<FSDataInputStream> opened = new CompletableFuture<>();
     try {
-      opened.complete(find(path, name -> reads.open(name, parameters)));
+      opened.complete(open(path, parameters));
     } catch (IOException e) {
       opened.completeExceptionally(e);
     }
@@ -326,10 +391,9 @@ public final class CadastreFileSystem extends FileSystem {
   }
 
   private NewFile.Wish wishWith(FsPermission permission) {
-    NewFile.Wish wish = new NewFile.Wish();
     FsPermission standard = masked(FsPermission.getFileDefault());
-    wish.mode = permission == null ? standard : masked(permission);
-    wish.defaultMode = wish.mode.toShort() == standard.toShort();
+    NewFile.Wish wish = new NewFile.Wish(permission == null ? standard : masked(permission));
+    wish.defaultMode = wish.wanted.toShort() == standard.toShort();
     return wish;
   }
 
@@ -339,48 +403,43 @@ public final class CadastreFileSystem extends FileSystem {
   }
 
   private FSDataOutputStream create(Path path, NewFile.Wish wish) throws IOException {
-    return call(path, name -> new NewFile(name, writes.begin(name, wish))).asHadoopStream();
+    return call(
+        path,
+        name -> {
+          Copies.beforeCreate(side, qualified(path), wish);
+          return new NewFile(name, writes.begin(name, wish), wish).asHadoopStream();
+        });
   }
 
   @Override
   public void copyFromLocalFile(boolean move, boolean overwrite, Path source, Path destination)
       throws IOException {
-    if (move) {
-      checkMoveFromLocal(destination, source);
-    }
-    super.copyFromLocalFile(move, overwrite, source, destination);
+    copyFromLocalFile(move, overwrite, new Path[] {source}, destination);
   }
 
   @Override
   public void copyFromLocalFile(boolean move, boolean overwrite, Path[] sources, Path destination)
       throws IOException {
-    if (move) {
-      checkMoveFromLocal(destination, sources);
-    }
-    super.copyFromLocalFile(move, overwrite, sources, destination);
+    LocalFiles local = new LocalFiles(getLocal(getConf()));
+    Copies.plan(local, local.side(), sources, this, side, destination);
+    Copies.run(
+        move, () -> FileUtil.copy(local, sources, this, destination, move, overwrite, getConf()));
   }
 
-  private void checkMoveFromLocal(Path destination, Path... sources) throws IOException {
-    Optional<Path> stored = locationOf(destination);
-    if (stored.isPresent()) {
-      for (Path source : sources) {
-        LocalCopies.check(getLocal(getConf()).makeQualified(source), stored.get(), true);
-      }
-    }
+  /** The output is a new file: it does not take after the temporary one, as a move would. */
+  @Override
+  public void completeLocalOutput(Path destination, Path temporary) throws IOException {
+    FileSystem local = getLocal(getConf());
+    Copies.plan(local, new DiskSide(local), new Path[] {temporary}, this, side, destination);
+    FileUtil.copy(local, temporary, this, destination, true, getConf());
   }
 
   @Override
   public void copyToLocalFile(boolean move, Path source, Path destination, boolean raw)
       throws IOException {
-    Optional<Path> stored = locationOf(source);
-    if (stored.isPresent()) {
-      LocalCopies.check(stored.get(), getLocal(getConf()).makeQualified(destination), move);
-    }
-    super.copyToLocalFile(move, source, destination, raw);
-  }
-
-  private Optional<Path> locationOf(Path path) throws IOException {
-    return call(path, name -> cluster.mounts()).locationOf(makeQualified(path));
+    LocalFiles local = new LocalFiles(raw ? getLocal(getConf()).getRaw() : getLocal(getConf()));
+    Copies.plan(this, side, new Path[] {source}, local, local.side(), destination);
+    Copies.run(move, () -> FileUtil.copy(this, source, local, destination, move, getConf()));
   }
 
   /** Not supported: a complete file can be replaced, but not changed. */
@@ -392,20 +451,23 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public boolean mkdirs(Path path, FsPermission permission) throws IOException {
-    // Missing parents get the default mode, which would let everyone read a user's trash.
-    Optional<Path> trash = trashRoots.above(name(path));
-    if (trash.isPresent()) {
-      mkdirs(trash.get(), new FsPermission("700"));
-    }
     FsPermission mode = masked(permission == null ? FsPermission.getDirDefault() : permission);
-    call(path, name -> cluster.create("mkdir", mode, "path", name, "parents", true));
+    call(
+        path,
+        name -> {
+          Copies.beforeMkdirs(side, qualified(path));
+          trashRoots.beforeMkdirs(qualified(path));
+          return cluster.create("mkdir", mode, "path", name, "parents", true);
+        });
     return true;
   }
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
     try {
-      find(path, name -> delete(name, recursive));
+      if (!find(path, name -> Copies.delete(side, qualified(path)))) {
+        find(path, name -> delete(name, recursive));
+      }
       return true;
     } catch (FileNotFoundException e) {
       return false;
@@ -413,7 +475,6 @@ public final class CadastreFileSystem extends FileSystem {
   }
 
   private Map<String, Object> delete(String path, boolean recursive) throws IOException {
-    moves.checkDelete(path, recursive);
     try {
       return changeStored(path, "delete", "path", path, "recursive", recursive);
     } catch (Refusal e) {
@@ -455,7 +516,7 @@ public final class CadastreFileSystem extends FileSystem {
       return false;
     }
     try {
-      rename(from, to, false);
+      rename(from, to, Copies.promotes(side, qualified(source), qualified(destination)));
       return true;
     } catch (FileNotFoundException | ParentNotDirectoryException e) {
       return false;

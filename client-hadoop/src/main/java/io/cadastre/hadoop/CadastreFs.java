@@ -6,6 +6,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.DelegateToFileSystem;
+import org.apache.hadoop.fs.FsServerDefaults;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.AclEntry;
@@ -33,6 +34,13 @@ public final class CadastreFs extends DelegateToFileSystem {
     checkPath(source);
     checkPath(destination);
     ((CadastreFileSystem) fsImpl).rename(source, destination, Options.Rename.OVERWRITE);
+  }
+
+  /** FileContext calls this for each new file, and has no trash that would need the store's. */
+  @Override
+  @SuppressWarnings("deprecation")
+  public FsServerDefaults getServerDefaults(Path path) throws IOException {
+    return fsImpl.getServerDefaults();
   }
 
   @Override

@@ -23,6 +23,7 @@ final class Cluster {
   private static final int MAX_REPLACE_ATTEMPTS = 5;
 
   private static final String UNMASKED_MODE = "unmaskedMode";
+  private static final String FINGERPRINT = "fingerprint";
 
   private final Masters masters;
   private final String syncInterval;
@@ -85,6 +86,42 @@ final class Cluster {
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  /** Compares a directory's entries with the store, whatever the sync interval. */
+  void refreshChildren(String path) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "0");
+    parameters.put("limit", "1");
+    masters.lines(
+        "/v1/list",
+        parameters,
+        listHeaders,
+        response -> {
+          new ListResponse(path, response, null, 0).close();
+          return null;
+        });
+  }
+
+  /** Deletes a file. Fails with INODE_CHANGED if it is no longer the version of this entry. */
+  void deleteVersion(Entry file) throws IOException {
+    try {
+      change("delete", "path", file.path(), "id", file.id(), FINGERPRINT, file.fingerprint());
+    } catch (Refusal e) {
+      if (!e.is("INVALID_ARGUMENT") || !e.getMessage().contains(FINGERPRINT)) {
+        throw e;
+      }
+      // A master of an earlier release compares only its own entry with the store.
+      if (!refresh(file.path()).fingerprint().equals(file.fingerprint())) {
+        throw Copies.changed(file.path());
+      }
+      change("delete", "path", file.path(), "id", file.id());
+    }
+  }
+
+  /** The user whose permissions apply. With a token, that need not be the engine's user. */
+  String user() throws IOException {
+    return (String) masters.get("/v1/whoami", Collections.emptyMap()).get("user");
   }
 
   /** Renames over any file that the store has at the destination, in one change. */

@@ -60,8 +60,13 @@ final class Entry {
 
   /** The object's ETag, without quotes; empty if it is unknown. The fingerprint is SIZE-ETAG. */
   String etag() {
-    String fingerprint = Stores.isObjectStore(storeUri()) ? text("fingerprint") : "";
+    String fingerprint = Stores.isObjectStore(storeUri()) ? fingerprint() : "";
     return fingerprint.substring(fingerprint.indexOf('-') + 1);
+  }
+
+  /** Identifies the version of a file in its store. */
+  String fingerprint() {
+    return text("fingerprint");
   }
 
   long id() {

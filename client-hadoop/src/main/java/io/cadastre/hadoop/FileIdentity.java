@@ -22,7 +22,7 @@ final class FileIdentity {
   /** The identity of a file that has just been created; empty if it cannot be determined. */
   static Optional<Object> ofNew(FileSystem store, Path place, FSDataOutputStream created) {
     OutputStream stream = created.getWrappedStream();
-    if (isInHdfs(place) && stream instanceof DFSOutputStream) {
+    if (Stores.isInHdfs(place) && stream instanceof DFSOutputStream) {
       // Saves a request to the NameNode.
       return Optional.of(((DFSOutputStream) stream).getFileId());
     }
@@ -41,12 +41,8 @@ final class FileIdentity {
           Files.readAttributes(local.get(), BasicFileAttributes.class).fileKey());
     }
     FileStatus status = store.getFileStatus(place);
-    return isInHdfs(place) && status instanceof HdfsFileStatus
+    return Stores.isInHdfs(place) && status instanceof HdfsFileStatus
         ? Optional.of(((HdfsFileStatus) status).getFileId())
         : Optional.empty();
-  }
-
-  private static boolean isInHdfs(Path place) {
-    return place.toUri().getScheme().endsWith("hdfs");
   }
 }

@@ -56,14 +56,12 @@ final class FileWrite implements Write {
   /** Hadoop's local file system sets the mode of a new file, which overrides a default ACL. */
   private static FSDataOutputStream createInheriting(java.nio.file.Path file, FsPermission mode)
       throws IOException {
-    String symbols =
-        mode.getUserAction().SYMBOL + mode.getGroupAction().SYMBOL + mode.getOtherAction().SYMBOL;
     try {
       SeekableByteChannel channel =
           Files.newByteChannel(
               file,
               EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(symbols)));
+              PosixFilePermissions.asFileAttribute(DiskSide.permissions(mode)));
       return new FSDataOutputStream(
           new BufferedOutputStream(Channels.newOutputStream(channel)), null);
     } catch (java.nio.file.FileAlreadyExistsException e) {

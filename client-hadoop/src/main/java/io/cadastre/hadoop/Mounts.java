@@ -1,7 +1,9 @@
 package io.cadastre.hadoop;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,12 +13,23 @@ import org.apache.hadoop.fs.Path;
 /** The mount table, as one response of the cluster listed it. */
 final class Mounts {
   private final Map<String, String> storeUriByPath = new LinkedHashMap<>();
+  private final Map<String, String> identityByPath = new HashMap<>();
+  private final List<String> writablePaths = new ArrayList<>();
 
   Mounts(List<?> response) {
     for (Object element : response) {
       Map<?, ?> mount = (Map<?, ?>) element;
-      storeUriByPath.put((String) mount.get("path"), (String) mount.get("storeUri"));
+      String path = (String) mount.get("path");
+      storeUriByPath.put(path, (String) mount.get("storeUri"));
+      identityByPath.put(path, (String) mount.get("storePlace"));
+      if (Boolean.TRUE.equals(mount.get("writable"))) {
+        writablePaths.add(path);
+      }
     }
+  }
+
+  List<String> writablePaths() {
+    return writablePaths;
   }
 
   Collection<String> storeUris() {
@@ -37,14 +50,17 @@ final class Mounts {
     return Optional.empty();
   }
 
-  /** Where an absolute path is in that mount's store, whether or not it exists. */
-  Optional<Path> locationOf(Path path) {
-    String name = path.toUri().getPath();
-    return containing(path)
-        .map(
-            mount ->
-                Stores.below(
-                    Stores.path(storeUriByPath.get(mount)), name.substring(mount.length())));
+  /** Where a qualified path is in that mount's store. Outside mounts, it is its own place. */
+  Place placeOf(Path path) {
+    Optional<String> mount = containing(path);
+    if (!mount.isPresent()) {
+      return new Place(path, "");
+    }
+    String relative = path.toUri().getPath().substring(mount.get().length());
+    String root = identityByPath.get(mount.get());
+    return new Place(
+        Stores.below(Stores.path(storeUriByPath.get(mount.get())), relative),
+        root == null ? "" : (root + "/" + relative).replaceAll("/+", "/"));
   }
 
   /**

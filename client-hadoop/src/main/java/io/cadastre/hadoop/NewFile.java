@@ -2,27 +2,41 @@ package io.cadastre.hadoop;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
 
 /**
  * The stream of a file that is being written. Closing it finishes the {@link Write}, unless writing
- * has failed: then the write is discarded. Nobody reads the file before it is finished, so flushing
- * promises nothing that others would see. Thread-safe, as Hadoop's stream specification recommends.
+ * has failed, or the copy that writes it has: then the write is discarded. Nobody reads the file
+ * before it is finished, so flushing promises nothing that others would see. Thread-safe, as
+ * Hadoop's stream specification recommends.
  */
 final class NewFile extends OutputStream {
   private final String path;
   private final Write write;
+  private final Step lastCheck;
   private Exception failure;
   private boolean closed;
 
   /** How a caller wants it. */
   static final class Wish {
     /** After the umask; {@code getUnmasked} returns the mode before it. */
+    final FsPermission wanted;
+
+    /** The mode to create the file with. With any group and ACL, it exceeds no original. */
     FsPermission mode;
 
-    /** Whether {@link #mode} is just Hadoop's default for the umask. */
+    /** What the file must not exceed: the file that it replaces, and then the source of a move. */
+    final List<Access> originals = new ArrayList<>();
+
+    /** Throws if the file must not be published. */
+    Step lastCheck = () -> {};
+
+    /** Whether {@link #wanted} is just Hadoop's default for the umask. */
     boolean defaultMode;
 
     boolean overwrite;
@@ -31,14 +45,48 @@ final class NewFile extends OutputStream {
     short replication;
     long blockSize;
     Progressable progress;
+
+    Wish(FsPermission wanted) {
+      this.wanted = wanted;
+      mode = wanted;
+    }
+
+    void limitToReplaced(Access old) {
+      originals.add(0, old);
+      narrow(old);
+    }
+
+    void limitToSource(Access source) {
+      originals.add(source);
+      narrow(source);
+    }
+
+    private void narrow(Access original) {
+      mode =
+          FsCreateModes.create(
+              new FsPermission((short) original.limit(mode.toShort())),
+              new FsPermission((short) original.limit(unmasked().toShort())));
+    }
+
+    private FsPermission unmasked() {
+      return mode.getUnmasked() == null ? mode : mode.getUnmasked();
+    }
+
+    /** Whether the file would have had more rights, were it not for the originals. */
+    boolean isNarrowed(boolean inheritsAcl) {
+      return inheritsAcl
+          ? unmasked().toShort() != wanted.getUnmasked().toShort()
+          : mode.toShort() != wanted.toShort();
+    }
   }
 
-  NewFile(String path, Write write) {
+  NewFile(String path, Write write, Wish wish) {
     this.path = path;
     this.write = write;
+    lastCheck = wish.lastCheck;
   }
 
-  private interface Step {
+  interface Step {
     void run() throws IOException;
   }
 
@@ -92,14 +140,27 @@ final class NewFile extends OutputStream {
       return;
     }
     closed = true;
-    if (failure == null) {
-      finish();
-      return;
+    try {
+      checkComplete();
+    } catch (IOException e) {
+      // An interrupt, which may be what has ended the copy, would stop the cleanup too.
+      boolean interrupted = Thread.interrupted();
+      write.discard(e);
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+      throw e;
     }
-    IOException discarded =
-        new IOException(path + " was discarded, because writing failed: " + failure, failure);
-    write.discard(discarded);
-    throw discarded;
+    finish();
+  }
+
+  private void checkComplete() throws IOException {
+    if (failure != null) {
+      throw new IOException(path + " was discarded, because writing failed: " + failure, failure);
+    } else if (Routine.current().closesAfterFailure()) {
+      throw new IOException(path + " was discarded, because its copy failed");
+    }
+    lastCheck.run();
   }
 
   private void finish() throws IOException {

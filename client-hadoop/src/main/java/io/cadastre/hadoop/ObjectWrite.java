@@ -2,6 +2,7 @@ package io.cadastre.hadoop;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -111,16 +112,25 @@ final class ObjectWrite implements Write {
    * Only the cluster holds those. A new file must still respect the caller's umask.
    */
   private String modeForOverwrite(NewFile.Wish wish) throws IOException {
-    String octal = Cluster.octal(wish.mode);
-    return wish.defaultMode && (octal.equals(DEFAULT_MODE) || replacesFile()) ? null : octal;
+    boolean chosen = !wish.defaultMode || wish.isNarrowed(false);
+    if (!chosen && Cluster.octal(wish.mode).equals(DEFAULT_MODE)) {
+      return null;
+    }
+    Optional<Entry> old = replacedFile();
+    if (old.isPresent() && !chosen) {
+      return null;
+    } else if (old.isPresent()) {
+      wish.limitToReplaced(Access.of(old.get()));
+    }
+    return Cluster.octal(wish.mode);
   }
 
-  private boolean replacesFile() throws IOException {
+  private Optional<Entry> replacedFile() throws IOException {
     try {
-      return cluster.status(file.path()).isCompleteFile();
+      return Optional.of(cluster.status(file.path())).filter(Entry::isCompleteFile);
     } catch (Refusal e) {
       if (e.is("NOT_FOUND")) {
-        return false;
+        return Optional.empty();
       }
       throw e;
     }

@@ -38,7 +38,6 @@ final class Reads {
 
   private final Cluster cluster;
   private final Stores stores;
-  private final MoveGuard moves;
   private final long commitWaitNanos;
   private final boolean checksIceberg;
   private final boolean checksLength;
@@ -47,10 +46,9 @@ final class Reads {
   /** By bucket, from the first file that was opened in it. */
   private final Map<String, Optional<PinnedStatuses>> pinning = new ConcurrentHashMap<>();
 
-  Reads(Cluster cluster, Stores stores, MoveGuard moves, Configuration configuration) {
+  Reads(Cluster cluster, Stores stores, Configuration configuration) {
     this.cluster = cluster;
     this.stores = stores;
-    this.moves = moves;
     commitWaitNanos = TimeUnit.MILLISECONDS.toNanos(Settings.commitWaitMillis(configuration));
     checksIceberg = Settings.checksIceberg(configuration);
     checksLength = Settings.checksLength(configuration);
@@ -72,7 +70,6 @@ final class Reads {
 
   FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
     Entry file = readable(cluster.status(path));
-    moves.opened(path, file.storeUri());
     Path place = Stores.path(file.storeUri());
     Optional<PinnedStatuses> statuses =
         mayDeferCheck(file, parameters)
@@ -226,7 +223,7 @@ final class Reads {
    * Compares ETags if both have one, because an object that s3a has encrypted is longer than its
    * content.
    */
-  private static boolean isSameVersion(Entry file, FileStatus actual) {
+  static boolean isSameVersion(Entry file, FileStatus actual) {
     String etag = actual instanceof EtagSource ? ((EtagSource) actual).getEtag() : null;
     return etag == null || etag.isEmpty() || file.etag().isEmpty()
         ? file.size() == actual.getLen()

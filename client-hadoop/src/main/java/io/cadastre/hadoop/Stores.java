@@ -5,7 +5,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
@@ -45,6 +44,10 @@ final class Stores implements Closeable {
     return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
   }
 
+  static boolean isInHdfs(Path place) {
+    return place.toUri().getScheme().endsWith("hdfs");
+  }
+
   /** Whether s3a reports another ETag than expected. Its class may not be on our class path. */
   static boolean isFailedPrecondition(Exception e) {
     return e.getClass().getSimpleName().equals("RemoteFileChangedException");
@@ -81,6 +84,12 @@ final class Stores implements Closeable {
     return new Path(uri.getScheme(), uri.getAuthority(), uri.getPath() + "/" + relative);
   }
 
+  /** A path in one spelling. Hadoop keeps the slash at the end of one that was made from a URI. */
+  static Path qualified(FileSystem files, Path path) {
+    Path qualified = files.makeQualified(path);
+    return qualified.toUri().getPath().endsWith("/") ? below(qualified, "") : qualified;
+  }
+
   /** Empty for a path in another store, and for a name that the JVM's locale cannot encode. */
   static Optional<java.nio.file.Path> onDisk(Path place) {
     URI uri = place.toUri();
@@ -90,19 +99,6 @@ final class Stores implements Closeable {
           : Optional.empty();
     } catch (InvalidPathException e) {
       return Optional.empty();
-    }
-  }
-
-  /** Whether two paths in stores are equal, or lead to one file on a disk. */
-  static boolean isSameFile(Path one, Path other) {
-    Optional<java.nio.file.Path> first = onDisk(one);
-    Optional<java.nio.file.Path> second = onDisk(other);
-    try {
-      return first.isPresent() && second.isPresent()
-          ? Files.isSameFile(first.get(), second.get())
-          : one.equals(other);
-    } catch (IOException e) {
-      return false; // One of them is absent or inaccessible.
     }
   }
 

@@ -1,6 +1,7 @@
 package io.cadastre.hadoop;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileSystem;
@@ -16,20 +17,18 @@ final class Writes {
 
   private final Cluster cluster;
   private final Stores stores;
-  private final MoveGuard moves;
+  private final Side side;
 
-  Writes(Cluster cluster, Stores stores, MoveGuard moves) {
+  Writes(Cluster cluster, Stores stores, Side side) {
     this.cluster = cluster;
     this.stores = stores;
-    this.moves = moves;
+    this.side = side;
   }
 
   Write begin(String path, NewFile.Wish wish) throws IOException {
     try {
       Announced file = Announced.at(cluster, path, wish, wish.overwrite);
-      Write write = open(file, wish, wish.overwrite);
-      moves.writing(path, file.storeUri());
-      return write;
+      return open(file, wish, wish.overwrite);
     } catch (Refusal e) {
       if (!e.is("ALREADY_EXISTS")) {
         throw e;
@@ -50,10 +49,11 @@ final class Writes {
     } else if (old.isPresent() && old.get().storeUri().isEmpty()) {
       throw outsideMounts(path);
     }
+    if (old.isPresent() && old.get().isCompleteFile()) {
+      wish.limitToReplaced(Access.of(old.get()));
+    }
     Announced temporary = Announced.at(cluster, ReplacingWrite.temporaryPath(path), wish, false);
     Write write = open(temporary, wish, false);
-    String directory = temporary.storeUri().substring(0, temporary.storeUri().lastIndexOf('/'));
-    moves.writing(path, directory + path.substring(path.lastIndexOf('/')));
     return new ReplacingWrite(cluster, temporary, write, path);
   }
 
@@ -64,13 +64,39 @@ final class Writes {
       }
       Path place = Stores.path(file.storeUri());
       FileSystem store = stores.of(place);
-      return Stores.isObjectStore(file.storeUri()) || !file.hasEntry()
-          ? new ObjectWrite(cluster, file, store, place, wish, overwrite)
-          : new FileWrite(file, store, place, wish);
+      Write write =
+          Stores.isObjectStore(file.storeUri()) || !file.hasEntry()
+              ? new ObjectWrite(cluster, file, store, place, wish, overwrite)
+              : new FileWrite(file, store, place, wish);
+      return wish.isNarrowed(file.inheritsAcl()) ? widenedAtTheEnd(write, file, wish) : write;
     } catch (IOException | RuntimeException e) {
       file.forget(e);
       throw e;
     }
+  }
+
+  /** The file's group and ACL, which decide what else it may grant, are known once it exists. */
+  private Write widenedAtTheEnd(Write write, Announced file, NewFile.Wish wish) {
+    return new Write() {
+      @Override
+      public OutputStream bytes() {
+        return write.bytes();
+      }
+
+      @Override
+      public void finish() throws IOException {
+        write.finish();
+        // A default ACL replaces the umask, and has decided the rights of other users already.
+        int wanted =
+            file.inheritsAcl() ? wish.wanted.getUnmasked().toShort() & 070 : wish.wanted.toShort();
+        side.limit(new Path(null, null, file.path()), wanted, wish.originals);
+      }
+
+      @Override
+      public void discard(Exception cause) {
+        write.discard(cause);
+      }
+    };
   }
 
   private static IOException outsideMounts(String path) {

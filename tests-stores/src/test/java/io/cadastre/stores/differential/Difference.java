@@ -8,6 +8,8 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -99,6 +101,22 @@ enum Difference {
           && !create.recursive()
           && !step.before().exists(Tree.parent(create.path()))
           && step.threw(FileNotFoundException.class);
+    }
+  },
+
+  REPLACED_MODE("the mode of an overwritten file", LOCAL, HDFS) {
+    @Override
+    boolean explains(Step step) {
+      if (!(step.call() instanceof Call.Create create)
+          || !step.before().isFile(create.path())
+          || step.bare().result().failed()) {
+        return false;
+      }
+      SortedMap<String, Tree.Entry> entries = new TreeMap<>(step.bare().tree().entries());
+      int allowed = step.before().entries().get(create.path()).mode() | 0700;
+      int mode = entries.get(create.path()).mode() & allowed;
+      entries.put(create.path(), new Tree.Entry(create.content(), mode, false));
+      return step.returned(Call.DONE, new Tree(entries));
     }
   },
 

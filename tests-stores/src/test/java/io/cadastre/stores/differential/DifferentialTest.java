@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,9 +23,15 @@ class DifferentialTest {
   private static final int SEEDS_FOR_ALL_DIFFERENCES = 500;
 
   private static final int SEEDS_BETWEEN_REPORTS = 10;
+  private static final int TRANSFERS_PER_SEED = 6;
 
   static List<Setup> setups() {
     return STORE.isEmpty() ? List.of(Setup.values()) : List.of(Setup.named(STORE));
+  }
+
+  /** One of each kind of store, unless a store was chosen. */
+  static List<Setup> transferSetups() {
+    return STORE.isEmpty() ? List.of(Setup.LOCAL, Setup.HDFS, Setup.S3) : setups();
   }
 
   @ParameterizedTest
@@ -31,7 +39,7 @@ class DifferentialTest {
   @Timeout(7200)
   void cadastreAgreesWithTheBareStore(Setup setup, @TempDir Path directory) throws Exception {
     try (Store store = setup.open(directory);
-        Testbed testbed = new Testbed(directory, store)) {
+        Testbed testbed = new Testbed(directory, store, Map.of())) {
       checkBareClientWorks(testbed);
       Search search = new Search(setup, testbed);
       for (int i = 0; i < SEEDS; i++) {
@@ -50,6 +58,31 @@ class DifferentialTest {
             .containsAll(Difference.on(store.kind()).map(Difference::title).toList());
       }
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("transferSetups")
+  @Timeout(7200)
+  void copiesAndMovesLoseNothingAndGrantNothing(Setup setup, @TempDir Path directory)
+      throws Exception {
+    List<String> failures = new ArrayList<>();
+    try (Store store = setup.open(directory);
+        Testbed testbed = new Testbed(directory, store, StoreHook.SETTINGS)) {
+      for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        Generator generator = new Generator(seed);
+        for (int i = 0; i < TRANSFERS_PER_SEED; i++) {
+          Scenario scenario = generator.scenario(store.kind());
+          try (TransferRun run = new TransferRun(testbed, new LocalStore(directory), scenario)) {
+            String name = setup + ", seed " + seed + ": " + scenario.transfer().way() + " ";
+            run.check().ifPresent(text -> failures.add(name + text + "\n  " + scenario));
+          }
+        }
+        if (seed % SEEDS_BETWEEN_REPORTS == 0) {
+          System.out.printf("PROGRESS %s: transfers of seed %d%n", setup, seed);
+        }
+      }
+    }
+    assertThat(failures).withFailMessage(() -> String.join("\n", failures)).isEmpty();
   }
 
   /** Both sides use the store's client, so with wrong settings they would agree by failing. */

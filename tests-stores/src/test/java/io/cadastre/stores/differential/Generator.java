@@ -1,7 +1,13 @@
 package io.cadastre.stores.differential;
 
+import io.cadastre.stores.differential.Scenario.Disturbance;
+import io.cadastre.stores.differential.Scenario.Protection;
+import io.cadastre.stores.differential.Transfer.View;
+import io.cadastre.stores.differential.Transfer.Way;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -19,6 +25,13 @@ final class Generator {
 
   /** The owner keeps all rights, so that results do not depend on who runs the test. */
   private static final List<Integer> MODES = List.of(0755, 0750, 0700, 0777);
+
+  private static final List<Disturbance> FAILURES =
+      List.of(
+          Disturbance.READ_ERROR,
+          Disturbance.WRITE_ERROR,
+          Disturbance.READ_ONLY,
+          Disturbance.INTERRUPTION);
 
   private static final int TREE_ENTRIES = 14;
 
@@ -96,6 +109,121 @@ final class Generator {
                 .toList())
         .call()
         .get();
+  }
+
+  /** Draws new trees and a transfer on them. Redraws what no Hadoop client can make safe. */
+  Scenario scenario(Store.Kind kind) {
+    Tree disk = withoutArchives(initialTree());
+    Tree store = withoutArchives(initialTree());
+    Transfer transfer = transfer(kind, store, disk);
+    while (!isVisible(transfer, kind, store)) {
+      transfer = transfer(kind, store, disk);
+    }
+    Map<String, Protection> protections = new TreeMap<>();
+    Tree both = Snapshot.join(store, disk);
+    for (String path : both.paths()) {
+      Protection protection = oneOf(List.of(Protection.values()));
+      if (chance(40) && (protection != Protection.DEFAULT_ACL || both.isDirectory(path))) {
+        protections.put(path, protection);
+      }
+    }
+    tree = store;
+    return new Scenario(
+        store,
+        disk,
+        protections,
+        directoryOrRoot(),
+        transfer,
+        disturbances(transfer),
+        random.nextInt(chance(70) ? 3 : 12));
+  }
+
+  private static Tree withoutArchives(Tree drawn) {
+    drawn.entries().replaceAll((key, old) -> new Tree.Entry(old.content(), old.mode(), false));
+    return drawn;
+  }
+
+  private Transfer transfer(Store.Kind kind, Tree store, Tree disk) {
+    List<View> mounts = List.of(View.MOUNT, View.MOUNT, View.SECOND_MOUNT);
+    List<View> local =
+        kind == Store.Kind.LOCAL
+            ? List.of(View.DISK, View.DISK, View.STORE_URL, View.LINK)
+            : List.of(View.DISK);
+    Supplier<View> any =
+        () -> chance(70) ? oneOf(mounts) : chance(70) ? oneOf(local) : View.STORE_URL;
+    Way way = chance(25) ? Way.FILE_UTIL : oneOf(List.of(Way.values()));
+    View from =
+        switch (way) {
+          case FROM_LOCAL, SHELL_MOVE_FROM_LOCAL -> oneOf(local);
+          case TO_LOCAL, SHELL_MV -> oneOf(mounts);
+          default -> any.get();
+        };
+    View to = way == Way.TO_LOCAL ? oneOf(local) : from.isCadastre() ? any.get() : oneOf(mounts);
+
+    tree = from == View.DISK ? disk : store;
+    String source = way == Way.STREAMS || chance(50) ? file() : directory();
+    List<String> sources = new ArrayList<>(List.of(source));
+    if (way != Way.TO_LOCAL && way != Way.FILE_CONTEXT && way != Way.STREAMS && chance(25)) {
+      List<String> others = tree.without(source).files();
+      List<String> namesakes =
+          others.stream().filter(path -> Tree.name(path).equals(Tree.name(source))).toList();
+      if (!others.isEmpty()) {
+        sources.add(oneOf(namesakes.isEmpty() ? others : namesakes));
+      }
+    }
+    boolean isFile = tree.isFile(source);
+    tree = to == View.DISK ? disk : store;
+    String target;
+    if (sources.size() > 1) {
+      target = directoryOrRoot();
+    } else if (tree.exists(source) && chance(25)) {
+      String inside = tree.isFile(source) ? source : Tree.child(source, oneOf(NAMES));
+      target = oneOf(List.of(source, Tree.parent(source), inside));
+    } else {
+      target = isFile && chance(60) ? file() : chance(60) ? newPath() : directoryOrRoot();
+    }
+    boolean moves =
+        switch (way) {
+          case SHELL_MV, SHELL_MOVE_FROM_LOCAL -> true;
+          case SHELL_CP, SHELL_CP_DIRECT, STREAMS -> false;
+          default -> chance(70);
+        };
+    boolean overwrites = way == Way.TO_LOCAL || (way != Way.SHELL_MV && chance(80));
+    return new Transfer(way, from, sources, to, target, moves, overwrites);
+  }
+
+  /**
+   * Whether the client can learn of a transfer's mistakes. Hadoop does not tell it the other file
+   * system's path, so it notices only a local source file that is its own target.
+   */
+  private static boolean isVisible(Transfer transfer, Store.Kind kind, Tree store) {
+    if (transfer.way() == Way.SHELL_MV) {
+      return transfer.from() == transfer.to();
+    }
+    if (!transfer.controlsTarget()) {
+      return !transfer.overlaps() && !transfer.hasEqualNames();
+    }
+    if (transfer.sources().size() > 1 && transfer.overlaps()) {
+      // A source can be replaced before the client sees it.
+      return transfer.way() == Way.FROM_LOCAL;
+    }
+    return transfer.controlsSources()
+        || !transfer.overlaps()
+        || (kind == Store.Kind.LOCAL
+            && System.getProperty("os.name").equals("Linux")
+            && transfer.sources().stream().allMatch(store::isFile));
+  }
+
+  private List<Disturbance> disturbances(Transfer transfer) {
+    if (chance(45)) {
+      return List.of();
+    }
+    if (!transfer.controlsSources() || chance(45)) {
+      return List.of(oneOf(FAILURES));
+    }
+    Disturbance writer =
+        oneOf(List.of(Disturbance.EARLIER_FILE, Disturbance.NEW_FILE, Disturbance.NEW_VERSION));
+    return chance(70) ? List.of(writer, Disturbance.SYNC) : List.of(writer);
   }
 
   /** Redraws most renames into the source itself, which a small tree would make too frequent. */

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.protocol.HdfsFileStatus;
 
@@ -60,6 +61,16 @@ final class HdfsStore implements Store {
       }
     }
     return URI.create("hdfs://" + cluster.authority() + root);
+  }
+
+  @Override
+  public void protect(URI root, String path, Scenario.Protection protection) throws IOException {
+    Path entry = new Path(root.getPath(), path);
+    if (protection == Scenario.Protection.OTHER_GROUP) {
+      cluster.files().setOwner(entry, null, Scenario.Protection.GROUP);
+    } else {
+      cluster.files().modifyAclEntries(entry, AclEntry.parseAclSpec(protection.acl(), true));
+    }
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.cadastre.stores.differential;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cadastre.server.testing.Trees;
+import io.cadastre.ufs.testing.Setfacl;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -50,6 +53,19 @@ record LocalStore(Path directory) implements Store {
     return URI.create("file://" + root);
   }
 
+  /** Only root can choose any group, and only Linux has these ACLs. */
+  @Override
+  public void protect(URI root, String path, Scenario.Protection protection) throws IOException {
+    Path entry = Path.of(root).resolve(path);
+    if (protection != Scenario.Protection.OTHER_GROUP) {
+      if (System.getProperty("os.name").equals("Linux")) {
+        Setfacl.set(entry, protection.acl());
+      }
+    } else if (System.getProperty("user.name").equals("root")) {
+      Files.setAttribute(entry, "unix:gid", Integer.valueOf(Scenario.Protection.GROUP));
+    }
+  }
+
   @Override
   public Tree read(URI root) throws IOException {
     Path top = Path.of(root);
@@ -60,7 +76,8 @@ record LocalStore(Path directory) implements Store {
         int mode = (int) Files.getAttribute(path, MODE) & 0777;
         entries.put(
             top.relativize(path) + (isDirectory ? "/" : ""),
-            new Tree.Entry(isDirectory ? "" : Files.readString(path), mode, false));
+            new Tree.Entry(
+                isDirectory ? "" : new String(Files.readAllBytes(path), UTF_8), mode, false));
       }
     }
     return new Tree(entries);

@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,23 @@ class OracleTest {
                 step(new Call.Create("d/f", "d/f", true, false), done, TREE, NOT_FOUND, TREE),
                 step(new Call.SetTimes("a", 1), done, TREE, NOT_FOUND, TREE)))
         .noneMatch(Step::isAcceptable);
+  }
+
+  @Test
+  void anOverwriteMayOnlyDropTheRightsThatTheOldFileLacked() {
+    Result done = Result.returned(Call.DONE);
+    IntFunction<Tree> withMode =
+        mode -> new Tree(new TreeMap<>(Map.of("a", new Tree.Entry("text", mode, false))));
+    IntPredicate accepts =
+        mode ->
+            new Step(
+                    Store.Kind.HDFS,
+                    withMode.apply(0660),
+                    new Call.Create("a", "text", true, true),
+                    new Step.Outcome(done, withMode.apply(0644)),
+                    new Step.Outcome(done, withMode.apply(mode)))
+                .isAcceptable();
+    assertThat(accepts).accepts(0640).rejects(0600, 0660, 0664);
   }
 
   @Test

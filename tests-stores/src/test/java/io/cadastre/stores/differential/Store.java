@@ -32,6 +32,9 @@ interface Store extends AutoCloseable {
   /** Writes a tree below a new root, without the attributes that the store does not have. */
   URI create(Tree tree) throws IOException;
 
+  /** Gives an entry another group or an ACL, if the store has those. */
+  default void protect(URI root, String path, Scenario.Protection protection) throws IOException {}
+
   Tree read(URI root) throws IOException;
 
   void delete(URI root) throws IOException;

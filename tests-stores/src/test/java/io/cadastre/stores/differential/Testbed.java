@@ -1,13 +1,19 @@
 package io.cadastre.stores.differential;
 
+import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.hadoop.CadastreFs;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.net.URI;
 import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileContext;
@@ -22,6 +28,7 @@ final class Testbed implements AutoCloseable {
   private final TestMaster master;
   private final MetadataClient admin;
   private final Store store;
+  private final Configuration configuration = new Configuration();
   private final FileSystem bareFiles;
   private final FileContext bareContext;
   private final FileSystem cadastreFiles;
@@ -32,7 +39,11 @@ final class Testbed implements AutoCloseable {
 
   private int mounts;
 
-  Testbed(java.nio.file.Path directory, Store store) throws IOException, InterruptedException {
+  /**
+   * @param settings override Hadoop's settings for the store's client
+   */
+  Testbed(java.nio.file.Path directory, Store store, Map<String, String> settings)
+      throws IOException {
     this.store = store;
     user =
         UserGroupInformation.createRemoteUser(UserGroupInformation.getCurrentUser().getUserName());
@@ -48,8 +59,8 @@ final class Testbed implements AutoCloseable {
             .user(user.getUserName())
             .callTimeout(Duration.ofMinutes(2))
             .build();
-    Configuration configuration = new Configuration();
     store.clientSettings().forEach(configuration::set);
+    settings.forEach(configuration::set);
     configuration.set("fs.cadastre.masters", master.httpAddress().toString());
     configuration.set("fs.cadastre.timeout", "2m");
     configuration.set("fs.AbstractFileSystem.cadastre.impl", CadastreFs.class.getName());
@@ -60,9 +71,16 @@ final class Testbed implements AutoCloseable {
     cadastreContext = asUser(() -> FileContext.getFileContext(CADASTRE, configuration));
   }
 
-  private <T> T asUser(PrivilegedExceptionAction<T> action)
-      throws IOException, InterruptedException {
-    return user.doAs(action);
+  <T> T asUser(PrivilegedExceptionAction<T> action) throws IOException {
+    try {
+      return user.doAs(action);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  Configuration configuration() {
+    return configuration;
   }
 
   Store store() {
@@ -75,12 +93,44 @@ final class Testbed implements AutoCloseable {
 
   /** Mounts the root at a new path, with the default sync settings, and loads nothing. */
   Client mount(URI root) {
+    return mount(root, MountOptions.DEFAULT.withProperties(store.mountOptions()));
+  }
+
+  /** Mounts a root that may have other mounts, with a sync interval that no test outlasts. */
+  Client mountShared(Store owner, URI root) {
+    Client mounted =
+        mount(root, MountOptions.DEFAULT.withShared(true).withProperties(owner.mountOptions()));
+    admin.setPolicy(
+        mounted.root().toUri().getPath(),
+        Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
+    return mounted;
+  }
+
+  private Client mount(URI root, MountOptions options) {
     String path = "/mount-" + ++mounts;
-    admin.mount(
-        path,
-        root.toString(),
-        MountOptions.DEFAULT.withWritable(true).withProperties(store.mountOptions()));
+    admin.mount(path, root.toString(), options.withWritable(true));
     return client(cadastreFiles, cadastreContext, path);
+  }
+
+  void makeReadOnly(Client mounted) {
+    admin.updateMount(mounted.root().toUri().getPath(), MountChanges.NONE.withWritable(false));
+  }
+
+  void sync(Client mounted) {
+    admin.loadMetadata(
+        mounted.root().toUri().getPath(),
+        LoadOptions.DEFAULT.withRecursive(true).withForce(true),
+        progress -> {});
+  }
+
+  /** The permissions that an entry of a mount has in its store now. */
+  InodeAccess access(Path path) {
+    var status =
+        admin
+            .getStatus(path.toUri().getPath(), ReadOptions.DEFAULT.withSyncIntervalMillis(0))
+            .value();
+    return new InodeAccess(
+        status.getOwner(), status.getGroup(), status.getMode(), InodeAcls.of(status.getAcl()));
   }
 
   void unmount(Client mounted) {

@@ -98,7 +98,7 @@ class GoldenRepositoryTest {
       BackupWriter.Result again =
           new BackupWriter(files, backup.manifest().source(), Progress.NONE, hash -> List.of())
               .write(store, 0, 1_000);
-      assertThat(again.manifest().format()).isEqualTo(backup.manifest().format());
+      assertThat(again.manifest().format()).hasToString(layout.substring(0, 1));
       assertThat(again.newChunks()).isZero();
     }
   }

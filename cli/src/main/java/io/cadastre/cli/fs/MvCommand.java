@@ -3,11 +3,14 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.PathKind;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,10 +90,20 @@ final class MvCommand extends TransferCommand {
 
   private NamespacePath target(MetadataClient client, NamespacePath source) {
     CopyEnd end = ends.destination();
+    BooleanSupplier needsDirectory =
+        () -> several() || (end.endsWithSlash() && !PathKind.isDirectory(client, source));
     if (exact || overwrite) {
       if (several()) {
         throw CliFailure.usage(
             "-T and --overwrite: expected exactly one source to rename to " + end.path());
+      }
+      if (needsDirectory.getAsBoolean() && PathKind.at(client, source).isPresent()) {
+        throw new MetadataException(
+            ErrorCode.NOT_A_DIRECTORY,
+            end.text()
+                + " ends with a slash, but "
+                + source
+                + " is not a directory; to move it into a directory, use -f instead of -T and --overwrite");
       }
       return end.path();
     }
@@ -102,8 +115,6 @@ final class MvCommand extends TransferCommand {
         && !PathKind.at(client, source).equals(Optional.of(InodeKind.SYMLINK))) {
       destination.refuseLinkToDirectory();
     }
-    return destination.of(
-        source.name(),
-        () -> several() || (end.endsWithSlash() && !PathKind.isDirectory(client, source)));
+    return destination.of(source.name(), needsDirectory);
   }
 }

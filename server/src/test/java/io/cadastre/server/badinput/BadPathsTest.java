@@ -115,6 +115,12 @@ class BadPathsTest extends RunningMaster {
   }
 
   @Test
+  @Tag("bad-input:rename.slash")
+  void aFileOntoAPathThatEndsWithASlash() {
+    shell.run("fs", "mv", "--overwrite", "/file", "/new/").refuses(4, "ends with a slash");
+  }
+
+  @Test
   @Tag("bad-input:rename.not.empty")
   void ontoADirectoryThatIsNotEmpty() {
     shell

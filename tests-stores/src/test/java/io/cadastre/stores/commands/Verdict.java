@@ -122,6 +122,10 @@ final class Verdict {
       // A source that was refused still moves with the directory above it.
       return;
     }
+    if (mayStop && differences.containsAll(Set.of(Difference.LINK, Difference.COLLISION))) {
+      // A source that is refused as a link leaves its target to the other source.
+      return;
+    }
     Set<String> paths = new TreeSet<>(after.entries().keySet());
     paths.addAll(coreutils.entries().keySet());
     for (String path : paths) {

@@ -82,8 +82,10 @@ final class CliReference {
       `{"error":{"code":"NOT_FOUND","message":"...","context":{...},"exitCode":1}}`. Each time
       has two fields: `modifiedMillis` in milliseconds since 1970, and `modified` in ISO 8601. Text
       listings show times in your time zone. Names are written unchanged to a pipe or a file; on a
-      terminal, `?` replaces control characters and invisible characters. If the reader closes the
-      pipe (`| head`), the command exits silently with code 0.
+      terminal, `?` replaces control characters and invisible characters. In tables, and in the
+      fields of `fs stat`, `fs watch` and `journal history`, `?` always replaces control characters,
+      which would break the line; `--json` has the exact names. If the reader closes the pipe
+      (`| head`), the command exits silently with code 0.
       """;
 
   private static final String SEVERAL =

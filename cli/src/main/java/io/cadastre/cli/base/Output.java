@@ -18,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a command says: results on standard output (buffered, UTF-8), everything else on standard
@@ -28,6 +30,7 @@ import java.util.Set;
 public final class Output {
   private static final int BUFFER_CHARS = 64 * 1024;
   private static final long LINE_PERIOD_NANOS = 1_000_000_000L;
+  private static final Pattern BETWEEN_BREAKS = Pattern.compile("[^\\t\\n]+");
   private static final String NO_WRAP = "\u001b[?7l";
   private static final String WRAP = "\u001b[?7h";
 
@@ -73,6 +76,13 @@ public final class Output {
     return outTerminal ? ListingFormat.printable(text) : text;
   }
 
+  /** Replaces what could steer a terminal or disguise a name, but keeps the layout. */
+  private static String forTerminal(String text) {
+    return BETWEEN_BREAKS
+        .matcher(text)
+        .replaceAll(part -> Matcher.quoteReplacement(ListingFormat.printable(part.group())));
+  }
+
   /** Whether standard output is a terminal. */
   public boolean isTerminal() {
     return outTerminal;
@@ -81,14 +91,14 @@ public final class Output {
   /** Replaces what the terminal shows with these lines, which it cuts at its right edge. */
   public void screen(List<String> lines) {
     text("\u001b[H" + NO_WRAP);
-    lines.forEach(line -> text("\u001b[K" + line + "\n"));
+    lines.forEach(line -> text("\u001b[K" + forTerminal(line) + "\n"));
     text(WRAP + "\u001b[J");
   }
 
   /** A line of the result. */
   public void line(String text) {
     try {
-      out.write(text);
+      out.write(outTerminal ? forTerminal(text) : text);
       out.write('\n');
     } catch (IOException e) {
       throw failed(e);
@@ -153,7 +163,7 @@ public final class Output {
   /** A remark for people, on standard error. */
   public synchronized void note(String text) {
     clearProgress();
-    err.println(text);
+    err.println(errTerminal ? forTerminal(text) : text);
   }
 
   /**

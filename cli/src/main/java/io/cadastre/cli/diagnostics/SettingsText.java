@@ -28,7 +28,7 @@ final class SettingsText {
         section.forEach(setting -> add(setting, masters.size(), lines));
       }
     }
-    return lines.stream().map(ListingFormat::printable).toList();
+    return lines.stream().map(ListingFormat::field).toList();
   }
 
   private static String heading(Agreement agreement, List<String> masters) {

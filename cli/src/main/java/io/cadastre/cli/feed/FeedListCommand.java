@@ -2,7 +2,6 @@ package io.cadastre.cli.feed;
 
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
-import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.Table;
 import io.cadastre.cli.format.TimeText;
@@ -30,14 +29,14 @@ final class FeedListCommand extends ClusterCommand {
         new Table("PATH", "CHANGES", "SIZE", "SINCE", "MAX AGE", "MAX SIZE", "OUTSIDE CHANGES");
     for (FeedInfo feed : feeds) {
       table.row(
-          ListingFormat.printable(feed.getPath()),
+          feed.getPath(),
           SizeText.count(feed.getChanges()),
           SizeText.human(feed.getBytes()),
           TimeText.minute(feed.getRetainedSinceMillis(), ZoneId.systemDefault()),
           DurationType.text(feed.getMaxAgeMillis()),
           SizeText.human(feed.getMaxBytes()),
           feed.getMountsList().stream()
-              .map(mount -> ListingFormat.printable(mount.getPath()) + ": " + sources(mount))
+              .map(mount -> mount.getPath() + ": " + sources(mount))
               .collect(Collectors.joining("; ")));
     }
     table.lines().forEach(output()::line);

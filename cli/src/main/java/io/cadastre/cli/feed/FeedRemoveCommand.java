@@ -29,8 +29,7 @@ final class FeedRemoveCommand extends ClusterCommand {
     Confirmation.require(
         context().environment(),
         yes || !context().environment().isTyped(),
-        ListingFormat.printable(
-            "All positions in the feed of " + path + " will expire. Remove it?"));
+        ListingFormat.field("All positions in the feed of " + path + " will expire. Remove it?"));
     client.feeds().remove(path.toString());
     if (json()) {
       output().json(Json.object().put("path", path).put("removed", true));

@@ -180,11 +180,16 @@ public final class WatchCommand extends ClusterCommand {
             FeedJson.kind(change),
             inode.getIncomplete() ? "incomplete" : inode.getKind().name().toLowerCase(Locale.ROOT),
             Long.toString(inode.getSize()),
-            ListingFormat.printable(change.getPath()));
-    output()
-        .line(
-            change.getOldPath().isEmpty()
-                ? line
-                : line + "\t" + ListingFormat.printable(change.getOldPath()));
+            field(change.getPath()));
+    output().line(change.getOldPath().isEmpty() ? line : line + "\t" + field(change.getOldPath()));
+  }
+
+  /** A tab or a line break in a name could pass for another field, or for another change. */
+  private String field(String path) {
+    String shown = ListingFormat.field(path);
+    if (!shown.equals(path)) {
+      output().warn("? replaces the control characters in a name; --json prints exact names");
+    }
+    return shown;
   }
 }

@@ -6,6 +6,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * A listing as `hdfs dfs -ls` prints it: mode, child count (`-` for what has none), owner, group,
@@ -13,6 +14,8 @@ import java.util.function.UnaryOperator;
  * far, taken page by page, so that memory stays flat. For one listing, one thread.
  */
 public final class ListingFormat {
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
   private final boolean human;
   private final ZoneId zone;
   private final UnaryOperator<String> name;
@@ -52,8 +55,8 @@ public final class ListingFormat {
     // The mark takes the place of the space, so that the columns stay aligned.
     line.append(status.hasAcl() ? '+' : ' ');
     right(line, children(status), children);
-    left(line, printable(status.getOwner()), owner);
-    left(line, printable(status.getGroup()), group);
+    left(line, field(status.getOwner()), owner);
+    left(line, field(status.getGroup()), group);
     right(line, size(status), size);
     line.append(
             status.hasMtimeMillis()
@@ -81,6 +84,16 @@ public final class ListingFormat {
    */
   public static String printable(String text) {
     return HiddenCharacters.isIn(text) ? HiddenCharacters.replacedIn(text) : text;
+  }
+
+  /**
+   * A name as one of several fields of a result's line. Only control characters become ?, because
+   * they would break the line. On a terminal, the output replaces invisible characters too.
+   */
+  public static String field(String text) {
+    return text.chars().anyMatch(Character::isISOControl)
+        ? CONTROL.matcher(text).replaceAll("?")
+        : text;
   }
 
   private static void right(StringBuilder line, String text, int width) {

@@ -86,6 +86,6 @@ public final class StatusText {
   private static void add(List<String> lines, String name, Object value) {
     lines.add(
         String.format(
-            Locale.ROOT, "%-13s %s", name + ":", ListingFormat.printable(String.valueOf(value))));
+            Locale.ROOT, "%-13s %s", name + ":", ListingFormat.field(String.valueOf(value))));
   }
 }

@@ -18,7 +18,7 @@ public final class Table {
     }
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      String text = ListingFormat.printable(String.valueOf(cell));
+      String text = ListingFormat.field(String.valueOf(cell));
       row.add(text.isEmpty() ? "-" : text);
     }
     rows.add(row);

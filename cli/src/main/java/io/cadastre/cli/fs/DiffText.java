@@ -83,7 +83,7 @@ final class DiffText {
     }
     return field.getName().equals("modified")
         ? Json.utc(Long.parseLong(value))
-        : ListingFormat.printable(value);
+        : ListingFormat.field(value);
   }
 
   private static String kind(InodeKind kind) {

@@ -84,8 +84,8 @@ final class GetfaclCommand extends EachPathCommand {
   private void printText(FileStatus status, String path) {
     int mode = status.getMode();
     output().line("# file: " + output().name(path));
-    output().line("# owner: " + ListingFormat.printable(status.getOwner()));
-    output().line("# group: " + ListingFormat.printable(status.getGroup()));
+    output().line("# owner: " + ListingFormat.field(status.getOwner()));
+    output().line("# group: " + ListingFormat.field(status.getGroup()));
     if ((mode & 07000) != 0) {
       output()
           .line(
@@ -94,7 +94,7 @@ final class GetfaclCommand extends EachPathCommand {
                   + flag(mode, 02000, "s")
                   + flag(mode, 01000, "t"));
     }
-    InodeAcls.of(status.getAcl()).format(mode, ListingFormat::printable).forEach(output()::line);
+    InodeAcls.of(status.getAcl()).format(mode, ListingFormat::field).forEach(output()::line);
     output().line("");
   }
 

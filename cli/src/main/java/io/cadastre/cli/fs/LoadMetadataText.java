@@ -192,7 +192,7 @@ final class LoadMetadataText {
     for (SyncFailure failure : end.getFailuresList()) {
       output.note(
           "Failed: "
-              + ListingFormat.printable(failure.getPath())
+              + ListingFormat.field(failure.getPath())
               + ": "
               + ListingFormat.printable(failure.getMessage())
               + " ("

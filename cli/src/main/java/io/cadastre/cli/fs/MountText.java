@@ -35,7 +35,7 @@ final class MountText {
     }
     line.append(')');
     if (!mount.getCondition().isEmpty()) {
-      line.append(" ").append(ListingFormat.printable(mount.getCondition()));
+      line.append(" ").append(ListingFormat.field(mount.getCondition()));
     }
     return line.toString();
   }

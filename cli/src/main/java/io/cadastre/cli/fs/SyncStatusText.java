@@ -48,7 +48,7 @@ final class SyncStatusText {
     if (list.getGuardedCount() > 0) {
       output.line("Mounts with blocked deletions:");
       for (MountEntry mount : list.getGuardedList()) {
-        output.line("  " + ListingFormat.printable(mount.getPath() + "  " + mount.getCondition()));
+        output.line("  " + ListingFormat.field(mount.getPath() + "  " + mount.getCondition()));
       }
     }
     if (list.getSchedulesCount() > 0) {
@@ -210,7 +210,7 @@ final class SyncStatusText {
 
   private void line(String name, Object value) {
     if (!value.toString().isEmpty()) {
-      String shown = ListingFormat.printable(value.toString());
+      String shown = ListingFormat.field(value.toString());
       output.line(String.format(Locale.ROOT, "%-9s %s", name.isEmpty() ? "" : name + ":", shown));
     }
   }

@@ -33,7 +33,7 @@ final class UnmountCommand extends EachPathCommand {
         Confirmation.require(
             context().environment(),
             false,
-            ListingFormat.printable(
+            ListingFormat.field(
                 "Unmounting discards all metadata under "
                     + path
                     + ", including attributes that only Cadastre holds. "

@@ -51,10 +51,10 @@ record StatusPrinter(CliContext context) {
     if (status.getChangedMillis() != 0) {
       output.line(
           "Since:   " + TimeText.full(status.getChangedMillis(), context.environment().zone()));
-      output.line("Set by:  " + ListingFormat.printable(status.getUser()));
+      output.line("Set by:  " + ListingFormat.field(status.getUser()));
     }
     if (!status.getReason().isEmpty()) {
-      output.line("Reason:  " + ListingFormat.printable(status.getReason()));
+      output.line("Reason:  " + ListingFormat.field(status.getReason()));
     }
     if (status.getFinishingChanges() > 0) {
       output.line("Earlier changes that may still commit: " + status.getFinishingChanges());

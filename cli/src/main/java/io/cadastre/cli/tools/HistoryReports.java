@@ -184,7 +184,7 @@ final class HistoryReports implements PathHistory.Listener {
   }
 
   private void emit(List<String> lines, Json json) {
-    reports.accept(new Report(lines.stream().map(ListingFormat::printable).toList(), json));
+    reports.accept(new Report(lines.stream().map(ListingFormat::field).toList(), json));
   }
 
   private static String text(Position position) {

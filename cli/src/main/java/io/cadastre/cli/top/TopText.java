@@ -72,7 +72,7 @@ record TopText(TopReport report) {
     masters.stream()
         .filter(master -> !master.getProblem().isEmpty())
         .forEach(master -> lines.add("Warning: " + master.getNode() + " " + master.getProblem()));
-    return lines.stream().map(ListingFormat::printable).toList();
+    return lines.stream().map(ListingFormat::field).toList();
   }
 
   private static String share(TopMaster master) {

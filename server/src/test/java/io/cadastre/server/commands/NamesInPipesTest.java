@@ -20,4 +20,16 @@ final class NamesInPipesTest extends CommandsAgainstMaster {
     assertThat(fs("count", ODD).out()).endsWith(" " + ODD + "\n");
     tryFs("find", "/odd", "-0", "--json").refuses(2, "-0 and --json");
   }
+
+  @Test
+  void aFieldLosesOnlyWhatWouldBreakItsLine() {
+    String marked = "/marked\u200f";
+    fs("mkdir", "-p", marked + "/a\tb\nc");
+    fs("feed", "create", marked);
+
+    assertThat(fs("watch", marked, "--existing", "--once").out())
+        .contains("\t" + marked + "/a?b?c\n");
+    assertThat(fs("stat", marked).out()).contains(marked + "\n");
+    assertThat(fs("feed", "list").out()).contains(marked + " ");
+  }
 }

@@ -48,6 +48,8 @@ final class DoubtfulInputTest {
     "fs update-mount --option s3.connect.timeout=10 /a, s3.connect.timeout",
     "journal prune TMP --keep 7 --dry-run, --keep",
     "security init TMP/ca --ttl 36500 -Dcadastre.cluster.members=a=localhost:1:2:3, --ttl",
+    "version --timeout 3600, --timeout",
+    "fs find /a --read-level bounded=300, --read-level",
     "version --timeout 30, --timeout"
   })
   @Tag("bad-input:option.bare.number")
@@ -84,6 +86,14 @@ final class DoubtfulInputTest {
     assertThat(run("quorum wait m1 --started-after 1798208405").err())
         .contains("Warning: --started-after: '1798208405' is read as milliseconds");
     assertThat(run("quorum wait m1 --started-after 1798208405000").err()).doesNotContain("Warning");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3600", "18000"})
+  void aWaitOfHoursIsNotSilentlyReadAsMilliseconds(String seconds) {
+    // The wildcard ends the command before it waits.
+    assertThat(run("fs wait /a* --masters 127.0.0.1:1 --timeout " + seconds).err())
+        .contains("such as " + seconds + "s");
   }
 
   @Test

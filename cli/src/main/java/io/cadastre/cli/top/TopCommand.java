@@ -3,7 +3,6 @@ package io.cadastre.cli.top;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.format.ListingFormat;
-import io.cadastre.cli.format.TimeText;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.TopQuery;
 import io.cadastre.core.api.proto.TopReport;
@@ -75,7 +74,7 @@ public final class TopCommand extends ClusterCommand {
             .setDepth(TopQuery.depth(depth, "--depth"))
             .setMaster(master)
             .build();
-    pause = TimeText.parseDuration(interval, "--interval");
+    pause = context().duration(interval, "--interval", Duration.ofSeconds(2));
     if (pause.compareTo(MIN_INTERVAL) < 0) {
       throw MetadataException.invalid(
           "--interval", "expected at least 100ms, got '" + interval + "'; write seconds as 2s");

@@ -8,14 +8,17 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Warnings about numbers without a unit. Such a number means milliseconds or bytes, but one that is
- * far below the usual value was probably meant in a larger unit. Adding the unit ends the warning.
+ * Warnings about numbers without a unit. Such a number means milliseconds or bytes, but may have
+ * been meant in a larger unit. Adding the unit ends the warning.
  */
 public final class BareNumbers {
   private static final Pattern POSITIVE = Pattern.compile("0*[1-9][0-9]{0,17}");
 
-  /** With this usual value, a timeout of less than a second gets a warning. */
+  /** The usual timeout of one request. */
   public static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The usual wait for another program, for which even 18000 probably means seconds. */
+  public static final Duration USUAL_WAIT = Duration.ofHours(1);
 
   private BareNumbers() {}
 
@@ -29,23 +32,21 @@ public final class BareNumbers {
     return duration(WrittenText.stripped(text), usual).map(warning -> field + ": " + warning);
   }
 
-  /** The warnings about the options of a store. Only timeouts are durations there. */
+  /** The warnings about the options of a store. Only timeouts and intervals are durations there. */
   public static List<String> storeOptionWarnings(Map<String, String> options) {
     return new TreeMap<>(options)
         .entrySet().stream()
-            .filter(option -> option.getKey().endsWith(".timeout"))
+            .filter(option -> option.getKey().matches(".*\\.(timeout|interval)"))
             .flatMap(it -> durationWarning(it.getValue(), it.getKey(), USUAL_TIMEOUT).stream())
             .toList();
   }
 
-  /** Implausible is less than a tenth of the usual value, except 5000 for a short timeout. */
   static Optional<String> duration(String text, Duration usual) {
     if (!POSITIVE.matcher(text).matches()) {
       return Optional.empty();
     }
     long millis = Long.parseLong(text);
-    boolean wholeSeconds = millis % 1_000 == 0 && usual.compareTo(Duration.ofHours(1)) < 0;
-    if (wholeSeconds || millis >= usual.toMillis() / 10) {
+    if (isEvidentlyMillis(millis, usual)) {
       return Optional.empty();
     }
     String longUnit = usual.toDays() > 0 && millis < 1_000 ? text + "d, " : "";
@@ -57,6 +58,14 @@ public final class BareNumbers {
             + "; add a unit, such as "
             + longUnit
             + (text + "s or " + text + "ms"));
+  }
+
+  /** Such as 5000 for a timeout, or 150 where values below a second are usual. 3600 is not. */
+  private static boolean isEvidentlyMillis(long millis, Duration usual) {
+    boolean nearUsual = millis >= usual.toMillis() / 10;
+    return millis % 1_000 == 0
+        ? nearUsual || usual.compareTo(USUAL_WAIT) < 0
+        : nearUsual && usual.toMillis() < 1_000;
   }
 
   /** Implausible is less than the usual value in the next smaller unit. */

@@ -52,8 +52,9 @@ public final class ConfigReference {
       - **Durations**: `500ms`, `10s`, `5m`, `24h`, `7d`, also `1.5h`, `1m30s` and `10 seconds`. A bare number is milliseconds. Where -1 is
         allowed, so is `never`. Command line options such as `--timeout` follow the same rules.
       - **Sizes**: `64KB`, `64MB`, `1.5GB`, `1TB`, in multiples of 1024. A bare number is bytes.
-      - **Bare numbers** far below the default cause a warning. For example, `cadastre.master.backup.keep=604800` means 10 minutes, not a
-        week. Masters report the warning in their log and in `/health`, and commands on standard error. Add a unit to remove it.
+      - **Bare numbers** cause a warning, unless they are evidently milliseconds or bytes, as a timeout of `5000` is. For example,
+        `cadastre.master.backup.keep=604800` means 10 minutes, not a week. Masters report the warning in their log and in `/health`, and
+        commands on standard error. Add a unit to remove it.
       - **Booleans**: `true` or `false`, `yes` or `no`, `on` or `off`, `1` or `0`.
       - **Comments, quotes and lists** follow the [rules for all text files](text-files.md). The superuser, the supergroup and the operators
         are one name each: a list there is read as one name, with a warning.

@@ -29,6 +29,9 @@ class SettingWarningsTest {
           cadastre.master.backup.interval           | "3600"     | milliseconds (about 4 seconds)
           cadastre.master.archive.interval          | 60         | such as 60s or 60ms
           cadastre.user.file.metadata.sync.interval | 86400      | such as 86400s or 86400ms
+          cadastre.user.file.metadata.sync.interval | 604800     | such as 604800s or 604800ms
+          cadastre.master.call.timeout              | 3600       | such as 3600s or 3600ms
+          cadastre.master.backup.options            | hdfs.events.interval=30 | hdfs.events.interval: '30' has no unit
           cadastre.master.disk.free.min             | 10         | read as bytes
           cadastre.master.backup.options            | s3.request.timeout=60 | s3.request.timeout: '60' has no unit
           cadastre.security.operators               | ops, sre   | one name, not as a list

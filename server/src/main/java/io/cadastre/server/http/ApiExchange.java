@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 final class ApiExchange {
   static final String USER = "Cadastre-User";
   static final String GROUPS = "Cadastre-Groups";
+  private static final String WARNING = "Cadastre-Warning";
+  private static final Pattern NOT_IN_A_HEADER = Pattern.compile("[^ -~]");
   private static final String NOBODY = "nobody";
   private static final Pattern PERCENT_ENCODED =
       Pattern.compile("UTF-8''((?:[^%]|%\\p{XDigit}{2})*+)");
@@ -56,6 +58,7 @@ final class ApiExchange {
   /** What the request says, and who sent it: known once it is in order. */
   void read(Arguments said, Principal sender) {
     arguments = said;
+    said.onWarning(warning -> setHeader(WARNING, NOT_IN_A_HEADER.matcher(warning).replaceAll("?")));
     principal = sender;
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.NearestName;
 import io.cadastre.core.error.ErrorCode;
@@ -9,6 +10,7 @@ import io.cadastre.core.path.NamespacePath;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -37,6 +40,8 @@ final class Arguments {
   private final Map<String, Object> values = new HashMap<>();
 
   private final Map<String, String> sentNames = new HashMap<>();
+
+  private Consumer<String> warnings = warning -> {};
 
   /**
    * @throws MetadataException INVALID_ARGUMENT if a field is unknown, missing, or given twice
@@ -260,19 +265,35 @@ final class Arguments {
     return USUAL_MODE.matcher(Long.toOctalString(bits)).matches();
   }
 
+  /** Sets the receiver of the warnings about values that are valid, but probably not as meant. */
+  void onWarning(Consumer<String> receiver) {
+    warnings = receiver;
+  }
+
+  void warn(String warning) {
+    warnings.accept(warning);
+  }
+
   /** In milliseconds; -1 is never. */
   Optional<Long> millis(String name) {
     return millis(sentName(name), text(name));
   }
 
-  static Optional<Long> millis(String name, String text) {
+  /** As above, for the value of a field or a header. */
+  Optional<Long> millis(String name, String text) {
     if (text.isEmpty()) {
       return Optional.empty();
     }
+    BareNumbers.durationWarning(text, name, BareNumbers.USUAL_TIMEOUT).ifPresent(this::warn);
     return Optional.of(
         text.equals("-1") || text.equals("never")
             ? NEVER
             : DurationType.read(text, name).toMillis());
+  }
+
+  /** The warning about a duration that is usually much longer than a timeout, if it has no unit. */
+  Optional<String> bareNumberWarning(String name, Duration usual) {
+    return BareNumbers.durationWarning(text(name), sentName(name), usual);
   }
 
   /** An object whose values are strings. */

@@ -18,10 +18,14 @@ import io.cadastre.core.config.ByteSizeType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.FeedJson;
 import io.cadastre.core.json.Json;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The routes for change feeds. */
 record FeedRoutes(ApiSources sources, ApiCalls calls) {
+  private static final Duration USUAL_MAX_AGE = Duration.ofDays(7);
   private static final long MAX_WAIT_MILLIS = 60_000;
 
   private static final Schema MOUNT =
@@ -252,6 +256,12 @@ record FeedRoutes(ApiSources sources, ApiCalls calls) {
     return Json.object()
         .put("path", arguments.path("path"))
         .put("changed", done.getChanged())
-        .putIfPresent("notice", done.getNotice());
+        .putIfPresent(
+            "notice",
+            Stream.concat(
+                    arguments.bareNumberWarning("maxAge", USUAL_MAX_AGE).stream(),
+                    Stream.of(done.getNotice()))
+                .filter(notice -> !notice.isEmpty())
+                .collect(Collectors.joining(". ")));
   }
 }

@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.Mount;
 import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.api.proto.Unmount;
 import io.cadastre.core.api.proto.UpdateMount;
+import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
@@ -94,6 +95,7 @@ record MountsResource(ApiCalls calls) implements Route.Resource {
   }
 
   private static List<MountOption> options(Arguments arguments) {
+    BareNumbers.storeOptionWarnings(arguments.map("options")).forEach(arguments::warn);
     return arguments.map("options").entrySet().stream()
         .map(
             option -> MountOption.newBuilder().setName(option.getKey()).setValue(option.getValue()))

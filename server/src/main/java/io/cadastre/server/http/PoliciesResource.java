@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.ListPolicies;
 import io.cadastre.core.api.proto.Property;
 import io.cadastre.core.api.proto.SetPolicy;
 import io.cadastre.core.api.proto.UnsetPolicy;
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.PolicyJson;
 
@@ -48,6 +49,7 @@ record PoliciesResource(ApiCalls calls) implements Route.Resource {
         .map("properties")
         .forEach(
             (key, value) -> set.addProperties(Property.newBuilder().setKey(key).setValue(value)));
+    ConfigKeys.warnings(exchange.arguments().map("properties")).forEach(exchange.arguments()::warn);
     return CallRequest.newBuilder().setSetPolicy(set);
   }
 

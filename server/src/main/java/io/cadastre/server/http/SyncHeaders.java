@@ -16,7 +16,7 @@ final class SyncHeaders {
     SyncOptions.Builder sync = SyncOptions.newBuilder();
     exchange
         .header(INTERVAL)
-        .flatMap(text -> Arguments.millis(INTERVAL, text))
+        .flatMap(text -> exchange.arguments().millis(INTERVAL, text))
         .ifPresent(sync::setIntervalMillis);
     exchange.header(TABLES).ifPresent(text -> sync.setFreshTables(Arguments.flag(TABLES, text)));
     return sync;

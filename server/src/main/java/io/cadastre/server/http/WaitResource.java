@@ -4,6 +4,7 @@ import io.cadastre.core.api.WaitSchedule;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.GetStatus;
+import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -113,7 +114,15 @@ final class WaitResource implements Route.Resource {
       if (pause.isEmpty()) {
         end(
             new MetadataException(
-                    ErrorCode.NOT_FOUND, "Timed out: " + path + " does not exist, or is incomplete")
+                    ErrorCode.NOT_FOUND,
+                    "Timed out: "
+                        + path
+                        + " does not exist, or is incomplete"
+                        + exchange
+                            .arguments()
+                            .bareNumberWarning("timeout", BareNumbers.USUAL_WAIT)
+                            .map(". "::concat)
+                            .orElse(""))
                 .with("path", path));
       } else if (exchange.http().hasClientLeft()) {
         end(

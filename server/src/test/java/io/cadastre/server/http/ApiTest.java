@@ -90,6 +90,23 @@ class ApiTest {
   }
 
   @Test
+  void aDurationWithoutAUnitGetsAWarning() throws Exception {
+    assertThat(get("/v1/status?path=/&syncInterval=3600").headers().firstValue("Cadastre-Warning"))
+        .hasValueSatisfying(warning -> assertThat(warning).contains("syncInterval", "3600s"));
+    assertThat(get("/v1/status?path=/&timeout=60000").headers().firstValue("Cadastre-Warning"))
+        .isEmpty();
+    assertThat(get("/v1/wait?path=/absent&timeout=60").body()).contains("Timed out", "such as 60s");
+    HttpRequest.Builder feed =
+        to("/v1/feeds")
+            .header("Cadastre-User", "admin")
+            .header("Content-Type", "application/json")
+            .POST(
+                HttpRequest.BodyPublishers.ofString(
+                    "{\"path\":\"/data/below\",\"maxAge\":\"2592000\"}"));
+    assertThat(send(feed).body()).contains("\"notice\":\"maxAge: '2592000' has no unit");
+  }
+
+  @Test
   void aStatusIsWhatTheCommandShows() throws Exception {
     for (String path : List.of("/", "/data", "/data/größe 1&2", "/w/d/f")) {
       HttpResponse<String> answer = get("/v1/status?path=" + escaped(path));

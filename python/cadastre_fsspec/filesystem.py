@@ -7,7 +7,7 @@ from contextlib import nullcontext, suppress
 from datetime import datetime, timezone
 from glob import has_magic
 from operator import itemgetter
-from typing import Any, Callable, Optional, Union
+from typing import Any, Callable, Optional, Sequence, Union
 from weakref import WeakValueDictionary
 
 from fsspec import AbstractFileSystem
@@ -22,10 +22,10 @@ from .links import check_target, follow_links, refuse_linked_directory
 from .masters import Masters
 from .namespace import NAME_FIELDS, Entry, Namespace
 from .newfile import NewCompressedFile, NewFile, NewTextFile
-from .options import warn_of_unknown
+from .options import warn_of_bare_number, warn_of_unknown
 from .pairing import local, pair_copies, pair_moves
 from .paths import PathLike, Paths, normalize, topmost
-from .patterns import expand_to_remove, is_name_with_wildcards, is_pattern
+from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, may_enter
 from .plans import Pairs
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile
@@ -57,6 +57,7 @@ class CadastreFileSystem(AbstractFileSystem):
         seconds = _seconds("timeout", timeout)
         addresses = masters if isinstance(masters, str) else ",".join(masters)
         interval = "" if sync_interval is None else str(sync_interval)
+        warn_of_bare_number("sync_interval", interval)
         self._namespace = Namespace(Masters(addresses, Identity(token, user, groups), tls_ca, seconds), interval, tables, gzip)
         drivers = Drivers(store_options or {})
         self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait))
@@ -123,12 +124,14 @@ class CadastreFileSystem(AbstractFileSystem):
         """All files below a path, by one listing. What lies below `maxdepth` is never listed."""
         if maxdepth is not None and maxdepth < 1:
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
-        found = self._find(normalize(path), maxdepth, withdirs, "" if detail and not kwargs.get("_names_only") else NAME_FIELDS)
+        path = normalize(path)
+        fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
+        found = self._find(path, maxdepth, withdirs, fields, directory_steps(kwargs.get("_pattern", ""), path))
         return found if detail else list(found)
 
     def glob(self, path: PathLike, *args: Any, **kwargs: Any) -> Any:
         # fsspec's `glob` always asks `find` for details, and passes other options on to it.
-        return super().glob(path, *args, **kwargs, _names_only=not kwargs.get("detail"))
+        return super().glob(path, *args, **kwargs, _names_only=not kwargs.get("detail"), _pattern=checked_pattern(normalize(path)))
 
     def expand_path(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None, assume_literal: bool = False,
                     **kwargs: Any) -> list[str]:
@@ -143,11 +146,11 @@ class CadastreFileSystem(AbstractFileSystem):
                 raise
             return sorted(found)
 
-    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str) -> dict[str, Entry]:
+    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, steps: Sequence[str] = ()) -> dict[str, Entry]:
         try:
             found = [self._namespace.status(path)] if withdirs else []
             if not found or found[0]["type"] == "directory":
-                found += self._below(path, maxdepth, fields)
+                found += self._below(path, maxdepth, fields, steps)
         except FileNotFoundError:
             return {}
         except NotADirectoryError:
@@ -160,12 +163,16 @@ class CadastreFileSystem(AbstractFileSystem):
         return {entry["name"]: entry for entry in sorted(self._follow_links(path, found), key=itemgetter("name"))
                 if is_listed(entry) and (withdirs or entry["type"] != "directory")}
 
-    def _below(self, directory: str, maxdepth: Optional[int], fields: str) -> list[Entry]:
-        entries = self._namespace.children(directory, maxdepth is None, fields)
-        if maxdepth is not None and maxdepth > 1:
-            for child in [entry["name"] for entry in entries if entry["type"] == "directory"]:
-                with suppress(FileNotFoundError, NotADirectoryError, PermissionError):  # As fsspec's `walk` does.
-                    entries += self._below(child, maxdepth - 1, fields)
+    def _below(self, directory: str, maxdepth: Optional[int], fields: str, steps: Sequence[str]) -> list[Entry]:
+        """Enters only the directories that match `steps`, which has one pattern for each level."""
+        if maxdepth == 1 or maxdepth is None and not steps:
+            return self._namespace.children(directory, maxdepth is None, fields)
+        entries = self._namespace.children(directory, False, fields)
+        # As in fsspec's `walk`. A listing without a depth is complete, or it fails.
+        skipped = (FileNotFoundError, NotADirectoryError, *([PermissionError] if maxdepth else []))
+        for child in [entry["name"] for entry in entries if entry["type"] == "directory" and may_enter(entry["name"], steps)]:
+            with suppress(*skipped):
+                entries += self._below(child, maxdepth and maxdepth - 1, fields, steps[1:])
         return entries
 
     def du(self, path: PathLike, total: bool = True, maxdepth: Optional[int] = None, withdirs: bool = False, **kwargs: Any) -> Any:

@@ -17,8 +17,9 @@ class Identity:
     def __init__(self, token: str, user: str, groups: Union[str, Sequence[str], None]) -> None:
         self.token = token
         self._user = str(user or "")
-        if self._user.isspace():  # A master would read an empty header, and run the call as the token's user.
-            raise ValueError(f"user: expected a name, got {user!r}")
+        # HTTP drops the spaces around a header's value, so the call would run as another user.
+        if self._user.isspace() or self._user != self._user.strip(" "):
+            raise ValueError(f"user: expected a name without spaces around it, got {user!r}")
         names = groups.split(",") if isinstance(groups, str) else groups
         self._groups = None if names is None else [name.strip() for name in names if name.strip()]
         if any("," in name for name in self._groups or []):
@@ -32,7 +33,7 @@ class Identity:
     def _names(self) -> dict[str, str]:
         if self.token and not self._user:
             return {}
-        user = header_value("user", self._user or getpass.getuser())
+        user = header_value("user", self._user or _process_user())
         groups = _host_groups(self._user) if self._groups is None else self._groups
         return {"Cadastre-User": user} | ({"Cadastre-Groups": header_value("groups", ",".join(groups))} if groups else {})
 
@@ -44,6 +45,16 @@ class Identity:
         if len(words) != 1 or not words[0].isascii():
             raise ValueError(f"token: expected a token and nothing else in {self.token}")
         return words[0]
+
+
+def _process_user() -> str:
+    """The name, or else the numeric id, as in a container whose user id is not in /etc/passwd."""
+    try:
+        return getpass.getuser()
+    except (ImportError, KeyError, OSError):  # Python 3.13 raises OSError.
+        if not hasattr(os, "getuid"):
+            raise ValueError("user: this process has no user name. Pass this option, or set FSSPEC_CADASTRE_USER") from None
+        return str(os.getuid())
 
 
 def _host_groups(user: str) -> list[str]:

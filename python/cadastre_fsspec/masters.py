@@ -26,7 +26,7 @@ _SLACK_SECONDS = 5
 _MAX_LIMITED_ATTEMPTS = 3
 _REPORTS_PER_TIMEOUT = 4
 _LEADER_HEADER = "Cadastre-Leader"
-_ADDRESS = re.compile(r"(?i)https?://(\[[^]]+]|[^][:/@?#\s]+)(:(?P<port>\d+))?(/\S*)?")
+_ADDRESS = re.compile(r"(?i)https?://(\[[^]]+]|[^][:;/@?#\s]+)(:(?P<port>\d+))?(/[^?#\s]*)?")
 _PRIVATE_URL = re.compile(r"(?i)https:|http://(localhost|127[.\d]+|\[::1]):")
 _MAX_PORT = 65535
 

@@ -2,6 +2,7 @@
 
 import os
 import posixpath
+import re
 from typing import Callable, Union
 
 from fsspec import AbstractFileSystem
@@ -9,10 +10,19 @@ from fsspec import AbstractFileSystem
 PathLike = Union[str, "os.PathLike[str]"]
 Paths = Union[PathLike, list[PathLike]]
 
+_OWN_SCHEME = re.compile(r"(?i)^cadastre:")
+_STORE_URL = re.compile(r"(?i)[a-z][a-z0-9+.-]*://|(file|hdfs|s3[an]?):/")
+
 
 def normalize(path: PathLike) -> str:
     """The absolute path that is named by a path, by `cadastre:///path`, or by `cadastre:/path` as Hadoop prints it."""
-    return posixpath.normpath("/" + os.fspath(path).removeprefix("cadastre:").lstrip("/"))
+    text = os.fspath(path)
+    if not text.startswith("/"):
+        text = _OWN_SCHEME.sub("", text)
+        if _STORE_URL.match(text):
+            raise ValueError(f"{text} is not a path in Cadastre. For a file in a store, give its path below "
+                             "the store's mount point, such as /lake/file or cadastre:///lake/file")
+    return posixpath.normpath("/" + text.lstrip("/"))
 
 
 def is_below(path: str, directory: str) -> bool:

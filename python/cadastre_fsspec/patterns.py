@@ -1,15 +1,48 @@
-"""Decides whether a path with `*`, `?` or `[` is a name or a pattern."""
+"""Decides whether a path with `*`, `?` or `[` is a name or a pattern, and where a pattern can match."""
 
 import os
 import re
+from fnmatch import fnmatchcase
 from glob import has_magic
-from typing import Callable, Collection, Optional
+from typing import Any, Callable, Collection, Optional, Sequence
 
 from fsspec import AbstractFileSystem
 
 from .paths import Paths, exact_destination, normalize
 
 _ONE_CHARACTER = re.compile(r"\[[^*?[\]!]]")  # Such as [1]. It does not match [*], which is how glob.escape writes a star.
+_PLAIN_SET = re.compile(r"\[\w[\w-]*]")  # Versions of fsspec disagree about other sets, such as [!a] and [^a].
+
+
+class _OnlyB(AbstractFileSystem):
+    """Has the one file b, to show how the installed fsspec reads a pattern."""
+
+    def find(self, *args: Any, **kwargs: Any) -> dict[str, dict[str, str]]:
+        return {"/b": {"type": "file"}}
+
+
+def checked_pattern(pattern: str) -> str:
+    """Old versions of fsspec read [!a] as "! or a", and so would match exactly what the pattern excludes."""
+    if re.search(r"\[![^/]+]", pattern) and not _OnlyB().glob("/[!a]"):
+        raise ValueError(f"{pattern}: this version of fsspec does not support [!...] in patterns. Upgrade fsspec")
+    return pattern
+
+
+def directory_steps(pattern: str, root: str) -> list[str]:
+    """The patterns for the directories on the way from `root` to each match, as far as they are certain."""
+    steps = []
+    for name in pattern.removeprefix(root.rstrip("/") + "/").split("/")[:-1]:
+        if "**" in name or name.count("[") != name.count("]"):
+            break
+        steps.append("*" if "[" in _PLAIN_SET.sub("", name) else name)
+    # One recursive listing is cheaper than one for each directory.
+    while "**" in pattern and steps and steps[-1] == "*":
+        steps.pop()
+    return steps
+
+
+def may_enter(directory: str, steps: Sequence[str]) -> bool:
+    return not steps or fnmatchcase(directory.rpartition("/")[2], steps[0])
 
 
 def is_pattern(fs: AbstractFileSystem, path: str) -> bool:

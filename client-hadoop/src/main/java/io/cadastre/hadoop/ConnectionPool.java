@@ -97,7 +97,7 @@ final class ConnectionPool {
       throws IOException {
     try {
       request.markWritten();
-      connection.write(request.encodeFor(master.authority()));
+      connection.write(request.encodeFor(master));
       long start = System.nanoTime();
       int first = connection.peek(Math.min(silenceMillis, timeoutMillis));
       while (first < 0) {

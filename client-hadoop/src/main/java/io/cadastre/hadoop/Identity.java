@@ -20,7 +20,13 @@ final class Identity {
     boolean hasToken = !configuration.getTrimmed(Settings.TOKEN, "").isEmpty();
     Map<String, String> headers = new LinkedHashMap<>();
     if (impersonates(configuration, user) || !hasToken) {
-      headers.put("Cadastre-User", user.getShortUserName());
+      String name = user.getShortUserName();
+      // HTTP drops the spaces around a header's value, so the call would run as another user.
+      if (name.startsWith(" ") || name.endsWith(" ") || name.contains("\t")) {
+        throw new IOException(
+            "The user name '" + name + "' has a tab, or a space at its start or end; remove it");
+      }
+      headers.put("Cadastre-User", name);
       String groups = String.join(",", user.getGroupNames());
       if (!groups.isEmpty()) {
         headers.put("Cadastre-Groups", groups);

@@ -63,10 +63,13 @@ final class Request {
         });
   }
 
-  /** The bytes for a connection to the master at {@code authority}, to be sent in one write. */
-  byte[] encodeFor(String authority) {
+  /** The bytes for a connection to this master, to be sent in one write. */
+  byte[] encodeFor(Address master) {
     StringBuilder head = new StringBuilder(512).append(body == null ? "GET " : "POST ");
-    head.append(target).append(" HTTP/1.1\r\nHost: ").append(authority);
+    head.append(master.prefix())
+        .append(target)
+        .append(" HTTP/1.1\r\nHost: ")
+        .append(master.authority());
     head.append("\r\nUser-Agent: ").append(USER_AGENT).append("\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     if (body != null) {

@@ -5,10 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.apache.hadoop.conf.Configuration;
 
@@ -40,6 +45,9 @@ final class Settings {
 
   /** Set in the job of {@code distcp -delete}, however distcp was started. */
   private static final String DISTCP_DELETE = "distcp.delete.missing.source";
+
+  private static final Logger LOG = Logger.getLogger(Settings.class.getName());
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   private Settings() {}
 
@@ -75,6 +83,9 @@ final class Settings {
     boolean hasToken = !configuration.getTrimmed(TOKEN, "").isEmpty();
     List<String> masters = new ArrayList<>();
     for (String master : configuration.getTrimmedStrings(MASTERS)) {
+      if (master.isEmpty()) {
+        continue;
+      }
       Address address = address(master, encrypted ? "https://" : "http://");
       if (address.isEncrypted() && address.host().contains("_") && !JdkHttp.hasCustomVerifier()) {
         throw new IOException(
@@ -98,11 +109,41 @@ final class Settings {
 
   private static Address address(String master, String defaultScheme) throws IOException {
     try {
+      if (!master.contains(":")) {
+        throw new IllegalArgumentException("The port is missing");
+      }
       return Address.parse(master.contains("://") ? master : defaultScheme + master);
     } catch (IllegalArgumentException e) {
       throw new IOException(
           MASTERS + ": expected host:port of a master's HTTP port, got '" + master + "'", e);
     }
+  }
+
+  /** Logs each duration that has no unit and may have been meant as seconds, once in a process. */
+  static void warnOfBareNumbers(Configuration configuration) {
+    for (String key : Arrays.asList(SYNC_INTERVAL, TIMEOUT, COMMIT_WAIT)) {
+      bareNumberWarning(key, configuration.getTrimmed(key, ""))
+          .filter(WARNED::add)
+          .ifPresent(warning -> LOG.warning(warning));
+    }
+  }
+
+  /**
+   * The rule of the masters' BareNumbers: only whole seconds, such as 5000, are evidently meant.
+   */
+  private static Optional<String> bareNumberWarning(String key, String text) {
+    if (!text.matches("0*[1-9][0-9]*") || text.endsWith("000")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        key
+            + ": '"
+            + text
+            + "' has no unit and is read as milliseconds; add a unit, such as "
+            + text
+            + "s or "
+            + text
+            + "ms");
   }
 
   /** How long a request is retried before it fails. */

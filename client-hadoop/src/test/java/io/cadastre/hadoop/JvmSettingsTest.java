@@ -139,6 +139,19 @@ class JvmSettingsTest {
   }
 
   @Test
+  void bothTransportsSendThePathOfAMastersUrl() throws IOException {
+    try (SocketServer proxy = new SocketServer(JvmSettingsTest::respond);
+        FileSystem files =
+            SocketServer.fileSystem(SocketServer.configuration(proxy.address() + "/staging/"))) {
+      assertWorks(files);
+      CookieHandler.setDefault(new CookieManager());
+      assertWorks(files);
+
+      assertThat(proxy.requests).allMatch(request -> request.target().startsWith("/staging/v1/"));
+    }
+  }
+
+  @Test
   void missingProxyCredentialsAreReportedWithTheRemedy() throws IOException {
     try (SocketServer master = new SocketServer(request -> HANG_UP);
         SocketServer proxy = proxyThatRequires("Basic", JvmSettingsTest::respond)) {

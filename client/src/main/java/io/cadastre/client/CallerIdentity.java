@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import io.cadastre.core.user.ProcessUser;
 import java.util.List;
 import java.util.Objects;
 
@@ -18,7 +19,7 @@ public record CallerIdentity(String user, List<String> groups) {
 
   /** Returns the user of this process, without groups. */
   public static CallerIdentity ofProcess() {
-    return new CallerIdentity(System.getProperty("user.name"), List.of());
+    return new CallerIdentity(ProcessUser.name(), List.of());
   }
 
   io.cadastre.core.api.proto.Caller toProto() {

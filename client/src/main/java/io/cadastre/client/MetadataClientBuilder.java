@@ -10,6 +10,7 @@ import io.cadastre.core.net.HostLookups;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
+import io.cadastre.core.user.ProcessUser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -248,7 +249,7 @@ public final class MetadataClientBuilder {
     return Optional.ofNullable(user)
         .or(() -> token.map(unread -> ""))
         .or(() -> encrypted.flatMap(ReloadingTls::user))
-        .orElseGet(() -> System.getProperty("user.name"));
+        .orElseGet(ProcessUser::name);
   }
 
   private ReadOptions reads() {

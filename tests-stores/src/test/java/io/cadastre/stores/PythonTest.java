@@ -92,6 +92,7 @@ class PythonTest {
         "not s3 and not engines",
         "tests/test_acls.py",
         "tests/test_interruptions.py",
+        "tests/test_client_cases.py",
         "tests/test_links.py",
         "tests/test_mounts.py",
         "tests/test_names.py",

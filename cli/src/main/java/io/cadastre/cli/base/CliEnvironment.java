@@ -1,5 +1,6 @@
 package io.cadastre.cli.base;
 
+import io.cadastre.core.user.ProcessUser;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.ZoneId;
@@ -35,7 +36,7 @@ public record CliEnvironment(
         System.getenv(),
         Path.of(System.getProperty("user.home")),
         Optional.ofNullable(System.getProperty("cadastre.home")).map(Path::of),
-        System.getProperty("user.name"),
+        ProcessUser.name(),
         System.in,
         flag("cadastre.cli.stdin.terminal", console),
         Output.ofProcess(

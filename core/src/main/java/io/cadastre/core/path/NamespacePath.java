@@ -44,7 +44,11 @@ public final class NamespacePath implements Comparable<NamespacePath> {
       throw invalid("The path is empty; expected an absolute path such as /data", "");
     }
     if (path.charAt(0) != '/') {
-      throw invalid("The path is not absolute; it must start with /", shorten(path));
+      String remedy =
+          path.contains(":/")
+              ? ". For a file in a store, give its path below the store's mount point, not its URL"
+              : "";
+      throw invalid("The path is not absolute; it must start with /" + remedy, shorten(path));
     }
     // Each char is at most 3 bytes of UTF-8, so the exact count is needed only in the doubtful
     // range.

@@ -56,7 +56,16 @@ final class Pages implements AutoCloseable {
   void handle(Exchange exchange) {
     String path = exchange.request().path();
     Supplier<HttpAnswer> route = routes.get(path);
-    if (!exchange.request().method().equals("GET") && !exchange.request().isHead()) {
+    int api = path.indexOf(Api.PREFIX);
+    if (api > 0) {
+      send(
+          exchange,
+          HttpAnswer.plain(
+              404,
+              "A master serves nothing below "
+                  + path.substring(0, api)
+                  + "; remove it from the master's address, or let the reverse proxy remove it"));
+    } else if (!exchange.request().method().equals("GET") && !exchange.request().isHead()) {
       exchange.setHeader("Allow", "GET, HEAD");
       send(exchange, HttpAnswer.plain(405, "This path accepts only GET and HEAD"));
     } else if (route == null) {

@@ -8,6 +8,7 @@ import com.google.gson.Gson;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
 import io.cadastre.core.config.ConfigKeys;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,9 +42,14 @@ public abstract class ClientCases {
 
   private record Glob(String pattern, List<String> matches, Map<String, List<String>> except) {}
 
+  private record Partitions(List<String> files, String pattern, List<String> matches) {}
+
   private record Table(
       List<Address> addresses,
       List<String> invalidAddresses,
+      List<String> addressesWithPath,
+      List<String> storeUrls,
+      Partitions partitions,
       List<String> users,
       List<String> invalidUsers,
       List<String> files,
@@ -182,6 +188,25 @@ public abstract class ClientCases {
             assertThat(refusal(withPort(address), "admin")).contains("masters", withPort(address)));
   }
 
+  /** The master serves nothing at that path, so the call fails unless the client drops it. */
+  @TestFactory
+  protected final Stream<DynamicTest> addressesWithPath() {
+    return each(
+        table.addressesWithPath(),
+        address -> assertThat(refusal(withPort(address), "admin")).contains("staging"));
+  }
+
+  @TestFactory
+  protected final Stream<DynamicTest> storeUrls() {
+    return each(
+        table.storeUrls(),
+        url ->
+            assertThat(
+                    assertThrows(Exception.class, () -> mkdir(address(), "admin", url))
+                        .getMessage())
+                .containsPattern("mount point|Wrong FS"));
+  }
+
   /** No HTTP header can hold these names, but gRPC can. */
   @TestFactory
   protected final Stream<DynamicTest> invalidUsers() {
@@ -214,15 +239,37 @@ public abstract class ClientCases {
             file ->
                 admin.createFile(
                     FILES + file, FileOptions.DEFAULT.withParents(true).withComplete(true)));
-    return each(
-        table.patterns(),
-        glob -> {
-          List<String> expected =
-              glob.except() == null
-                  ? glob.matches()
-                  : glob.except().getOrDefault(client, glob.matches());
-          assertThat(expansion.of(FILES + glob.pattern()))
-              .containsExactlyInAnyOrderElementsOf(expected.stream().map(FILES::concat).toList());
-        });
+    DynamicTest pruning =
+        DynamicTest.dynamicTest("partitions", () -> assertLoadsOnlyMatches(expansion));
+    return Stream.concat(
+        Stream.of(pruning),
+        each(
+            table.patterns(),
+            glob -> {
+              List<String> expected =
+                  glob.except() == null
+                      ? glob.matches()
+                      : glob.except().getOrDefault(client, glob.matches());
+              assertThat(expansion.of(FILES + glob.pattern()))
+                  .containsExactlyInAnyOrderElementsOf(
+                      expected.stream().map(FILES::concat).toList());
+            }));
+  }
+
+  private void assertLoadsOnlyMatches(Expansion expansion) throws Exception {
+    Partitions partitions = table.partitions();
+    Path store = directory.resolve("partitions");
+    for (String file : partitions.files()) {
+      Files.createDirectories(store.resolve(file).getParent());
+      Files.createFile(store.resolve(file));
+    }
+    admin.mount("/partitions", store.toUri().toString(), MountOptions.DEFAULT);
+
+    assertThat(expansion.of("/partitions/" + partitions.pattern()))
+        .containsExactlyInAnyOrderElementsOf(
+            partitions.matches().stream().map("/partitions/"::concat).toList());
+    // Each directory has one file, so this counts the directories that were listed in the store.
+    assertThat(master.http("/v1/count?path=/partitions&skipSync"))
+        .contains("\"files\":" + partitions.matches().size() + ",");
   }
 }

@@ -71,7 +71,8 @@ class ArchitectureTest {
 
   @ArchTest static final ArchRule VERSION = onlyImports("io.cadastre.core.version");
 
-  @ArchTest static final ArchRule TOKEN = onlyImports("io.cadastre.core.token");
+  @ArchTest
+  static final ArchRule TOKEN = onlyImports("io.cadastre.core.token", "io.cadastre.core.config");
 
   @ArchTest
   static final ArchRule METRICS =

@@ -6,7 +6,8 @@
  * io.cadastre.core.config.ConfigReference} generates {@code docs/reference/configuration.md} from
  * the same keys. {@link io.cadastre.core.config.MachineDefault} and {@link
  * io.cadastre.core.config.MasterJvm} compute the defaults and JVM options that depend on the
- * machine.
+ * machine. {@link io.cadastre.core.config.TypedText} owns the comments, quotes and separators of
+ * every file that people type.
  *
  * <p>Imports the JDK and {@code core.error}. Any package may import it, but only wiring code reads
  * a Configuration; components receive their settings through constructors. Invariant: a

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,8 +74,21 @@ class DifferentialTest {
         for (int i = 0; i < TRANSFERS_PER_SEED; i++) {
           Scenario scenario = generator.scenario(store.kind());
           try (TransferRun run = new TransferRun(testbed, new LocalStore(directory), scenario)) {
-            String name = setup + ", seed " + seed + ": " + scenario.transfer().way() + " ";
-            run.check().ifPresent(text -> failures.add(name + text + "\n  " + scenario));
+            Optional<String> broken = run.check();
+            if (broken.isPresent()) {
+              String report =
+                  "%s, seed %d: %s %s\n  %s\nRepeat with: scripts/check differential -- --store %s --seed %d"
+                      .formatted(
+                          setup,
+                          seed,
+                          scenario.transfer().way(),
+                          broken.get(),
+                          scenario,
+                          setup,
+                          seed);
+              failures.add(report);
+              report.lines().forEach(line -> System.out.println("FIGURE " + line));
+            }
           }
         }
         if (seed % SEEDS_BETWEEN_REPORTS == 0) {

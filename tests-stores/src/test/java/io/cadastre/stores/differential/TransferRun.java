@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
@@ -26,8 +27,8 @@ import org.apache.hadoop.fs.Path;
  * and no disturbance, the result must also be that of the bare store.
  */
 final class TransferRun implements StoreHook, AutoCloseable {
-  /** Far more reads than any tree needs. */
-  private static final int MAX_READS = 1_000;
+  /** Only a copy into itself gets this far below a root. */
+  private static final int MAX_DEPTH = 20;
 
   private final Testbed testbed;
   private final Store store;
@@ -106,8 +107,9 @@ final class TransferRun implements StoreHook, AutoCloseable {
     } finally {
       StoreHook.CURRENT.remove();
     }
-    if (reads > MAX_READS) {
-      return Optional.of("does not end: " + result);
+    if (Stream.concat(store.read(storeRoot).paths().stream(), disk.read(diskRoot).paths().stream())
+        .anyMatch(path -> path.split("/", -1).length >= MAX_DEPTH)) {
+      return Optional.of("copies a directory into itself without end: " + result);
     }
     Snapshot after = snapshot();
     Optional<String> violation =
@@ -165,10 +167,10 @@ final class TransferRun implements StoreHook, AutoCloseable {
 
   @Override
   public void beforeRead(Path file) throws IOException {
-    if (++reads > MAX_READS) {
+    if (file.depth() > roots.get(View.DISK).depth() + MAX_DEPTH) {
       throw new Interruption();
     }
-    if (reads != scenario.step() + 1) {
+    if (reads++ != scenario.step()) {
       return;
     }
     for (Disturbance disturbance : scenario.disturbances()) {

@@ -303,7 +303,7 @@ final class Copies {
       throw new IOException(
           path
               + " was not deleted, because it has entries that the move has not copied. Another"
-              + " program may be writing there. Move it again to include them");
+              + " program may be writing there. The other entries have been moved");
     }
     return true;
   }
@@ -384,9 +384,9 @@ final class Copies {
             + source
             + " to "
             + target
-            + ": that is the same file as "
+            + ": the destination is the same file as "
             + place
-            + ", or inside it. Choose another destination");
+            + ", or is inside it");
   }
 
   private static IOException collision(Path target) {
@@ -397,7 +397,7 @@ final class Copies {
   static IOException changed(Object source) {
     return new IOException(
         source
-            + " was not deleted, because it was written during its copy. Move it again, unless"
-            + " the destination is another name of the same file");
+            + " was not deleted, because it was written during its copy: by another program, or"
+            + " because the destination is another name of the same file");
   }
 }

@@ -8,10 +8,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.logging.Logger;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.DelegationTokenIssuer;
 import org.apache.hadoop.security.token.Token;
-import org.slf4j.LoggerFactory;
 
 /**
  * The delegation tokens of a mounted store, which a job may never use. If the store fails or does
@@ -78,9 +78,8 @@ final class StoreTokens implements DelegationTokenIssuer {
 
   private <T> T skip(Object reason) {
     failed = true;
-    LoggerFactory.getLogger(StoreTokens.class)
-        .warn(
-            "A job that uses the mounted store {} may lack a token: {}", store, reason.toString());
+    Logger.getLogger(StoreTokens.class.getName())
+        .warning("The job gets no delegation token for " + store + ": " + reason);
     return null;
   }
 }

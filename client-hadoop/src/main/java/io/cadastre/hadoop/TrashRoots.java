@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.CommonConfigurationKeysPublic;
 import org.apache.hadoop.fs.FileStatus;
@@ -18,7 +19,6 @@ import org.apache.hadoop.fs.Trash;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.AccessControlException;
-import org.slf4j.LoggerFactory;
 
 /**
  * A user's trash directories. Hadoop moves a file to the trash by a rename, which cannot leave its
@@ -98,8 +98,8 @@ final class TrashRoots {
   }
 
   private static void warn(Object where, IOException cause) {
-    LoggerFactory.getLogger(TrashRoots.class)
-        .warn("Cannot empty the trash of {}: {}", where, cause.toString());
+    Logger.getLogger(TrashRoots.class.getName())
+        .warning("Cannot empty the trash of " + where + ": " + cause);
   }
 
   /** Prepares the user's trash, if a directory is about to be created in it. */

@@ -104,6 +104,11 @@ final class ClusterSide implements Side {
   }
 
   @Override
+  public void refresh(Path directory) throws IOException {
+    cluster.refreshChildren(name(directory));
+  }
+
+  @Override
   public boolean has(Path path) throws IOException {
     return find(path, false).isPresent();
   }
@@ -190,7 +195,7 @@ final class ClusterSide implements Side {
     } catch (Refusal e) {
       if (e.is("NOT_EMPTY") || e.is("OUT_OF_SYNC")) {
         // Lets the next attempt list what this one has missed.
-        cluster.refreshChildren(name(path));
+        refresh(path);
         return false;
       }
       throw e;

@@ -189,6 +189,7 @@ final class Copies {
     state.directories.push(directory);
     if (state.moves) {
       limitToSource(directory);
+      side.refresh(path);
     }
   }
 

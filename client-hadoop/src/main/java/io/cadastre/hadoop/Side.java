@@ -28,6 +28,9 @@ interface Side {
   /** The version that the store has now. */
   Version version(Path file) throws IOException;
 
+  /** Makes the next listing of a directory show what the store has now. */
+  default void refresh(Path directory) throws IOException {}
+
   boolean has(Path path) throws IOException;
 
   boolean isFile(Path path) throws IOException;

@@ -128,7 +128,7 @@ class CopiesTest {
   }
 
   @Test
-  @Timeout(60)
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aDirectoryIsNotCopiedIntoItselfThroughASecondMount() throws IOException {
     Path source = files.makeQualified(first.getParent());
     Path inside = files.makeQualified(new Path(second.getParent(), "sub"));
@@ -163,6 +163,21 @@ class CopiesTest {
           .hasMessageContaining("was not deleted");
       assertThat(stored.resolveSibling(name)).hasContent("later");
     }
+  }
+
+  @Test
+  void aMoveToTheDiskIncludesWhatTheLastListingLacked(@TempDir java.nio.file.Path disk)
+      throws IOException {
+    configuration.set(Settings.SYNC_INTERVAL, "1h");
+    try (FileSystem cached = FileSystem.newInstance(CADASTRE, configuration)) {
+      cached.listStatus(first.getParent());
+      Files.writeString(stored.resolveSibling("new"), "later");
+
+      cached.moveToLocalFile(first.getParent(), new Path(disk.toUri()));
+    }
+
+    assertThat(disk.resolve("d/new")).hasContent("later");
+    assertThat(stored.getParent()).doesNotExist();
   }
 
   @Test

@@ -25,8 +25,10 @@ import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileContext;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -359,6 +361,21 @@ abstract class AbstractReplaceByHadoopTest {
       results.add(result.get());
     }
     return results;
+  }
+
+  @Test
+  void aPrivateFileStaysPrivateWhenItIsReplacedOrMoved() throws Exception {
+    Path file = new Path("/m/private/f");
+    Path moved = new Path("/m/private-moved");
+    write(file, 3);
+    files.setPermission(file, new FsPermission("600"));
+
+    write(file, 4);
+    assertThat(files.getFileStatus(file).getPermission()).hasToString("rw-------");
+    files.create(file, new FsPermission("640"), true, 4096, (short) 1, 1 << 20, null).close();
+    assertThat(files.getFileStatus(file).getPermission()).hasToString("rw-------");
+    FileUtil.copy(files, file, files, moved, true, configuration);
+    assertThat(files.getFileStatus(moved).getPermission()).hasToString("rw-------");
   }
 
   @Test

@@ -218,7 +218,9 @@ final class Generator {
     if (chance(45)) {
       return List.of();
     }
-    if (!transfer.controlsSources() || chance(45)) {
+    // A job that rewrites a file from its own streams means to be the last writer.
+    boolean rewrites = transfer.way() == Way.STREAMS && transfer.overlaps();
+    if (!transfer.controlsSources() || rewrites || chance(45)) {
       return List.of(oneOf(FAILURES));
     }
     Disturbance writer =

@@ -32,11 +32,14 @@ public final class BareNumbers {
     return duration(WrittenText.stripped(text), usual).map(warning -> field + ": " + warning);
   }
 
-  /** The warnings about the options of a store. Only timeouts and intervals are durations there. */
+  /**
+   * The warnings about the options of a store. Hadoop's own options are left out, because each has
+   * its own unit.
+   */
   public static List<String> storeOptionWarnings(Map<String, String> options) {
     return new TreeMap<>(options)
         .entrySet().stream()
-            .filter(option -> option.getKey().matches(".*\\.(timeout|interval)"))
+            .filter(option -> option.getKey().matches("(s3|hdfs)\\..*(timeout|interval)"))
             .flatMap(it -> durationWarning(it.getValue(), it.getKey(), USUAL_TIMEOUT).stream())
             .toList();
   }

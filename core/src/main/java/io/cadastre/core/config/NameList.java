@@ -25,6 +25,12 @@ public record NameList(List<String> names, Optional<String> warning) {
   private static final Pattern CAPITALIZED = Pattern.compile("\\p{Lu}.*\\p{Ll}.*");
 
   public static NameList parse(String text) {
+    String whole = WrittenText.stripped(text);
+    // A comma is also part of an LDAP distinguished name, which has = too.
+    if (TypedText.isQuoted(whole) && whole.matches("[^=]*[,;][^=]*")) {
+      return of(
+          List.of(whole), "the quotes make one name of the whole list; quote each name by itself");
+    }
     List<String> spaced = TypedText.split(text, SPACED_SEMICOLON);
     if (TypedText.hasRemark(text)
         && spaced.size() > 1

@@ -66,6 +66,7 @@ class SettingWarningsTest {
           cadastre.master.raft.election.timeout.min | 150
           cadastre.user.file.metadata.sync.interval | -1
           cadastre.user.file.metadata.sync.interval | 5000
+          cadastre.master.backup.options            | fs.trash.interval=1440
           cadastre.master.disk.free.min             | 0
           cadastre.master.disk.free.min             | 104857600
           cadastre.security.operators               | Domain Admins

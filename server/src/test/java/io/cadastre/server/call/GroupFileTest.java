@@ -69,6 +69,7 @@ class GroupFileTest {
           "Anna Schmidt", 'bob'          | Anna Schmidt/bob   |
           \u201cAnna Schmidt\u201d       | Anna Schmidt       |
           "CORP\\bob", "a, b #1"         | CORP\\bob/a, b #1  |
+          "alice, bob"                   | alice, bob         | one name
           alice bob                      | alice/bob          | separate name
           alice ; bob                    | alice/bob          | read as names
           alice, Anna Schmidt, bob       | alice/bob          | are ignored

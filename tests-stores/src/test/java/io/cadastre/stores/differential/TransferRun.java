@@ -17,6 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LocalFileSystem;
@@ -101,11 +105,16 @@ final class TransferRun implements StoreHook, AutoCloseable {
       writeAsAnotherProgram(new Path(roots.get(bare), Tree.child(source, "earlier")));
     }
     StoreHook.CURRENT.set(this);
+    ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
+    Thread caller = Thread.currentThread();
+    Future<?> unused =
+        watch.scheduleWithFixedDelay(() -> stopIfEndless(caller), 1, 1, TimeUnit.SECONDS);
     Result result;
     try {
       result = run(roots);
     } finally {
       StoreHook.CURRENT.remove();
+      watch.shutdown();
     }
     if (Stream.concat(store.read(storeRoot).paths().stream(), disk.read(diskRoot).paths().stream())
         .anyMatch(path -> path.split("/", -1).length >= MAX_DEPTH)) {
@@ -128,6 +137,16 @@ final class TransferRun implements StoreHook, AutoCloseable {
                     result,
                     before.tree().minus(after.tree()),
                     after.tree().minus(before.tree())));
+  }
+
+  private void stopIfEndless(Thread caller) {
+    long depth =
+        Stream.of(caller.getStackTrace())
+            .filter(frame -> frame.getMethodName().matches("copy|recursePath"))
+            .count();
+    if (depth > 3 * MAX_DEPTH) {
+      mounts.subList(0, 2).forEach(testbed::makeReadOnly);
+    }
   }
 
   private Result run(Map<View, Path> views) {
@@ -167,9 +186,6 @@ final class TransferRun implements StoreHook, AutoCloseable {
 
   @Override
   public void beforeRead(Path file) throws IOException {
-    if (file.depth() > roots.get(View.DISK).depth() + MAX_DEPTH) {
-      throw new Interruption();
-    }
     if (reads++ != scenario.step()) {
       return;
     }

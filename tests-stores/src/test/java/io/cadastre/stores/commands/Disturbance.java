@@ -37,7 +37,7 @@ final class Disturbance {
     return switch (next()) {
       case REFUSED_REQUEST -> refusal.get();
       case LOST_RESPONSE -> {
-        store.get();
+        T unused = store.get();
         yield loss.get();
       }
       default -> store.get();

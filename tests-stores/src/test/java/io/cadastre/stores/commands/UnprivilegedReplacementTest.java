@@ -38,7 +38,7 @@ class UnprivilegedReplacementTest {
     Files.setAttribute(root, "unix:mode", 0777);
     // The writer may be unable to read the class path, or to unpack JNA.
     replace(Files.createFile(root.resolve("first")));
-    Class.forName("io.cadastre.core.file.AclRewriter").getNestMembers();
+    assertThat(Class.forName("io.cadastre.core.file.AclRewriter").getNestMembers()).isNotEmpty();
   }
 
   @Test

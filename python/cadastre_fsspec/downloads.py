@@ -4,6 +4,7 @@ import os
 import shutil
 import stat
 from contextlib import ExitStack, contextmanager, suppress
+from io import BytesIO
 from tempfile import TemporaryFile
 from typing import IO, Iterator, Optional
 
@@ -17,7 +18,7 @@ _NFS4_ACL_XATTR = "system.nfs4_acl"
 def local_target(path: str) -> Iterator[IO[bytes]]:
     """Publishes what the block writes, unless the block fails. Like cp(1), follows a symbolic link."""
     old = os.stat(path) if os.path.exists(path) else None
-    if old and not stat.S_ISREG(old.st_mode):  # A pipe or a device has no contents to keep, and a directory fails.
+    if old and not stat.S_ISREG(old.st_mode) or path.endswith(os.sep):  # A pipe has no contents to keep, and a directory fails.
         with open(path, "wb") as out:
             yield out
     elif old and not old.st_size:  # Probably a temporary file, which its creator reads through an open descriptor.
@@ -88,8 +89,9 @@ def _is_open_here(path: str) -> bool:
 @contextmanager
 def _overwritten(path: str) -> Iterator[IO[bytes]]:
     """Writes in place, and restores the old contents after a failure."""
-    with TemporaryFile() as saved:
-        if os.path.getsize(path):
+    size = os.path.getsize(path)
+    with TemporaryFile() if size else BytesIO() as saved:
+        if size:
             with open(path, "rb") as old:
                 shutil.copyfileobj(old, saved)
         try:

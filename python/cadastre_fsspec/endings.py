@@ -25,8 +25,10 @@ class _Program:
     def watch(self) -> None:
         if not self._frame and not hasattr(sys, "ps1"):  # An interactive session has a frame for each statement.
             frame = sys._current_frames().get(threading.main_thread().ident or 0)
-            while frame:
-                self._frame, frame = frame, frame.f_back
+            while frame and frame.f_back:
+                frame = frame.f_back
+            if frame and _package(frame) in ("__main__", "runpy"):  # An embedded interpreter has no main program.
+                self._frame = frame
 
     def has_failed(self) -> bool:
         """Valid only when the main thread has left the program."""

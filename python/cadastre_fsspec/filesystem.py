@@ -373,6 +373,9 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def get(self, rpath: Paths, lpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
             **kwargs: Any) -> None:
+        if isinstance(rpath, list) and isinstance(lpath, list) and any(map(isfilelike, lpath)):  # Open files have no paths to plan.
+            super().get(rpath, lpath, recursive, callback or NoOpCallback(), **kwargs)
+            return
         self._each(self.get_file, pair_copies(self, "get", rpath, lpath, recursive, maxdepth), callback, kwargs)
 
     def get_file(self, rpath: PathLike, lpath: Any = None, callback: Any = None, outfile: Any = None, **kwargs: Any) -> None:

@@ -30,7 +30,7 @@ class _Recorder:
 
 def pair_copies(fs: AbstractFileSystem, method: str, sources: Any, targets: Any, recursive: bool, maxdepth: Optional[int]) -> Pairs:
     """`method` is "copy", "get" or "put". The result has every file and directory."""
-    sources, targets = (list(each) if isinstance(each, tuple) else each for each in (sources, targets))
+    sources, targets = (os.fspath(each) if isinstance(each, (str, os.PathLike)) else list(each) for each in (sources, targets))
     if method != "put":
         is_directory = LocalFileSystem().isdir if method == "get" else fs.isdir
         sources, targets = pair_literally(fs, sources, targets, is_directory, recursive, maxdepth)

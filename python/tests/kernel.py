@@ -19,7 +19,8 @@ _CAP_CHOWN = 1
 
 def set_acl(path: str, kind: str, group: int = 0) -> None:
     """Sets the access or the default ACL: the owner and NAMED_USER may read and write, and the group has these rights."""
-    entries = [(0x01, 6, -1), (0x02, 6, NAMED_USER), (0x04, group, -1), (0x10, 6, -1), (0x20, 0, -1)]
+    owner = 7 if kind == "default" else 6  # The owner must be able to enter a new directory.
+    entries = [(0x01, owner, -1), (0x02, 6, NAMED_USER), (0x04, group, -1), (0x10, 6, -1), (0x20, 0, -1)]
     os.setxattr(path, f"system.posix_acl_{kind}", struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries))
 
 

@@ -30,3 +30,10 @@ def test_a_difference_from_s3fs_applies_only_to_its_own_case(
     call = Call(method, paths, options)
     assert intended_difference(call, TREE, bucket=True) == reason
     assert intended_difference(call, TREE, bucket=False) in (None, "lists and patterns")
+
+
+@pytest.mark.parametrize(("sources", "recursive", "reason"), [
+    (["a", "d"], True, "overlapping paths"), (["a", "e"], True, None), (["a", "d"], False, None)])
+def test_a_flattened_copy_is_excused_only_if_two_of_its_files_collide(
+        sources: list[str], recursive: bool, reason: Optional[str]) -> None:
+    assert intended_difference(Call("copy", (sources, "new"), {"recursive": recursive}), TREE, bucket=False) == reason

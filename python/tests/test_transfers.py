@@ -1,5 +1,6 @@
 """Copies, downloads, uploads and moves that would overwrite their own files, and the local targets of downloads."""
 
+import io
 import os
 import shutil
 import tempfile
@@ -105,8 +106,19 @@ def test_a_download_writes_through_a_link_and_into_a_pipe(fs: CadastreFileSystem
         assert pipe.read() == b"source"
 
 
+def test_a_download_takes_path_objects_and_open_files(fs: CadastreFileSystem, local: Place, tmp_path: Path) -> None:
+    fill(fs, local, "a")
+    fs.get(local.path + "/a", tmp_path / "a")
+    files: list[Any] = [io.BytesIO()]
+    fs.get([local.path + "/a"], files)
+    assert (tmp_path / "a").read_bytes() == files[0].getvalue() == b"a"
+    with pytest.raises(OSError):
+        fs.get_file(local.path + "/a", f"{tmp_path}/directory/")
+
+
 def test_touch_without_truncate_keeps_a_file_that_is_not_loaded(fs: CadastreFileSystem, place: Place) -> None:
     fill(fs, place, "loaded")
+    assert not fs.exists(place.path + "/a")
     place.store.pipe_file(place.store_path + "/a", b"theirs")
     with pytest.raises(NotImplementedError):
         fs.touch(place.path + "/a", truncate=False)

@@ -17,6 +17,10 @@ def _is_within(path: str, directory: str) -> bool:
     return (path + "/").startswith(directory + "/")
 
 
+def has_files(files: Snapshot, place: str) -> bool:
+    return any(_is_within(each, place) for each in files)
+
+
 class Audit:
     """Is created before a call."""
 
@@ -63,7 +67,7 @@ class Audit:
         roots = [(place(source), place(target)) for source, target in self._attempt.roots()]
         targets = [self._replaced(target) for _, target in self._pairs()]
         inodes = [{before.get(follow(before, place(name)), Node()).inode for name in side} - {0} for side in zip(*self._pairs())]
-        return (any(not any(_is_within(each, place(source)) for each in before) for source in self._attempt.sources)
+        return (any(not has_files(before, place(source)) for source in self._attempt.sources)
                 or any(before[place(source)].link for source, _ in self._pairs())
                 or any(_is_within(source, target) or _is_within(target, source) for source, _ in roots for _, target in roots)
                 or len(set(targets)) < len(targets) or len({target for _, target in roots}) < len(roots)

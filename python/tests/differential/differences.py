@@ -50,6 +50,14 @@ class _Case:
     def _is_below_file(self, path: str) -> bool:
         return any(self.tree.get(parent, "directory") != "directory" for parent in ancestors(path))
 
+    def _flattens_onto_own_file(self) -> bool:
+        """A recursive `copy` of a list puts all entries directly into the destination."""
+        if not (self.method == "copy" and self.is_list and self.recursive):
+            return False
+        targets = [posixpath.join(self.destination, posixpath.basename(path)) for path in self.subtree]
+        return any(self.tree[path] != "directory" and (targets.count(target) > 1 or target in self.subtree)
+                   for path, target in zip(self.subtree, targets))
+
     def _has_brackets(self) -> bool:
         return not self.is_pattern and any("[" in path for path in self.named)
 
@@ -58,7 +66,7 @@ class _Case:
         return {
             SAME_FILE: bool(self.targets) and all(source == target for source, target in self.targets.items())
             or moves and self.call.paths[0] == self.destination,
-            "overlapping paths": len(set(self.targets.values())) < len(self.targets)
+            "overlapping paths": len(set(self.targets.values())) < len(self.targets) or self._flattens_onto_own_file()
             or any(_is_within(path, source) for path in self.written for source in self.targets)
             or self.is_list and self.method != "copy" and any(self.named[0] in ancestors(path) for path in self.named),
             "names with wildcards": self.method in ("cat", "copy") and self._has_brackets(),

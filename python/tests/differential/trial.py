@@ -17,7 +17,7 @@ from cadastre_fsspec import CadastreFileSystem, NoAnswer
 from cadastre_fsspec.masters import Masters
 from fsspec.callbacks import Callback
 
-from .audit import Audit
+from .audit import Audit, has_files
 from .mistakes import WRITES, Attempt, Existing, Failure, OtherWriter, Step
 from .stores import Bucket, Store
 from .world import Snapshot, World
@@ -51,6 +51,8 @@ class Trial:
         return {place: node._replace(data=_unpacked(node.data)) for place, node in self._world.snapshot().items()}
 
     def _violations(self, attempt: Attempt, tag: str) -> Iterator[str]:
+        if attempt.form == "contents" and not has_files(self._files, self._world.place(attempt.sources[0])):
+            attempt = attempt._replace(event=None)  # The meaning of the trailing slash depends on when the directory appears.
         before, audit = self._files, Audit(self._world, attempt, self._files)
         fresh = (attempt.sync_interval == "0" or not self._stale) and not self._abandoned
         must_succeed = fresh and not audit.has_conflict() and attempt.method != "touch"
@@ -200,3 +202,5 @@ class _Call:
                 self._step()
                 file.write(block.encode() if binary else block)
                 file.flush()
+            # GzipFile leaves its file to a finalizer, which cannot raise an exception.
+            self._paused = method == "gzip.open"

@@ -81,7 +81,8 @@ final class LocalFiles extends FileSystem {
     Copies.beforeCreate(side, target, wish);
     java.nio.file.Path file = DiskSide.onDisk(target);
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      return local.create(target, overwrite); // A device or a pipe has no contents to keep.
+      // A device or a pipe has no contents to keep. Hadoop's create would change its mode.
+      return new FSDataOutputStream(Files.newOutputStream(file), null);
     }
     return new NewFile(target.toString(), new DiskWrite(local, target, wish.originals), wish)
         .asHadoopStream();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cadastre.ufs.testing.Setfacl;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
@@ -298,6 +299,21 @@ class CopiesTest {
     assertThat(link).isSymbolicLink();
     assertThat(disk.resolve("hard")).hasContent("more");
     assertThat(names(disk)).containsExactlyInAnyOrder("target", ".target.crc", "hard", "link");
+  }
+
+  @Test
+  void aCopyToAPipeKeepsItsMode(@TempDir java.nio.file.Path output) throws Exception {
+    java.nio.file.Path pipe = output.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", "-m600", pipe.toString()).start().waitFor()).isZero();
+
+    // With both ends open, neither side waits for the other.
+    try (RandomAccessFile ends = new RandomAccessFile(pipe.toFile(), "rw")) {
+      files.copyToLocalFile(first, new Path(pipe.toUri()));
+      assertThat(ends.read()).isEqualTo('r');
+    }
+
+    assertThat(modeOf(pipe)).isEqualTo("rw-------");
+    assertThat(names(output)).containsExactly("pipe");
   }
 
   private int shell(Object... words) {

@@ -65,7 +65,8 @@ abstract class CopyCommand extends TransferCommand {
       return StoreFiles.readable(path, client.getStatus(path).value());
     }
     if (Files.isDirectory(source.local())) {
-      throw CliFailure.usage(source.text() + " is a directory; only files can be copied");
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED, source.text() + " is a directory; only files can be copied");
     }
     return source.local();
   }
@@ -80,7 +81,8 @@ abstract class CopyCommand extends TransferCommand {
     }
     Path file = end.local();
     if (force && Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
-      throw CliFailure.usage(
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED,
           file
               + " is a device, pipe or socket, which -f would remove; redirect `fs cat` to it instead");
     }

@@ -75,7 +75,7 @@ final class FileCopy {
       Done created = create(client, path, parents);
       Draft draft = new Draft(client, path, created.getInodeId(), target);
       begun.add(draft::forget);
-      Path stored = StoreFiles.at(path.toString(), created.getStoreUri());
+      Path stored = StoreFiles.at(target.toString(), created.getStoreUri());
       long bytes;
       try (PendingFile file =
           PendingFile.at(stored, stored.resolveSibling(target.name()), output::warnEachTime)) {

@@ -86,8 +86,7 @@ final class Run {
 
     Verdict verdict = new Verdict(command, intent, before, lake.snapshot(), said);
     verdict.checkConservation(writes);
-    verdict.checkLeftovers(
-        lake.incompleteFiles().stream().filter(path -> !incomplete.contains(path)).toList());
+    verdict.checkLeftovers(incomplete, lake.incompleteFiles());
     if (writes.isEmpty()) {
       verdict.checkRights();
       if (!stale && incomplete.isEmpty()) {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules that one command must obey. Each check adds the violations that it finds. */
 final class Verdict {
@@ -61,14 +63,20 @@ final class Verdict {
   }
 
   /** A temporary or incomplete file remains only if the command has reported it. */
-  void checkLeftovers(List<String> incomplete) {
-    List<String> leftovers = new ArrayList<>(incomplete);
-    after.entries().keySet().stream()
-        .filter(path -> isTemporary(path) && !before.entries().containsKey(path))
-        .forEach(leftovers::add);
-    for (String path : leftovers) {
-      require(said.err().contains(Path.of(path).getFileName().toString()), "leftover", path);
+  void checkLeftovers(List<String> incompleteBefore, List<String> incompleteAfter) {
+    List<String> added = leftovers(after, incompleteAfter);
+    leftovers(before, incompleteBefore).forEach(added::remove);
+    for (String name : added) {
+      require(said.err().contains(name), "leftover", name);
     }
+  }
+
+  /** Returns names, because a move takes the leftovers of a directory along. */
+  private static List<String> leftovers(Snapshot state, List<String> incomplete) {
+    return Stream.concat(
+            incomplete.stream(), state.entries().keySet().stream().filter(Verdict::isTemporary))
+        .map(path -> Path.of(path).getFileName().toString())
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   private static boolean isTemporary(String path) {

@@ -76,7 +76,7 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
         exit = FailureReport.exitOf(e);
         boolean ofThisOne =
             e instanceof CliFailure ? exit == ExitCodes.INTERNAL : exit != ExitCodes.UNAVAILABLE;
-        if (!several() || !ofThisOne) {
+        if (!several() || !ofThisOne || Thread.currentThread().isInterrupted()) {
           throw e;
         }
         report(explained(client, e));

@@ -10,6 +10,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -65,15 +66,23 @@ final class TransferPlan {
       CopyEnd rival = rivals.get(rivals.get(0).equals(source) ? 1 : 0);
       throw new MetadataException(
           ErrorCode.ALREADY_EXISTS,
-          "Skipped %s, because %s would also become %s; give each its own destination"
-              .formatted(source.text(), rival.text(), target.text()));
+          String.format(
+              Locale.ROOT,
+              "Skipped %s, because %s would also become %s; give each its own destination",
+              source.text(),
+              rival.text(),
+              target.text()));
     }
     Optional<CopyEnd> overwritten = planned.targetInode().map(sourcesByInode::get);
     if (overwritten.isPresent()) {
       throw new MetadataException(
           ErrorCode.ALREADY_EXISTS,
-          "Skipped %s, because the destination %s and the source %s are the same file"
-              .formatted(source.text(), target.text(), overwritten.get().text()));
+          String.format(
+              Locale.ROOT,
+              "Skipped %s, because the destination %s and the source %s are the same file",
+              source.text(),
+              target.text(),
+              overwritten.get().text()));
     }
     return Optional.of(planned.transfer());
   }

@@ -50,15 +50,28 @@ final class Disturbance {
     }
     if (kind == Kind.INTERRUPTION) {
       command.interrupt();
+      awaitEnd();
     } else if (kind == Kind.OTHER_WRITER) {
       otherWriter.run();
     }
     return kind;
   }
 
+  /** Holds the request, so that the interruption hits the call that has caused it. */
+  private synchronized void awaitEnd() {
+    try {
+      while (!ended) {
+        wait();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Called on the command's thread when the command has ended. Returns what has happened. */
   synchronized Kind end() {
     ended = true;
+    notifyAll();
     Thread.interrupted();
     return requests >= request ? kind : Kind.NONE;
   }

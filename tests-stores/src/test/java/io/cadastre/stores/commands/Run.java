@@ -82,6 +82,9 @@ final class Run {
     testbed.disturbance = disturbance;
     Said said = testbed.shell.run(lake.words(command).toArray(String[]::new));
     Disturbance.Kind happened = disturbance.end();
+    if (happened == Disturbance.Kind.INTERRUPTION) {
+      testbed.awaitCalls();
+    }
     lake.awaitChanges();
 
     Verdict verdict = new Verdict(command, intent, before, lake.snapshot(), said);

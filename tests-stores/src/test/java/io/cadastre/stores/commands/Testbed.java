@@ -1,5 +1,7 @@
 package io.cadastre.stores.commands;
 
+import static org.awaitility.Awaitility.await;
+
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.server.badinput.Shell;
@@ -17,6 +19,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -50,9 +53,23 @@ final class Testbed implements AutoCloseable {
     master =
         TestMaster.in(directory.resolve("master"), new UnderFileSystems(factories))
             .withInMemoryJournal()
+            .withHttp()
             .start();
     client = master.client();
     shell = new Shell(directory, master.address());
+  }
+
+  /** Waits for the calls of an interrupted command, which the master still runs. */
+  void awaitCalls() {
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(TestMaster.PATIENCE)
+        .until(
+            () ->
+                master
+                    .http("/metrics")
+                    .lines()
+                    .anyMatch(line -> line.matches("cadastre_calls_in_progress\\S* 0(\\.0)?")));
   }
 
   MountOptions bucketOptions() {

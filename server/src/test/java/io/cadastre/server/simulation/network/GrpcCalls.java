@@ -2,6 +2,7 @@ package io.cadastre.server.simulation.network;
 
 import io.cadastre.server.simulation.scheduler.Replaces;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -23,6 +24,11 @@ public final class GrpcCalls {
   private static final String NETTY = "io/grpc/netty/shaded/io/netty/channel/";
 
   private GrpcCalls() {}
+
+  @Replaces(value = "io/grpc/ManagedChannelBuilder", instance = true)
+  public static ManagedChannel build(ManagedChannelBuilder<?> builder) {
+    return build((NettyChannelBuilder) builder);
+  }
 
   @Replaces(value = GRPC + "NettyChannelBuilder", instance = true)
   public static ManagedChannel build(NettyChannelBuilder builder) {

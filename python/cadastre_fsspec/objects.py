@@ -1,12 +1,15 @@
-"""The arguments of s3fs that give a new object its encryption, and the properties of the object that it copies."""
+"""The arguments of s3fs that give a new object its encryption and ACL, and the properties of the object that it copies."""
 
 import errno
+import re
 import time
 from typing import Any
 from urllib.parse import quote, urlencode
 
 Arguments = dict[str, Any]
 _ALGORITHMS = {"aes256": "AES256", "sse-s3": "AES256", "sse-kms": "aws:kms", "dsse-kms": "aws:kms:dsse"}
+_ACLS = ("bucket-owner-full-control", "bucket-owner-read", "private", "authenticated-read", "aws-exec-read", "public-read",
+         "public-read-write")
 _ENCRYPTION = ("ServerSideEncryption", "SSEKMSKeyId", "BucketKeyEnabled")
 _RESET_BY_COPY_OBJECT = ("StorageClass", "WebsiteRedirectLocation", "ObjectLockLegalHoldStatus")
 _RETENTION = ("ObjectLockMode", "ObjectLockRetainUntilDate")
@@ -26,6 +29,15 @@ def with_encryption(driver: Any, arguments: Arguments, encryption: Arguments) ->
     """Adds `encryption`, unless the caller has chosen one for this call or for the driver."""
     chosen = getattr(driver, "s3_additional_kwargs", {}) | arguments
     return arguments if "ServerSideEncryption" in chosen or "SSECustomerAlgorithm" in chosen else encryption | arguments
+
+
+def with_acl(driver: Any, arguments: Arguments, options: dict[str, str]) -> Arguments:
+    """Adds the mount's canned ACL, unless the caller has chosen an ACL or grants for this call or for the driver."""
+    chosen = getattr(driver, "s3_additional_kwargs", {}) | arguments
+    if any(name.lower() == "acl" or name.startswith("Grant") for name in chosen):
+        return arguments
+    typed = re.sub(r"[-_\s]", "", options.get("s3.acl", "")).lower()
+    return arguments | {"ACL": acl for acl in _ACLS if acl.replace("-", "") == typed}
 
 
 class Original:

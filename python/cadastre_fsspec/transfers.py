@@ -19,7 +19,7 @@ from .errors import code_of
 from .mounts import Mounts
 from .namespace import Entry, Namespace
 from .newfile import NewFile
-from .objects import Original, mount_encryption, with_encryption
+from .objects import Original, mount_encryption, with_acl, with_encryption
 from .plans import LocalPath, Pairs, Plan, same_file
 from .reading import Reader, check_complete, readable
 from .stores import is_object
@@ -101,7 +101,8 @@ class Copier:
         def describe(driver: Any, path: str, file: Entry) -> dict[str, Any]:
             original = Original(driver, path)
             encryption = original.encryption(mounts.uri(target), mount_encryption(mounts.options(target)), moving)
-            return (original.properties(uploaded) if moving else {}) | with_encryption(driver, options, encryption)
+            chosen = with_acl(driver, with_encryption(driver, options, encryption), mounts.options(target))
+            return (original.properties(uploaded) if moving else {}) | chosen
 
         return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else options
 

@@ -17,7 +17,7 @@ from typing import IO, Any, Callable, Optional
 from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, local_permissions, make_private
 from .errors import NoAnswer, code_of
 from .namespace import Entry, Namespace
-from .objects import mount_encryption, with_encryption
+from .objects import mount_encryption, with_acl, with_encryption
 from .stores import Drivers, is_object, local_path, outside_mounts
 
 _TEMPORARY = re.compile(r".*/\.cadastre-[0-9a-f-]{36}\.tmp")
@@ -233,7 +233,10 @@ class Writer:
         # Not `open`, which would add the file to the driver's own transaction.
         options = options | {"autocommit": autocommit or not is_object(draft.uri)}
         if is_object(draft.uri):
-            options = with_encryption(driver, options, mount_encryption(self._namespace.mounts().options(draft.destination)))
+            of_mount = self._namespace.mounts().options(draft.destination)
+            options = with_acl(driver, with_encryption(driver, options, mount_encryption(of_mount)), of_mount)
+            if acl := options.get("acl") or options.get("ACL"):  # s3fs uses one spelling or the other, by version and file size.
+                options |= {"acl": acl, "ACL": acl}
             if draft.exclusive:  # Old versions of s3fs have no mode "xb", or ignore it for small files.
                 options["IfNoneMatch"] = "*"
         return driver._open(path, "wb", **options)

@@ -212,6 +212,26 @@ def test_new_objects_get_the_encryption_of_their_mount(memory_fs: CadastreFileSy
 
 
 @pytest.mark.s3
+def test_new_objects_get_the_acl_of_their_mount(
+        memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    memory_fs._namespace.change("mounts/update", path="/memory", options={"s3.acl": "BucketOwnerFullControl"})
+    try:
+        memory_fs.pipe_file(memory.path + "/a", b"a")
+        memory_fs.touch(memory.path + "/empty")
+        memory_fs.copy(memory.path + "/a", memory.path + "/copy")
+        with memory_fs.transaction:
+            memory_fs.pipe_file(memory.path + "/multipart", b"a")
+        monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+        memory_fs.copy(memory.path + "/a", memory.path + "/parts")
+        memory_fs.pipe_file(memory.path + "/chosen", b"", acl="private")
+    finally:
+        memory_fs._namespace.change("mounts/update", path="/memory", removeOptions=["s3.acl"])
+    heads = [describe(memory, name) for name in ("a", "empty", "copy", "multipart", "parts", "chosen")]
+    acls = [head["ResponseMetadata"]["HTTPHeaders"].get("x-amz-acl") for head in heads]
+    assert acls == ["bucket-owner-full-control"] * 5 + ["private"]
+
+
+@pytest.mark.s3
 def test_a_key_does_not_move_to_another_bucket(memory_fs: CadastreFileSystem, memory: Place) -> None:
     memory_fs.pipe_file(memory.path + "/a", b"a", ServerSideEncryption="aws:kms", SSEKMSKeyId="of-another-region")
     memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", "/memory-alias") + "/b")

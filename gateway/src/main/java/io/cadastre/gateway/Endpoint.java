@@ -8,16 +8,20 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
  * The one S3 service that a gateway contacts. No request and no mount can name another.
  *
  * @param custom empty for AWS
+ * @param reportedRegions by bucket, where the store has corrected the default region
  */
-record Endpoint(Optional<URI> custom, String defaultRegion) {
+record Endpoint(Optional<URI> custom, String defaultRegion, Map<String, String> reportedRegions) {
   private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]+");
   private static final Pattern AWS_REGION = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9]+");
   private static final Pattern AWS_HOST = Pattern.compile(".*\\.amazonaws\\.com(\\.cn)?");
@@ -32,12 +36,37 @@ record Endpoint(Optional<URI> custom, String defaultRegion) {
             .findFirst()
             .map(Endpoint::parse);
     String region = configuration.get(ConfigKeys.GATEWAY_S3_REGION);
-    if (!(custom.isPresent() ? REGION : AWS_REGION).matcher(region).matches()) {
+    if (!isRegion(custom, region)) {
       throw MetadataException.invalid(
           ConfigKeys.GATEWAY_S3_REGION.name(),
           "'" + region + "'; expected a region such as eu-central-1");
     }
-    return new Endpoint(custom, region);
+    // The region of a host in AWS says nothing about a store that only the gateway's settings name.
+    boolean elsewhere =
+        !configuration.get(ConfigKeys.GATEWAY_S3_ENDPOINT).isBlank()
+            && !AWS_HOST.matcher(custom.orElseThrow().getHost()).matches();
+    if (!configuration.isSet(ConfigKeys.GATEWAY_S3_REGION) && !elsewhere) {
+      region = hostRegion(environment).filter(name -> isRegion(custom, name)).orElse(region);
+    }
+    return new Endpoint(custom, region, new ConcurrentHashMap<>());
+  }
+
+  /** As on the masters. */
+  private static Optional<String> hostRegion(Map<String, String> environment) {
+    return Optional.ofNullable(environment.get("AWS_REGION"))
+        .filter(region -> !region.isBlank())
+        .or(
+            () ->
+                ProfileFile.defaultProfileFile()
+                    .profile(environment.getOrDefault("AWS_PROFILE", "default"))
+                    .flatMap(profile -> profile.property(ProfileProperty.REGION)))
+        .or(() -> Optional.ofNullable(environment.get("AWS_DEFAULT_REGION")))
+        .map(String::strip);
+  }
+
+  /** A region of AWS becomes a part of a host name. */
+  private static boolean isRegion(Optional<URI> custom, String text) {
+    return (custom.isPresent() ? REGION : AWS_REGION).matcher(text).matches();
   }
 
   private static URI parse(String text) {
@@ -69,8 +98,16 @@ record Endpoint(Optional<URI> custom, String defaultRegion) {
   String region(Mount mount) {
     return mount
         .option("s3.region")
-        .filter((custom.isPresent() ? REGION : AWS_REGION).asMatchPredicate())
-        .orElse(defaultRegion);
+        .filter(region -> isRegion(custom, region))
+        .orElseGet(() -> reportedRegions.getOrDefault(mount.bucket(), defaultRegion));
+  }
+
+  /** Remembers the region that the store reports. Returns whether the mount will now use it. */
+  boolean adoptRegion(Mount mount, String reported) {
+    if (isRegion(custom, reported)) {
+      reportedRegions.put(mount.bucket(), reported);
+    }
+    return region(mount).equals(reported);
   }
 
   /** The URL to which a slash and a key are appended. */

@@ -79,6 +79,10 @@ enum S3Operation {
     return this == DeleteObject || this == DeleteObjects;
   }
 
+  boolean takesAcl() {
+    return this == PutObject || this == CopyObject || this == CreateMultipartUpload;
+  }
+
   /** Whether the call can change a listing, and so needs a write lease. */
   boolean changesKeys() {
     return switch (this) {

@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.mount.CannedAcl;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
@@ -34,6 +35,11 @@ record Store(Endpoint endpoint, StoreCredentials credentials, StoreConnections c
             .set("x-amz-date", SigV4.TIME.format(now));
     if (identity instanceof AwsSessionCredentials session) {
       headers.set("x-amz-security-token", session.sessionToken());
+    }
+    if (call.operation().takesAcl() && headers.get(CannedAcl.HEADER, "").isEmpty()) {
+      mount
+          .option(CannedAcl.OPTION)
+          .ifPresent(acl -> headers.set(CannedAcl.HEADER, CannedAcl.parse(acl)));
     }
     String payload = headers.get(SigV4.PAYLOAD_HEADER, SigV4.EMPTY_HASH);
     headers.set(SigV4.PAYLOAD_HEADER, payload);

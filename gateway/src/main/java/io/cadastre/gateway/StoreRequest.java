@@ -39,6 +39,7 @@ final class StoreRequest {
   private final Exchange exchange;
   private final Mount mount;
   private final Map<String, String> query;
+  private final String region;
   private final URI url;
 
   private Peer peer;
@@ -55,6 +56,7 @@ final class StoreRequest {
     this.exchange = call.exchange();
     this.mount = mount;
     this.query = query;
+    this.region = store.endpoint().region(mount);
     this.url = store.endpoint().bucketUrl(mount);
     exchange.atEnd(this::abort);
   }
@@ -219,6 +221,12 @@ final class StoreRequest {
   }
 
   private CompletableFuture<Void> relayError(int status, HttpHeaders headers, byte[] body) {
+    String reported = headers.get("x-amz-bucket-region", region);
+    if (status <= 400
+        && !reported.equals(region)
+        && store.endpoint().adoptRegion(mount, reported)) {
+      throw S3Error.unavailable("The bucket is in the region " + reported + ". Repeat the request");
+    }
     if (status < 400) {
       throw S3Error.unavailable(
           "The store redirected the gateway. Set the mount's s3.region to "

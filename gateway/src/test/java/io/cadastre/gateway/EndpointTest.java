@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Only computes URLs; nothing is sent. */
 class EndpointTest {
   private static Endpoint endpoint(String url) {
-    return Endpoint.of(Configuration.defaults(), Map.of("AWS_ENDPOINT_URL", url));
+    return Endpoint.of(
+        Configuration.defaults(), Map.of("AWS_ENDPOINT_URL", url, "AWS_REGION", "us-east-1"));
   }
 
   private static Mount mount(String bucket, String region) {
@@ -30,6 +32,26 @@ class EndpointTest {
         .hasToString("https://s3.us-east-1.amazonaws.com/a.b");
     assertThat(endpoint(" HTTP://127.0.0.1:9000/ ").bucketUrl(mount("lake", "eu-west-1")))
         .hasToString("http://127.0.0.1:9000/lake");
+  }
+
+  @Test
+  void theRegionOfTheHostIsOnlyADefault() {
+    Map<String, String> host = Map.of("AWS_REGION", "eu-central-1");
+    Configuration none = Configuration.defaults();
+    Configuration named = none.with(ConfigKeys.GATEWAY_S3_REGION, "us-east-1", "test");
+    Configuration other = none.with(ConfigKeys.GATEWAY_S3_ENDPOINT, "http://127.0.0.1:9", "test");
+
+    assertThat(Endpoint.of(none, host).defaultRegion()).isEqualTo("eu-central-1");
+    assertThat(Endpoint.of(named, host).defaultRegion()).isEqualTo("us-east-1");
+    assertThat(Endpoint.of(other, host).defaultRegion()).isEqualTo("us-east-1");
+    assertThat(Endpoint.of(none, Map.of("AWS_REGION", "auto")).defaultRegion())
+        .isEqualTo("us-east-1");
+  }
+
+  @Test
+  void aReportedRegionNeitherNamesAHostNorOverridesTheMount() {
+    assertThat(endpoint("").adoptRegion(mount("lake", ""), "other.test/")).isFalse();
+    assertThat(endpoint("").adoptRegion(mount("lake", "eu-west-1"), "eu-west-2")).isFalse();
   }
 
   @ParameterizedTest

@@ -96,7 +96,9 @@ public interface GatewayKeys {
       key("cadastre.gateway.s3.region", ValueTypes.string(false, "a region, such as eu-central-1"))
           .scopes(CLIENT)
           .defaultValue("us-east-1")
-          .doc("The region of the buckets whose mounts do not set s3.region.");
+          .doc(
+              "The region of the buckets whose mounts do not set s3.region. If unset, AWS_REGION or the"
+                  + " AWS profile applies first, unless cadastre.gateway.s3.endpoint names a store outside AWS.");
 
   ConfigKey<Optional<SecretReference>> GATEWAY_S3_ACCESS_KEY_ID =
       key("cadastre.gateway.s3.access.key.id", ValueTypes.secretReference())

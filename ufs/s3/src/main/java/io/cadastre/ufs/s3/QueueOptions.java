@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
  *
  * @param url of the queue, without user information: it is shown
  * @param endpoint to which requests go
+ * @param region empty for the {@link HostRegion}
  */
-record QueueOptions(String url, URI endpoint, String region) {
+record QueueOptions(String url, URI endpoint, Optional<String> region) {
   static final String QUEUE = "s3.events.queue";
   static final String ENDPOINT = "s3.events.endpoint";
   static final String REGION = "s3.events.region";
@@ -39,8 +40,6 @@ record QueueOptions(String url, URI endpoint, String region) {
   /** The legacy host of us-east-1. */
   private static final String LEGACY_HOST = "queue.amazonaws.com";
 
-  private static final String OTHERWISE = "us-east-1";
-
   /**
    * Reads and checks them; empty if no queue is named.
    *
@@ -58,14 +57,13 @@ record QueueOptions(String url, URI endpoint, String region) {
     }
     URI queue = queue(named.get());
     Matcher aws = AWS_HOST.matcher(queue.getHost());
-    String region =
+    Optional<String> region =
         settings
             .option(REGION)
             .map(text -> S3Options.region(REGION, text))
             .or(() -> aws.matches() ? Optional.of(aws.group(1)) : Optional.empty())
-            .or(() -> Optional.of(OTHERWISE).filter(east -> queue.getHost().equals(LEGACY_HOST)))
-            .or(() -> settings.option(S3Options.REGION))
-            .orElse(OTHERWISE);
+            .or(() -> Optional.of("us-east-1").filter(east -> queue.getHost().equals(LEGACY_HOST)))
+            .or(() -> settings.option(S3Options.REGION));
     URI endpoint =
         settings
             .option(ENDPOINT)

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -300,7 +301,7 @@ final class S3Bucket implements AutoCloseable {
   }
 
   /**
-   * Sends a request that creates an object, with these headers and the mount's encryption.
+   * Sends a request that creates an object, with these headers and the mount's encryption and ACL.
    *
    * @throws UfsException as {@link #change}
    */
@@ -318,18 +319,11 @@ final class S3Bucket implements AutoCloseable {
           limits -> {
             AwsRequestOverrideConfiguration.Builder withHeaders = limits.toBuilder();
             options.encryption().on(headers).forEach(withHeaders::putHeader);
+            options.acl().ifPresent(acl -> withHeaders.putHeader(CannedAcl.HEADER, acl));
             return request.apply(withHeaders.build());
           });
     } catch (UfsException e) {
-      if (e.kind() == Kind.DENIED && !e.retryable() && options.encryption().headers().isEmpty()) {
-        throw new UfsException(
-            Kind.DENIED,
-            e.getMessage()
-                + "; if the bucket's policy requires encryption, set the option "
-                + Encryption.ALGORITHM,
-            e.getCause());
-      }
-      throw e;
+      throw S3Errors.withRemedyForWrite(e, options);
     }
   }
 

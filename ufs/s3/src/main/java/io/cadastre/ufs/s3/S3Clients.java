@@ -67,7 +67,7 @@ final class S3Clients {
       return SqsClient.builder()
           .httpClientBuilder(http(options).socketTimeout(QUEUE_TIMEOUT))
           .credentialsProvider(S3Credentials.of(options.credentials()))
-          .region(Region.of(queue.region()))
+          .region(Region.of(queue.region().orElseGet(() -> HostRegion.of(options))))
           .endpointOverride(queue.endpoint())
           .overrideConfiguration(override -> override.retryStrategy(retries(options)))
           .build();
@@ -96,7 +96,6 @@ final class S3Clients {
         S3Client.builder()
             .httpClientBuilder(http(options))
             .credentialsProvider(S3Credentials.of(options.credentials()))
-            .region(Region.of(options.region().orElse(Region.US_EAST_1.id())))
             .forcePathStyle(options.pathStyle())
             .disableS3ExpressSessionAuth(true)
             // Checksums in trailers are news to many stores; what is put here has its MD5.
@@ -117,7 +116,10 @@ final class S3Clients {
       builder.addPlugin(LegacyMd5Plugin.create());
     }
     try {
-      return builder.build();
+      String region = options.region().orElseGet(() -> HostRegion.of(options));
+      S3Client client = builder.region(Region.of(region)).build();
+      boolean guessed = options.region().isEmpty() && !region.equals(HostRegion.DEFAULT);
+      return guessed && !options.aws() ? HostRegion.withFallback(client) : client;
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
           "store options", "cannot create an S3 client: " + e.getMessage());

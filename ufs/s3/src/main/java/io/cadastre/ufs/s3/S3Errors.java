@@ -1,7 +1,10 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -122,7 +125,7 @@ final class S3Errors {
         : Kind.UNKNOWN;
   }
 
-  private static String code(AwsServiceException failure) {
+  static String code(AwsServiceException failure) {
     return failure.awsErrorDetails() == null || failure.awsErrorDetails().errorCode() == null
         ? ""
         : failure.awsErrorDetails().errorCode();
@@ -167,6 +170,34 @@ final class S3Errors {
     return failure instanceof AwsServiceException e && code(e).equals(NO_SUCH_BUCKET)
         ? new UfsException(kind, message, false, failure)
         : new UfsException(kind, message, failure);
+  }
+
+  /** S3 does not say which condition of a policy has denied a write, so this names each remedy. */
+  static UfsException withRemedyForWrite(UfsException failure, S3Options options) {
+    String code = failure.getCause() instanceof AwsServiceException e ? code(e) : "";
+    List<String> remedies = new ArrayList<>();
+    if (code.equals("AccessControlListNotSupported")) {
+      remedies.add("the bucket has ACLs disabled, so remove the option " + CannedAcl.OPTION);
+    } else if (failure.kind() == Kind.DENIED && (code.isEmpty() || code.equals("AccessDenied"))) {
+      remedies.add(
+          "check that the masters have s3:PutObject"
+              + (options.acl().isPresent() ? " and s3:PutObjectAcl" : ""));
+      if (options.encryption().headers().isEmpty()) {
+        remedies.add("if the bucket's policy requires encryption, set " + Encryption.ALGORITHM);
+      }
+      if (options.acl().isEmpty()) {
+        remedies.add(
+            "if the policy requires an ACL, set "
+                + CannedAcl.OPTION
+                + "=bucket-owner-full-control");
+      }
+    }
+    return remedies.isEmpty()
+        ? failure
+        : new UfsException(
+            failure.kind(),
+            failure.getMessage() + "; " + String.join("; ", remedies),
+            failure.getCause());
   }
 
   /** What some stores say to requests that are too new for them. */

@@ -4,6 +4,7 @@ import io.cadastre.core.config.ByteSizeType;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.ValueType;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.ufs.spi.StorePrices;
 import io.cadastre.ufs.spi.UfsSettings;
 import java.net.URI;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
  *
  * @param endpoint empty for the one that AWS has for the region
  * @param foundEndpoint whether the endpoint is not an option of the mount but named by this host
- * @param region empty if it is to be found out
+ * @param region empty for the {@link HostRegion}, or on AWS the one that the bucket redirects to
  * @param pathStyle whether the bucket stands in the path of requests and not in the host name
  * @param credentials how requests are signed
  * @param caFile certificates that are trusted instead of the JVM's, PEM
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
  * @param hidesFolderMarkers whether empty objects named `NAME_$folder$` are not files
  * @param conditions whether requests carry conditions
  * @param encryption of the objects that the mount writes
+ * @param acl the canned ACL of the objects that the mount writes
  * @param prices what requests cost
  */
 record S3Options(
@@ -51,6 +53,7 @@ record S3Options(
     boolean hidesFolderMarkers,
     Conditions conditions,
     Encryption encryption,
+    Optional<String> acl,
     StorePrices prices) {
   static final String ENDPOINT = "s3.endpoint";
   static final String REGION = "s3.region";
@@ -93,7 +96,10 @@ record S3Options(
           CONDITIONS,
           Encryption.ALGORITHM,
           Encryption.KEY,
+          CannedAcl.OPTION,
           PRICES);
+
+  static final String ANY_REGION = "[A-Za-z0-9][A-Za-z0-9-]{0,62}";
 
   private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h");
 
@@ -160,6 +166,7 @@ record S3Options(
         bool(settings, HIDE_FOLDER_MARKERS).orElse(false),
         conditions(settings),
         Encryption.of(settings),
+        settings.option(CannedAcl.OPTION).map(CannedAcl::parse),
         prices(settings, endpoint.isEmpty() ? "aws" : "none"));
   }
 
@@ -196,7 +203,7 @@ record S3Options(
   }
 
   static String region(String option, String text) {
-    if (!text.matches("[A-Za-z0-9][A-Za-z0-9-]{0,62}")) {
+    if (!text.matches(ANY_REGION)) {
       throw MetadataException.invalid(
           "option " + option, "'" + text + "': expected a region such as eu-central-1");
     }
@@ -327,6 +334,7 @@ record S3Options(
         hidesFolderMarkers,
         conditions,
         encryption,
+        acl,
         prices);
   }
 

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A bucket in memory that responds as S3 does, with the demanding behaviors of {@link BucketMode}.
  * It has no threads and draws no random numbers, so a simulation can call {@link #answer} directly.
- * {@link MemoryS3} serves it over HTTP. It keeps no versions or ACLs, and ignores bucket names,
- * signatures and checksums. Thread-safe: each request is one atomic step.
+ * {@link MemoryS3} serves it over HTTP. It keeps no versions, enforces no ACLs, and ignores bucket
+ * names, signatures and checksums. Thread-safe: each request is one atomic step.
  *
  * <p>The methods that take a key act as another program would, without a request and without
  * faults.

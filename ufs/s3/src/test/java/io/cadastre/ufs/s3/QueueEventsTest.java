@@ -156,7 +156,7 @@ class QueueEventsTest {
     QueueOptions queue =
         QueueOptions.of(UfsSettings.of(Map.of(QueueOptions.QUEUE, text))).orElseThrow();
     assertThat(queue.url()).isEqualTo(url);
-    assertThat(queue.region()).isEqualTo(region);
+    assertThat(queue.region().orElse(HostRegion.DEFAULT)).isEqualTo(region);
   }
 
   @ParameterizedTest
@@ -174,7 +174,7 @@ class QueueEventsTest {
   void theRegionOfAQueueComesFromEveryHostOfAws(String text, String region) {
     UfsSettings settings =
         UfsSettings.of(Map.of(QueueOptions.QUEUE, text, S3Options.REGION, "ap-south-1"));
-    assertThat(QueueOptions.of(settings).orElseThrow().region()).isEqualTo(region);
+    assertThat(QueueOptions.of(settings).orElseThrow().region()).contains(region);
   }
 
   @ParameterizedTest

@@ -18,6 +18,9 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
   public static final String KMS_KEY = ENCRYPTION + "-aws-kms-key-id";
   public static final String STORAGE_CLASS = "x-amz-storage-class";
 
+  /** Unlike S3, HeadObject returns the canned ACL, so that tests can read it. */
+  public static final String ACL = "x-amz-acl";
+
   /** The key of SSE-KMS if the request names none. */
   public static final String DEFAULT_KMS_KEY = "arn:aws:kms:us-east-1:111122223333:key/default";
 
@@ -43,6 +46,7 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
           KMS_KEY,
           ENCRYPTION + "-bucket-key-enabled",
           STORAGE_CLASS,
+          ACL,
           LOCK_MODE,
           LOCK_DATE,
           "x-amz-object-lock-legal-hold",

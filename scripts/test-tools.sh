@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test and .ci/run.
 
-# Debian package -> what is not checked without it. helm, jdk-17 and python-env (see python/tests/environment.yml) are not packages.
+# Debian package -> what is not checked without it. helm, jdk-17, minio and python-env (see python/tests/environment.yml) are not packages.
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
@@ -11,6 +11,7 @@ declare -A TEST_TOOLS=(
   [jq]="verifying a backup without Cadastre"
   [libc6-dev]="the model of the sync rules"
   [lz4]="verifying a backup without Cadastre"
+  [minio]="the store contract and the differential test on a real S3 server"
   [mypy]="types of the Python client"
   [node-typescript]="types of the web page's scripts"
   [prometheus]="the alert rules and the scrape configurations"
@@ -36,6 +37,15 @@ python_with() {
   return 1
 }
 
+# Where .ci/run and scripts/test --stores install programs.
+TOOLS_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/cadastre
+
+# Prints the program of an S3 server. RealS3 searches the same places in the same order.
+store_program() { # store, the program's path below its installation directory
+  local variable=CADASTRE_TEST_${1^^}
+  if [ -n "${!variable:-}" ]; then command -v "${!variable}"; else command -v "${2##*/}" || command -v "$TOOLS_CACHE/$1/$2"; fi
+}
+
 # Whether the program of this package is there, however it was installed.
 has_tool() {
   case $1 in
@@ -43,6 +53,7 @@ has_tool() {
     jdk-17) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "17'* ]] ;;
     jq | lz4) [ -x "/usr/bin/$1" ] ;;
     libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;
+    minio) store_program minio bin/minio ;;
     node-typescript) command -v tsc ;;
     prometheus) command -v promtool ;;
     python-env)
@@ -67,5 +78,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^python-env$/d'
+  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^minio$/d' -e '/^python-env$/d'
 }

@@ -12,12 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -45,21 +40,7 @@ abstract class BucketFixture implements ReadableStore {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    client =
-        S3Client.builder()
-            .endpointOverride(endpoint)
-            .forcePathStyle(true)
-            // Lets a server distinguish this client from a master.
-            .overrideConfiguration(
-                settings ->
-                    settings.putAdvancedOption(
-                        SdkAdvancedClientOption.USER_AGENT_PREFIX, "fixture"))
-            .region(Region.US_EAST_1)
-            .httpClientBuilder(Apache5HttpClient.builder())
-            .credentialsProvider(
-                StaticCredentialsProvider.create(
-                    AwsBasicCredentials.create(S3Server.KEY_ID, S3Server.SECRET)))
-            .build();
+    client = S3Server.client(endpoint);
   }
 
   final S3Client client() {

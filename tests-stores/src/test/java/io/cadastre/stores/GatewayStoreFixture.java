@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import io.cadastre.ufs.s3.QueueServer;
+import io.cadastre.ufs.s3.RealS3;
 import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,25 +25,27 @@ import software.amazon.awssdk.services.s3.model.QueueConfiguration;
  * a second bucket, whose events MinIO posts to {@link #controlUrl}, which relays them unchanged to
  * an SQS queue.
  */
-final class GatewayStoreFixture extends MinioStoreFixture {
+final class GatewayStoreFixture extends RealStoreFixture {
   private static final String EVENTS_BUCKET = "events-bucket";
 
   private final HttpServer control;
-  private final HttpFaultProxy proxy = new HttpFaultProxy(address());
+  private final HttpFaultProxy proxy = new HttpFaultProxy(server().address());
   private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
   private final QueueServer queues = new QueueServer();
   private final String queue = queues.make("events");
 
-  private GatewayStoreFixture(Path directory, HttpServer control) throws IOException {
+  private GatewayStoreFixture(Path directory, HttpServer control) {
     super(
         directory,
-        "gateway-bucket",
-        Map.of(
-            "MINIO_NOTIFY_WEBHOOK_ENABLE_RELAY", "on",
-            "MINIO_NOTIFY_WEBHOOK_ENDPOINT_RELAY", url(control) + "/event",
-            // The proxy does not notice that the server has closed an idle connection.
-            "MINIO_IDLE_TIMEOUT", "10h",
-            "MINIO_READ_HEADER_TIMEOUT", "10h"));
+        RealS3.MINIO.start(
+            directory,
+            Map.of(
+                "MINIO_NOTIFY_WEBHOOK_ENABLE_RELAY", "on",
+                "MINIO_NOTIFY_WEBHOOK_ENDPOINT_RELAY", url(control) + "/event",
+                // The proxy does not notice that the server has closed an idle connection.
+                "MINIO_IDLE_TIMEOUT", "10h",
+                "MINIO_READ_HEADER_TIMEOUT", "10h")),
+        "gateway-bucket");
     this.control = control;
   }
 
@@ -51,30 +54,26 @@ final class GatewayStoreFixture extends MinioStoreFixture {
       HttpServer control = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
       GatewayStoreFixture store = new GatewayStoreFixture(directory, control);
       store.startControl();
-      store.awaitBuckets();
+      store.makeEventsBucket();
       return store;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  @Override
-  void prepare() {
+  private void makeEventsBucket() {
     QueueConfiguration relay =
         QueueConfiguration.builder()
             .queueArn("arn:minio:sqs::RELAY:webhook")
             .events(Event.S3_OBJECT_CREATED, Event.S3_OBJECT_REMOVED)
             .build();
-    if (client().listBuckets().buckets().isEmpty()) {
-      client().createBucket(request -> request.bucket(EVENTS_BUCKET));
-    }
+    client().createBucket(request -> request.bucket(EVENTS_BUCKET));
     client()
         .putBucketNotificationConfiguration(
             request ->
                 request
                     .bucket(EVENTS_BUCKET)
                     .notificationConfiguration(events -> events.queueConfigurations(relay)));
-    super.prepare();
   }
 
   private void startControl() {

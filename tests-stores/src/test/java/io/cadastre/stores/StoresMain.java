@@ -1,6 +1,7 @@
 package io.cadastre.stores;
 
 import io.cadastre.ufs.s3.DemandingBucket;
+import io.cadastre.ufs.s3.RealS3;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -40,7 +41,10 @@ final class StoresMain {
     known.put(
         "limited",
         () -> new DemandingStoreFixture(directory.resolve("limited"), DemandingBucket.LIMITED));
-    known.put("minio", () -> MinioStoreFixture.start(directory.resolve("minio")));
+    for (RealS3 kind : RealS3.values()) {
+      known.put(
+          kind.toString(), () -> new RealStoreFixture(directory.resolve(kind.toString()), kind));
+    }
     known.put("gateway", () -> GatewayStoreFixture.start(directory.resolve("gateway")));
     List<String> wanted = List.of(arguments).subList(1, arguments.length);
     known.keySet().retainAll(wanted.isEmpty() ? List.of("s3", "hdfs") : wanted);

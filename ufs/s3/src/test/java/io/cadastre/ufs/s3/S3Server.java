@@ -12,6 +12,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.gaul.s3proxy.S3Proxy;
 import org.gaul.s3proxy.auth.AuthenticationType;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** An s3proxy of this process over objects in memory, with one bucket. Speaks real HTTP. */
 public final class S3Server implements AutoCloseable {
@@ -101,6 +108,25 @@ public final class S3Server implements AutoCloseable {
   /** Removes all objects, without a request. */
   public void clear() {
     objects.make(BUCKET);
+  }
+
+  /**
+   * A client for an endpoint that accepts the key. Its user agent distinguishes it from a master.
+   */
+  public static S3Client client(URI endpoint) {
+    return S3Client.builder()
+        .endpointOverride(endpoint)
+        .forcePathStyle(true)
+        // Ceph 16 refuses the checksum trailers that the SDK sends by default.
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .overrideConfiguration(
+            settings ->
+                settings.putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_PREFIX, "fixture"))
+        .region(Region.US_EAST_1)
+        .httpClientBuilder(Apache5HttpClient.builder())
+        .credentialsProvider(
+            StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY_ID, SECRET)))
+        .build();
   }
 
   /** Options that lead to an endpoint, with the right key. */

@@ -1,0 +1,164 @@
+package io.cadastre.ufs.s3;
+
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.cadastre.core.net.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The S3 servers of other projects on which tests run. Each listens on loopback only, with update
+ * checks and telemetry off, and accepts the key of {@link S3Server}.
+ *
+ * <p>A parameterized test uses {@code @MethodSource(RealS3.SELECTED)}. The program of a server is
+ * the first of: the variable {@code CADASTRE_TEST_NAME}, the program in {@code PATH}, and the one
+ * that {@code scripts/test --stores} has installed. Without a program, the test is skipped.
+ */
+public enum RealS3 {
+  MINIO("bin/minio") {
+    @Override
+    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+      processes.setVariables(
+          Map.of(
+              "MINIO_ROOT_USER", S3Server.KEY_ID,
+              "MINIO_ROOT_PASSWORD", S3Server.SECRET,
+              "MINIO_BROWSER", "off",
+              "MINIO_UPDATE", "off",
+              "MINIO_CALLHOME_ENABLE", "off"));
+      processes.start(program, "server", "--quiet", "--address", "127.0.0.1:" + port, "data");
+      return processes.run(program, "--version").split(" ")[2];
+    }
+  },
+
+  SEAWEEDFS("bin/weed") {
+    @Override
+    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+      processes.setVariables(
+          Map.of(
+              "AWS_ACCESS_KEY_ID", S3Server.KEY_ID,
+              "AWS_SECRET_ACCESS_KEY", S3Server.SECRET,
+              // Each bucket has its own volumes, seven by default.
+              "WEED_MASTER_VOLUME_GROWTH_COPY_1", "1"));
+      List<String> arguments =
+          new ArrayList<>(
+              List.of(
+                  "server",
+                  "-dir=.",
+                  "-ip=127.0.0.1",
+                  "-ip.bind=127.0.0.1",
+                  "-master.telemetry=false",
+                  "-master.peers=none",
+                  "-volume.max=10000",
+                  "-volume.preStopSeconds=0",
+                  "-filer.localSocket=filer.sock",
+                  "-s3",
+                  "-s3.localSocket=s3.sock",
+                  "-s3.port.iceberg=0",
+                  "-s3.port=" + port,
+                  "-s3.port.grpc=" + FreePorts.find(1).get(0)));
+      for (String part : List.of("master", "volume", "filer")) {
+        List<Integer> ports = FreePorts.find(2);
+        arguments.add("-" + part + ".port=" + ports.get(0));
+        arguments.add("-" + part + ".port.grpc=" + ports.get(1));
+      }
+      processes.start(program, arguments.toArray(String[]::new));
+      return processes.run(program, "version").split(" ")[2];
+    }
+  },
+
+  CEPH("usr/bin/radosgw") {
+    @Override
+    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+      return CephCluster.launch(program, port, processes);
+    }
+  };
+
+  /** The name of {@link #selected} for JUnit's {@code MethodSource}. */
+  public static final String SELECTED = "io.cadastre.ufs.s3.RealS3#selected";
+
+  /** Where the program is below its installation directory. */
+  private final Path installed;
+
+  RealS3(String installed) {
+    this.installed = Path.of(installed);
+  }
+
+  /** The servers that the property {@code cadastre.stores} names, separated by commas. */
+  public static List<RealS3> selected() {
+    return Stream.of(System.getProperty("cadastre.stores", "minio").split(","))
+        .map(
+            name ->
+                named(name)
+                    .orElseThrow(
+                        () ->
+                            new IllegalArgumentException(
+                                "cadastre.stores: '%s' is not one of %s"
+                                    .formatted(name, Arrays.toString(values())))))
+        .toList();
+  }
+
+  public static Optional<RealS3> named(String name) {
+    return Stream.of(values()).filter(kind -> kind.toString().equals(name)).findFirst();
+  }
+
+  /** Starts a server without buckets, and waits until it can store objects. */
+  public RealS3Server start(Path directory) {
+    return start(directory, Map.of());
+  }
+
+  /**
+   * @param directory receives the server's data and logs
+   * @param variables additional environment variables of the server
+   */
+  public RealS3Server start(Path directory, Map<String, String> variables) {
+    Path program = program();
+    int port = FreePorts.find(1).get(0);
+    ServerProcesses processes = new ServerProcesses(directory);
+    try {
+      processes.setVariables(variables);
+      return new RealS3Server(this, launch(program, port, processes), port, processes);
+    } catch (IOException e) {
+      processes.close();
+      throw new UncheckedIOException(this + " did not start: " + e.getMessage(), e);
+    }
+  }
+
+  /** Starts the processes of a server, and returns its version. */
+  abstract String launch(Path program, int port, ServerProcesses processes) throws IOException;
+
+  private Path program() {
+    String named = System.getenv("CADASTRE_TEST_" + name());
+    if (named != null) {
+      return Path.of(named).toAbsolutePath();
+    }
+    Path cache =
+        Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"));
+    return Stream.concat(
+            Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> Path.of(directory).resolve(installed.getFileName())),
+            Stream.of(cache.resolve("cadastre/" + this).resolve(installed)))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .map(Path::toAbsolutePath)
+        .orElseGet(
+            () ->
+                abort(
+                    "Missing tool: %s; scripts/test --stores --store %s installs it"
+                        .formatted(installed.getFileName(), this)));
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test and .ci/run.
+# The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test, scripts/test-stores and .ci/run.
 
 # Debian package -> what is not checked without it. helm, jdk-17, minio and python-env (see python/tests/environment.yml) are not packages.
 declare -A TEST_TOOLS=(
@@ -45,6 +45,24 @@ store_program() { # store, the program's path below its installation directory
   local variable=CADASTRE_TEST_${1^^}
   if [ -n "${!variable:-}" ]; then command -v "${!variable}"; else command -v "${2##*/}" || command -v "$TOOLS_CACHE/$1/$2"; fi
 }
+
+# Unpacks Debian packages, and the dependencies that this host lacks, into $TOOLS_CACHE/NAME. That needs no privileges, and starts no service.
+unpack_from_debian() ( # name, packages...
+  local target=$TOOLS_CACHE/$1 plan missing scratch package
+  shift
+  command -v apt-get >/dev/null || die "These packages come from Debian, and this host has no apt-get: $*"
+  plan=$(apt-get install --simulate --no-install-recommends "$@") || die "apt cannot find $*. Run apt-get update."
+  # A version in brackets marks an upgrade of an installed package.
+  mapfile -t missing < <(awk '$1 == "Inst" && $3 !~ /^\[/ { print $2 }' <<<"$plan")
+  echo "Unpacking $* into $target"
+  mkdir -p "$TOOLS_CACHE"
+  scratch=$(mktemp -d "$target.XXXXXX")
+  trap 'rm -rf "$scratch"' EXIT
+  cd "$scratch" || exit
+  apt-get download -qq -o APT::Sandbox::User="$(id -un)" "$@" "${missing[@]}" || die "apt cannot download $*. Run apt-get update."
+  for package in ./*.deb; do dpkg -x "$package" root; done
+  mv -T root "$target"
+)
 
 # Whether the program of this package is there, however it was installed.
 has_tool() {

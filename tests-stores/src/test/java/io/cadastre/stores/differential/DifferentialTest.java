@@ -27,7 +27,7 @@ class DifferentialTest {
   private static final int TRANSFERS_PER_SEED = 6;
 
   static List<Setup> setups() {
-    return STORE.isEmpty() ? List.of(Setup.values()) : List.of(Setup.named(STORE));
+    return STORE.isEmpty() ? Setup.selected() : List.of(Setup.named(STORE));
   }
 
   /** One of each kind of store, unless a store was chosen. */

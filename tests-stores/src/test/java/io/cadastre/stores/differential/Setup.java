@@ -1,10 +1,13 @@
 package io.cadastre.stores.differential;
 
 import io.cadastre.ufs.s3.BucketMode;
+import io.cadastre.ufs.s3.RealS3;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The stores on which the test runs. */
@@ -16,7 +19,21 @@ enum Setup {
   S3_ARCHIVE,
   S3_NO_PART_COPY,
   S3_SLOW_COMPLETION,
-  S3_ERRORS;
+  S3_ERRORS,
+  MINIO,
+  SEAWEEDFS,
+  CEPH;
+
+  /** All but the real S3 servers that {@link RealS3#selected} omits. */
+  static List<Setup> selected() {
+    return Stream.of(values())
+        .filter(setup -> setup.server().map(RealS3.selected()::contains).orElse(true))
+        .toList();
+  }
+
+  private Optional<RealS3> server() {
+    return RealS3.named(toString());
+  }
 
   static Setup named(String name) {
     return Stream.of(values())
@@ -32,17 +49,19 @@ enum Setup {
     return switch (this) {
       case LOCAL -> new LocalStore(directory);
       case HDFS -> new HdfsStore();
-      case S3 -> new BucketStore(directory);
+      case S3 -> new MemoryBucketStore(directory);
       case S3_KMS ->
-          new BucketStore(directory, BucketMode.NEW_ETAGS, BucketMode.ENCRYPTION_REQUIRED)
+          new MemoryBucketStore(directory, BucketMode.NEW_ETAGS, BucketMode.ENCRYPTION_REQUIRED)
               .withTrustedConditions();
-      case S3_ARCHIVE -> new BucketStore(directory, BucketMode.NEW_ETAGS).withArchivedObjects();
-      case S3_NO_PART_COPY -> new BucketStore(directory, BucketMode.NO_PART_COPY);
-      case S3_SLOW_COMPLETION -> new BucketStore(directory, BucketMode.SLOW_COMPLETION);
+      case S3_ARCHIVE ->
+          new MemoryBucketStore(directory, BucketMode.NEW_ETAGS).withArchivedObjects();
+      case S3_NO_PART_COPY -> new MemoryBucketStore(directory, BucketMode.NO_PART_COPY);
+      case S3_SLOW_COMPLETION -> new MemoryBucketStore(directory, BucketMode.SLOW_COMPLETION);
       case S3_ERRORS ->
-          new BucketStore(directory, BucketMode.FAILING_DELETES, BucketMode.CONFLICTS)
+          new MemoryBucketStore(directory, BucketMode.FAILING_DELETES, BucketMode.CONFLICTS)
               .withTrustedConditions()
               .withExpiringCredentials();
+      case MINIO, SEAWEEDFS, CEPH -> new RealBucketStore(directory, server().orElseThrow());
     };
   }
 

@@ -96,6 +96,7 @@ public enum RealS3 {
   /** The servers that the property {@code cadastre.stores} names, separated by commas. */
   public static List<RealS3> selected() {
     return Stream.of(System.getProperty("cadastre.stores", "minio").split(","))
+        .filter(name -> !name.isEmpty())
         .map(
             name ->
                 named(name)
@@ -126,7 +127,10 @@ public enum RealS3 {
     ServerProcesses processes = new ServerProcesses(directory);
     try {
       processes.setVariables(variables);
-      return new RealS3Server(this, launch(program, port, processes), port, processes);
+      String version = launch(program, port, processes);
+      // For the table of scripts/test-stores.
+      System.out.println("STARTED " + this + " " + version);
+      return new RealS3Server(this, version, port, processes);
     } catch (IOException e) {
       processes.close();
       throw new UncheckedIOException(this + " did not start: " + e.getMessage(), e);

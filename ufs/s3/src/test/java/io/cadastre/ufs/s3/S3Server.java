@@ -117,7 +117,8 @@ public final class S3Server implements AutoCloseable {
     return S3Client.builder()
         .endpointOverride(endpoint)
         .forcePathStyle(true)
-        // Ceph 16 refuses the checksum trailers that the SDK sends by default.
+        // Ceph 16 refuses the SDK's checksum trailers, and sometimes its empty chunked bodies.
+        .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .overrideConfiguration(
             settings ->

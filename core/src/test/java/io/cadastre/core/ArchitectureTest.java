@@ -32,6 +32,9 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule PATH = onlyImports("io.cadastre.core.path", "io.cadastre.core.error");
 
+  @ArchTest
+  static final ArchRule BUCKET = onlyImports("io.cadastre.core.bucket", "io.cadastre.core.path");
+
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 
   @ArchTest static final ArchRule THREAD = onlyImports("io.cadastre.core.thread", "org.slf4j..");

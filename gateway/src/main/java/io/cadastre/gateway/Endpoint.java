@@ -89,10 +89,11 @@ record Endpoint(Optional<URI> custom, String defaultRegion, Map<String, String> 
 
   /** The service's name in the identity of a mount. */
   String name() {
-    return custom
-        .filter(uri -> !AWS_HOST.matcher(uri.getHost()).matches())
-        .map(URI::getAuthority)
-        .orElse("aws");
+    return isAws() ? "aws" : custom.orElseThrow().getAuthority();
+  }
+
+  boolean isAws() {
+    return custom.map(uri -> AWS_HOST.matcher(uri.getHost()).matches()).orElse(true);
   }
 
   String region(Mount mount) {

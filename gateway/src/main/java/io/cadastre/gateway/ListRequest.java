@@ -13,16 +13,9 @@ import java.util.Set;
  * The parameters of ListObjects or ListObjectsV2.
  *
  * @param after the page starts after this key or common prefix; empty for the first page
- * @param continued whether {@code after} ended an earlier page, so that it is never listed again
  */
 record ListRequest(
-    S3Request request,
-    boolean v2,
-    String prefix,
-    String delimiter,
-    String after,
-    boolean continued,
-    int maxKeys) {
+    S3Request request, boolean v2, String prefix, String delimiter, String after, int maxKeys) {
   /** A token is this version and the last key, so it never expires and works on any gateway. */
   private static final String TOKEN_VERSION = "1";
 
@@ -43,7 +36,6 @@ record ListRequest(
         request.parameter("prefix"),
         request.parameter("delimiter"),
         after,
-        !v2 || !token.isEmpty(),
         count(request, "max-keys", BucketKeys.MAX_KEYS));
   }
 
@@ -89,12 +81,6 @@ record ListRequest(
 
   KeyQuery toQuery(Mount mount) {
     boolean inside = !after.isEmpty() && after.startsWith(prefix);
-    // Stores disagree on whether they list the common prefix that contains start-after.
-    boolean disputed =
-        inside
-            && !continued
-            && !delimiter.isEmpty()
-            && after.indexOf(delimiter, prefix.length()) >= 0;
     boolean beyond = !inside && NamespacePath.compareNames(after, prefix) > 0;
     boolean checksOwner = request.headers().contains("x-amz-expected-bucket-owner");
     return new KeyQuery(
@@ -102,6 +88,6 @@ record ListRequest(
         delimiter,
         inside ? Optional.of(mount.relative(after)) : Optional.empty(),
         limit(),
-        disputed || beyond || checksOwner || fetchesOwner());
+        beyond || checksOwner || fetchesOwner());
   }
 }

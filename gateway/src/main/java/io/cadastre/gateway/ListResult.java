@@ -1,15 +1,12 @@
 package io.cadastre.gateway;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.cadastre.core.api.proto.KeyEntry;
 import io.cadastre.core.api.proto.KeyPage;
+import io.cadastre.core.bucket.ListedPage;
 import io.cadastre.core.path.NamespacePath;
-import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /** Collects one page from the cluster or the store, and writes it in S3's format. */
 final class ListResult {
@@ -33,30 +30,15 @@ final class ListResult {
     page.getCommonPrefixesList().forEach(prefix -> addPrefix(mount.prefix() + prefix));
   }
 
-  void addForwarded(Xml page) {
-    UnaryOperator<String> decode =
-        page.text("EncodingType").equals("url")
-            ? text -> URLDecoder.decode(text, UTF_8)
-            : text -> text;
-    for (Xml contents : page.children("Contents")) {
-      String key = decode.apply(contents.text("Key"));
-      if (isRequested(key)) {
-        Xml object = addObject(key);
-        contents.children().stream()
-            .filter(field -> !field.name().equals("Key"))
-            .forEach(object::add);
-      }
+  void addForwarded(ListedPage.Entry<Xml> entry) {
+    if (entry.object() == null) {
+      addPrefix(entry.key());
+    } else {
+      Xml object = addObject(entry.key());
+      entry.object().children().stream()
+          .filter(field -> !field.name().equals("Key"))
+          .forEach(object::add);
     }
-    page.children("CommonPrefixes").stream()
-        .map(common -> decode.apply(common.text("Prefix")))
-        .filter(this::isRequested)
-        .sorted(NamespacePath::compareNames)
-        .forEach(this::addPrefix);
-  }
-
-  /** Some stores normalize the prefix, or repeat the common prefix that ended the previous page. */
-  private boolean isRequested(String name) {
-    return name.startsWith(list.prefix()) && !(list.continued() && name.equals(list.after()));
   }
 
   private Xml addObject(String key) {
@@ -82,7 +64,7 @@ final class ListResult {
     return last;
   }
 
-  int size() {
+  private int size() {
     return objects.size() + prefixes.size();
   }
 

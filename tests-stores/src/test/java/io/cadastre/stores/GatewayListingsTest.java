@@ -7,9 +7,10 @@ import io.cadastre.core.path.NamespacePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,15 +18,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.ListObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Compares random listings through a gateway with the bucket's own, page by page, between writes
- * through the gateway. The check gateway-listings sends more requests.
+ * Compares random listings through a gateway with the bucket's plain listing, page by page, between
+ * writes through the gateway. The check gateway-listings sends more requests.
  */
 class GatewayListingsTest {
   private static final int REQUESTS = Integer.getInteger("cadastre.gateway.requests", 400);
@@ -68,6 +68,7 @@ class GatewayListingsTest {
 
   private final Random random = new Random(SEED);
   private final List<String> keys = new ArrayList<>(ODD_KEYS);
+  private final Map<String, String> objects = new TreeMap<>(NamespacePath::compareNames);
   private GatewayFixture lake;
 
   @Test
@@ -117,6 +118,7 @@ class GatewayListingsTest {
   }
 
   private void change() {
+    objects.clear();
     int index = random.nextInt(ODD_KEYS.size(), keys.size());
     if (random.nextBoolean()) {
       lake.deleteAll(lake.s3, keys.get(index));
@@ -144,31 +146,72 @@ class GatewayListingsTest {
     String delimiter =
         random.nextInt(15) == 0 ? any(List.of("-", "a/", "ü")) : any(List.of("", "/"));
     int limit = random.nextInt(200) == 0 ? 1_000 : any(List.of(1, 2, 3, 7, 20));
-    boolean endsAPrefix = after != null && !delimiter.isEmpty() && after.endsWith(delimiter);
-    return new Query(endsAPrefix || random.nextInt(4) > 0, ROOT + prefix, delimiter, after, limit);
+    return new Query(random.nextInt(4) > 0, ROOT + prefix, delimiter, after, limit);
   }
 
   /** Returns the number of pages. */
   private int compare(Query query) {
-    Listed expected = new Listed(List.of(), null);
-    Listed actual = expected;
+    List<String> rest = expectedNames(query);
+    int limit = Math.min(query.limit(), 1_000);
+    String token = null;
     int pages = 0;
     do {
-      expected = page(lake.bare, query, expected.next());
-      actual = page(lake.s3, query, actual.next());
+      Listed actual = page(query, token);
+      List<String> names = rest.subList(0, Math.min(limit, rest.size()));
+      rest = rest.subList(names.size(), rest.size());
+      Map<Boolean, List<String>> folded =
+          names.stream().collect(Collectors.partitioningBy(name -> isCommonPrefix(name, query)));
+      List<String> expected = new ArrayList<>();
+      folded.get(false).forEach(key -> expected.add(objects().get(key)));
+      expected.addAll(folded.get(true));
+      expected.add("truncated: " + !rest.isEmpty());
       pages++;
       assertThat(actual.entries())
           .as("seed %d, page %d of %s", SEED, pages, query)
-          .isEqualTo(expected.entries());
-    } while (expected.next() != null && pages < MAX_PAGES);
+          .isEqualTo(expected);
+      token = actual.next();
+    } while (token != null && pages < MAX_PAGES);
     return pages;
   }
 
-  private Listed page(S3Client client, Query query, String token) {
-    // In version 1, this store repeats the common prefix that ended a page, and never finishes.
-    if (query.v2() || client == lake.bare) {
+  /** Applies S3's rules to the plain listing, because stores differ in how they treat a start. */
+  private List<String> expectedNames(Query query) {
+    return objects().keySet().stream()
+        .filter(key -> key.startsWith(query.prefix()))
+        .map(
+            key ->
+                isCommonPrefix(key, query)
+                    ? key.substring(0, delimiterIndex(key, query) + query.delimiter().length())
+                    : key)
+        .distinct()
+        .filter(
+            name -> query.after() == null || NamespacePath.compareNames(name, query.after()) > 0)
+        .toList();
+  }
+
+  private static boolean isCommonPrefix(String name, Query query) {
+    return !query.delimiter().isEmpty() && delimiterIndex(name, query) >= 0;
+  }
+
+  private static int delimiterIndex(String key, Query query) {
+    return key.indexOf(query.delimiter(), query.prefix().length());
+  }
+
+  /** The description of each object in the bucket's plain listing, by key. */
+  private Map<String, String> objects() {
+    if (objects.isEmpty()) {
+      lake.bare
+          .listObjectsV2Paginator(r -> r.bucket(lake.bucket).prefix(ROOT).encodingType("url"))
+          .contents()
+          .forEach(object -> objects.put(object.key(), GatewayFixture.describe(object)));
+    }
+    return objects;
+  }
+
+  private Listed page(Query query, String token) {
+    if (query.v2()) {
       ListObjectsV2Response page =
-          client.listObjectsV2(
+          lake.s3.listObjectsV2(
               r ->
                   r.bucket(lake.bucket)
                       .prefix(query.prefix())
@@ -177,15 +220,11 @@ class GatewayListingsTest {
                       .continuationToken(token)
                       .maxKeys(query.limit())
                       .encodingType("url"));
-      List<CommonPrefix> prefixes = new ArrayList<>(page.commonPrefixes());
-      if (client == lake.bare) {
-        // Unlike S3, s3proxy sorts the common prefixes of a page as UTF-16.
-        prefixes.sort(Comparator.comparing(CommonPrefix::prefix, NamespacePath::compareNames));
-      }
-      return listed(page.contents(), prefixes, page.isTruncated(), page.nextContinuationToken());
+      return listed(
+          page.contents(), page.commonPrefixes(), page.isTruncated(), page.nextContinuationToken());
     }
     ListObjectsResponse page =
-        client.listObjects(
+        lake.s3.listObjects(
             r ->
                 r.bucket(lake.bucket)
                     .prefix(query.prefix())

@@ -60,6 +60,7 @@ final class BucketIdentity {
   String get(StoreDeadline deadline) {
     if (!checked || System.nanoTime() - checkedAtNanos > CHECKED_NANOS) {
       bucket.checkExists(deadline);
+      bucket.learnOrder(deadline);
       checkedAtNanos = System.nanoTime();
       checked = true;
     }

@@ -1,52 +1,44 @@
 package io.cadastre.ufs.s3;
 
-import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.bucket.InvalidListingException;
+import io.cadastre.core.bucket.KeyCursor;
+import io.cadastre.core.bucket.ListQuery;
+import io.cadastre.core.bucket.ListedPage;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keys and common prefixes page by page, in unsigned UTF-8 bytes. That order is checked, never
- * trusted: each page is sorted here, and must lie behind the one before it. A store that sorts by
- * other units than bytes would else seem to lack entries. Used by one thread.
+ * Sends the requests of a {@link KeyCursor}, and returns keys and common prefixes in UTF-8 byte
+ * order. Used by one thread.
  *
- * <p>Where a range begins at a character above U+D7FF, bytes and UTF-16 units disagree on what lies
- * behind it, so a store that sorts by units would leave keys out unnoticed. {@link #cut} moves the
- * beginning to before such a character.
+ * <p>If a start position has a character above U+D7FF, byte order and UTF-16 order disagree on what
+ * follows it, so a store that sorts as UTF-16 would silently omit keys. {@link #cut} moves the
+ * start to before that character, so that the wrong order shows and the listing is refused.
  */
 final class KeyStream {
-  /** Most keys that a store gives at once. */
-  static final int PAGE_KEYS = 1_000;
-
-  /** Above it the order of UTF-16 units differs from that of bytes. */
+  /** Above it, UTF-16 order differs from byte order. */
   private static final char LAST_OF_AGREED_ORDER = '\ud7ff';
 
   private final S3Bucket bucket;
-  private final String prefix;
-  private S3Bucket.Query query;
-  private String last;
-  private boolean ended;
+  private final KeyCursor<ObjectStatus> cursor;
+  private boolean truncated;
 
-  /**
-   * One key or common prefix.
-   *
-   * @param object null for a common prefix
-   */
-  record Item(String key, ObjectStatus object) {}
-
-  /**
-   * @param startAfter what the keys wanted are greater than, after the prefix; earlier ones may
-   *     come too
-   */
-  KeyStream(S3Bucket bucket, String prefix, boolean delimited, String startAfter) {
+  private KeyStream(S3Bucket bucket, KeyCursor<ObjectStatus> cursor) {
     this.bucket = bucket;
-    this.prefix = prefix;
-    String agreed = startAfter == null ? "" : cut(startAfter);
-    this.query =
-        new S3Bucket.Query(
-            prefix, delimited, agreed.isEmpty() ? null : prefix + agreed, null, PAGE_KEYS);
+    this.cursor = cursor;
+  }
+
+  /** The children whose names are after this one. Earlier ones may come too. */
+  static KeyStream children(S3Bucket bucket, String prefix, String name) {
+    return new KeyStream(bucket, KeyCursor.children(bucket.order(), prefix, cut(name)));
+  }
+
+  /** The keys after this one, which is relative to the prefix. Earlier ones may come too. */
+  static KeyStream from(S3Bucket bucket, String prefix, String key) {
+    String start = cut(key);
+    return after(bucket, prefix, start.isEmpty() ? null : start);
   }
 
   /**
@@ -57,14 +49,12 @@ final class KeyStream {
    * @param last without the prefix; null to begin with the first key
    */
   static KeyStream after(S3Bucket bucket, String prefix, String last) {
-    KeyStream keys = new KeyStream(bucket, prefix, false, null);
-    if (last != null) {
-      keys.query = new S3Bucket.Query(prefix, false, prefix + last, null, PAGE_KEYS);
-    }
-    return keys;
+    String start = last == null ? "" : prefix + last;
+    return new KeyStream(
+        bucket, KeyCursor.of(bucket.order(), prefix, "", start, ListQuery.PAGE_KEYS));
   }
 
-  /** As much of a text as all orders agree on. */
+  /** The longest beginning of a text on which all orders agree. */
   static String cut(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > LAST_OF_AGREED_ORDER) {
@@ -75,54 +65,27 @@ final class KeyStream {
   }
 
   boolean ended() {
-    return ended;
+    return cursor.ended();
+  }
+
+  /** Whether the store's last response announced more keys. */
+  boolean truncated() {
+    return truncated;
   }
 
   /**
-   * The next page; may be empty.
+   * Sends one request, and returns the next entries. There may be none.
    *
    * @throws UfsException as {@link S3Bucket#list}; UNKNOWN if the keys do not ascend
    */
-  List<Item> next(StoreDeadline deadline) {
-    ListPage page = bucket.list(query, deadline);
-    List<Item> items = sorted(page.objects(), page.prefixes());
-    for (Item item : items) {
-      if (!item.key().startsWith(prefix)) {
-        throw broken("lists " + quoted(item.key()) + ", which is outside the requested range");
-      }
-      if (last != null && NamespacePath.compareNames(last, item.key()) >= 0) {
-        throw broken("lists " + quoted(item.key()) + " after " + quoted(last));
-      }
-      last = item.key();
+  List<ListedPage.Entry<ObjectStatus>> next(StoreDeadline deadline) {
+    ListPage page = bucket.list(cursor.query(), deadline);
+    truncated = page.truncated();
+    try {
+      return cursor.accept(page.listed());
+    } catch (InvalidListingException e) {
+      throw new UfsException(
+          Kind.UNKNOWN, "The store of " + bucket.uriOf("") + " " + e.getMessage(), false, null);
     }
-    ended = !page.truncated();
-    if (!ended) {
-      query = query.next(page);
-    }
-    return items;
-  }
-
-  private static List<Item> sorted(List<ObjectStatus> objects, List<String> prefixes) {
-    List<Item> items = new ArrayList<>(objects.size() + prefixes.size());
-    objects.forEach(object -> items.add(new Item(object.key(), object)));
-    prefixes.forEach(folded -> items.add(new Item(folded, null)));
-    items.sort((left, right) -> NamespacePath.compareNames(left.key(), right.key()));
-    return items;
-  }
-
-  private static String quoted(String key) {
-    return "'" + key + "'";
-  }
-
-  private UfsException broken(String what) {
-    return new UfsException(
-        Kind.UNKNOWN,
-        "The store of "
-            + bucket.uriOf("")
-            + " "
-            + what
-            + ": its listings are not in UTF-8 byte order, so they cannot be used",
-        false,
-        null);
   }
 }

@@ -1,5 +1,8 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListedPage;
+import io.cadastre.core.bucket.ListedPage.Entry;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -9,4 +12,12 @@ import java.util.List;
  * @param nextToken null if nothing follows, or the store does not say how to get it
  */
 record ListPage(
-    List<ObjectStatus> objects, List<String> prefixes, boolean truncated, String nextToken) {}
+    List<ObjectStatus> objects, List<String> prefixes, boolean truncated, String nextToken) {
+
+  ListedPage<ObjectStatus> listed() {
+    List<Entry<ObjectStatus>> entries = new ArrayList<>(objects.size() + prefixes.size());
+    prefixes.forEach(prefix -> entries.add(new Entry<>(prefix, null)));
+    objects.forEach(object -> entries.add(new Entry<>(object.key(), object)));
+    return new ListedPage<>(entries, truncated, nextToken == null ? "" : nextToken);
+  }
+}

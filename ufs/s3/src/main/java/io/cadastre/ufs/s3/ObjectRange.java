@@ -1,8 +1,12 @@
 package io.cadastre.ufs.s3;
 
+import static io.cadastre.core.bucket.ListQuery.PAGE_KEYS;
+
+import io.cadastre.core.bucket.ListedPage;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +19,8 @@ import java.util.Set;
  * and of the directory's marker is empty.
  */
 record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
+  /** Enough to confirm the end of a listing, or to combine some small directories of a walk. */
+  private static final int MAX_PAGE_REQUESTS = 16;
 
   /**
    * @param objects in key order; empty only in the last page
@@ -37,17 +43,22 @@ record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
           true);
     }
     KeyStream keys = KeyStream.after(bucket, prefix, at.after());
-    List<ObjectStatus> objects;
+    List<ObjectStatus> objects = new ArrayList<>();
+    int requests = 0;
     do {
-      objects = next(keys, deadline);
-    } while (objects.isEmpty() && !keys.ended());
-    return new Page(objects, keys.ended());
+      objects.addAll(next(keys, deadline));
+    } while (!keys.ended()
+        && objects.size() <= PAGE_KEYS
+        && (objects.isEmpty() || (!keys.truncated() && ++requests < MAX_PAGE_REQUESTS)));
+    return objects.size() > PAGE_KEYS
+        ? new Page(objects.subList(0, PAGE_KEYS), false)
+        : new Page(objects, keys.ended());
   }
 
   private List<ObjectStatus> next(KeyStream keys, StoreDeadline deadline) {
     try {
       return keys.next(deadline).stream()
-          .map(KeyStream.Item::object)
+          .map(ListedPage.Entry::object)
           .filter(o -> at.after() == null || NamespacePath.compareNames(name(o), at.after()) > 0)
           .toList();
     } catch (UfsException e) {

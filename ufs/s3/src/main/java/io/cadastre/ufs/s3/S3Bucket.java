@@ -1,5 +1,7 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.KeyOrder;
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
@@ -44,7 +46,12 @@ final class S3Bucket implements AutoCloseable {
   private final S3Options options;
   private final RequestMeter meter;
   private final String prefix;
+  private final KeyOrder order;
   private volatile boolean closed;
+
+  /** A listed key that is in a directory, while the store's order is unknown. */
+  private volatile String sampleKey = "";
+
   private final EndpointFeature conditionalWrites;
   private final EndpointFeature conditionalDeletes;
 
@@ -55,41 +62,10 @@ final class S3Bucket implements AutoCloseable {
     this.meter = meter;
     String path = location.path().substring(1);
     this.prefix = path.isEmpty() ? "" : path + "/";
+    this.order = new KeyOrder(prefix, options.rangeTrust());
     boolean conditional = options.conditions() != S3Options.Conditions.OFF;
     this.conditionalWrites = new EndpointFeature(conditional);
     this.conditionalDeletes = new EndpointFeature(conditional);
-  }
-
-  /**
-   * The parameters of a listing request.
-   *
-   * @param prefix the prefix of the keys to list
-   * @param delimited whether keys with a further slash are folded into common prefixes
-   * @param startAfter the key after which to begin; null to begin with the first key
-   * @param token the previous page's continuation token; null for the first page
-   * @param maxKeys the maximum number of keys and common prefixes
-   */
-  record Query(String prefix, boolean delimited, String startAfter, String token, int maxKeys) {
-    /** A query for the first few keys with this prefix. */
-    static Query first(String prefix, int maxKeys) {
-      return new Query(prefix, false, null, null, maxKeys);
-    }
-
-    /**
-     * The query for the page after a truncated one.
-     *
-     * @throws UfsException UNKNOWN if the response does not say how to continue
-     */
-    Query next(ListPage page) {
-      if (page.nextToken() == null) {
-        throw new UfsException(
-            Kind.UNKNOWN,
-            "The store truncated the listing of '" + prefix + "' without a continuation token",
-            false,
-            null);
-      }
-      return new Query(prefix, delimited, startAfter, page.nextToken(), maxKeys);
-    }
   }
 
   S3Client client() {
@@ -98,6 +74,10 @@ final class S3Bucket implements AutoCloseable {
 
   S3Options options() {
     return options;
+  }
+
+  KeyOrder order() {
+    return order;
   }
 
   String type() {
@@ -148,23 +128,45 @@ final class S3Bucket implements AutoCloseable {
    * responses do not give the reason for a refusal.
    */
   void checkExists(StoreDeadline deadline) {
-    list(Query.first(prefix, 1), deadline);
+    list(firstKeys(prefix, 1), deadline);
   }
 
-  ListPage list(Query query, StoreDeadline deadline) {
-    return read("list", query.prefix(), deadline, limits -> list(query, limits));
+  /**
+   * A query for at least the first few keys with this prefix. A store that has directories can
+   * count the empty ones against a small limit, and then report the end. SeaweedFS does.
+   */
+  ListQuery firstKeys(String prefix, int count) {
+    return new ListQuery(prefix, "", "", "", order.isByKey() ? count : ListQuery.PAGE_KEYS);
   }
 
-  private ListPage list(Query query, AwsRequestOverrideConfiguration limits) {
+  /** Probes the store's order if it is unknown, and an earlier listing has shown a directory. */
+  void learnOrder(StoreDeadline deadline) {
+    order.probe(sampleKey).ifPresent(probe -> order.accept(probe, list(probe, deadline).listed()));
+  }
+
+  /** Sends one request. To list more than the first page, use a {@link KeyStream}. */
+  ListPage list(ListQuery query, StoreDeadline deadline) {
+    ListPage page = read("list", query.prefix(), deadline, limits -> list(query, limits));
+    if (!order.isByKey()) {
+      page.objects().stream()
+          .map(ObjectStatus::key)
+          .filter(key -> key.indexOf('/', prefix.length()) >= 0)
+          .findFirst()
+          .ifPresent(key -> sampleKey = key);
+    }
+    return page;
+  }
+
+  private ListPage list(ListQuery query, AwsRequestOverrideConfiguration limits) {
     ListPages.Taken taken = new ListPages.Taken();
     client.listObjectsV2(
         request ->
             request
                 .bucket(name())
-                .prefix(query.prefix().isEmpty() ? null : query.prefix())
-                .delimiter(query.delimited() ? "/" : null)
-                .startAfter(query.token() == null ? query.startAfter() : null)
-                .continuationToken(query.token())
+                .prefix(orNull(query.prefix()))
+                .delimiter(orNull(query.delimiter()))
+                .startAfter(orNull(query.startAfter()))
+                .continuationToken(orNull(query.token()))
                 .maxKeys(query.maxKeys())
                 // A key may contain characters that XML cannot represent.
                 .encodingType(EncodingType.URL)
@@ -174,6 +176,10 @@ final class S3Bucket implements AutoCloseable {
       throw SdkClientException.create("The store's response to a listing has no body");
     }
     return taken.page();
+  }
+
+  private static String orNull(String parameter) {
+    return parameter.isEmpty() ? null : parameter;
   }
 
   /** Sends a request that covers several keys, so "not found" refers to the bucket. */

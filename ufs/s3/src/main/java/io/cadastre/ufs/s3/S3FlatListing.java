@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListedPage;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -67,7 +68,7 @@ final class S3FlatListing implements UfsFlatListing {
     this.endAt = endAt;
     this.agreedEnd = endAt == null ? null : KeyStream.cut(endAt);
     this.pageEntries = pageEntries;
-    this.keys = new KeyStream(lookup.bucket(), prefix, false, startAfter);
+    this.keys = KeyStream.from(lookup.bucket(), prefix, startAfter);
   }
 
   @Override
@@ -89,7 +90,7 @@ final class S3FlatListing implements UfsFlatListing {
   }
 
   private void read(StoreDeadline deadline) {
-    for (KeyStream.Item item : keys.next(deadline)) {
+    for (ListedPage.Entry<ObjectStatus> item : keys.next(deadline)) {
       String key = item.key().substring(prefix.length());
       settleUpTo(key);
       item.object()
@@ -150,14 +151,14 @@ final class S3FlatListing implements UfsFlatListing {
         && (endAt == null || NamespacePath.compareNames(key, endAt) <= 0);
   }
 
-  private void acceptInRange(String key, String after, KeyStream.Item item) {
+  private void acceptInRange(String key, String after, ListedPage.Entry<ObjectStatus> item) {
     if (isInRange(key, after)) {
       accept(key, item);
       lastAccepted = key;
     }
   }
 
-  private void accept(String key, KeyStream.Item item) {
+  private void accept(String key, ListedPage.Entry<ObjectStatus> item) {
     if (key.isEmpty()) {
       return; // The directory's own marker.
     }

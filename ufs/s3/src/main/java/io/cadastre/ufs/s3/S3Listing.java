@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListedPage;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.HeldNames.Held;
 import io.cadastre.ufs.spi.KeyNote;
@@ -46,7 +47,7 @@ final class S3Listing implements UfsListing {
     this.prefix = lookup.bucket().directoryKey(path);
     this.startAfter = startAfter;
     this.pageEntries = pageEntries;
-    this.keys = new KeyStream(lookup.bucket(), prefix, true, startAfter);
+    this.keys = KeyStream.children(lookup.bucket(), prefix, startAfter);
     this.names = new HeldNames(startAfter);
   }
 
@@ -65,7 +66,7 @@ final class S3Listing implements UfsListing {
   }
 
   private void read(StoreDeadline deadline) {
-    for (KeyStream.Item item : keys.next(deadline)) {
+    for (ListedPage.Entry<ObjectStatus> item : keys.next(deadline)) {
       seen = true;
       accept(item);
     }
@@ -85,7 +86,7 @@ final class S3Listing implements UfsListing {
     }
   }
 
-  private void accept(KeyStream.Item item) {
+  private void accept(ListedPage.Entry<ObjectStatus> item) {
     if (item.object() != null) {
       item.object().note(prefix, lookup.bucket().options()).ifPresent(notes::add);
     }
@@ -132,7 +133,7 @@ final class S3Listing implements UfsListing {
           UfsException.Kind.UNKNOWN,
           "Lookups find " + lookup.bucket().uriOf(path) + ", but its listings have no keys");
     }
-    keys = new KeyStream(lookup.bucket(), prefix, true, startAfter);
+    keys = KeyStream.children(lookup.bucket(), prefix, startAfter);
     read(deadline);
   }
 

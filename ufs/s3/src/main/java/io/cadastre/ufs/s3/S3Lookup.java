@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
@@ -54,12 +55,12 @@ final class S3Lookup {
    */
   Found find(String path, StoreDeadline deadline) {
     if (path.isEmpty()) {
-      bucket.list(S3Bucket.Query.first(bucket.directoryKey(path), 1), deadline);
+      bucket.checkExists(deadline);
       return new Found(path, null, true);
     }
     String key = bucket.keyOf(path);
     String below = bucket.directoryKey(path);
-    ListPage first = bucket.list(S3Bucket.Query.first(key, 2), deadline);
+    ListPage first = bucket.list(bucket.firstKeys(key, 2), deadline);
     List<ObjectStatus> objects = first.objects();
     boolean all = !first.truncated();
     if (objects.stream().anyMatch(object -> object.key().startsWith(below))) {
@@ -120,14 +121,21 @@ final class S3Lookup {
    */
   private List<ObjectStatus> first(String prefix, int count, StoreDeadline deadline) {
     List<ObjectStatus> objects = new ArrayList<>();
-    S3Bucket.Query query = S3Bucket.Query.first(prefix, count);
+    ListQuery query = bucket.firstKeys(prefix, count);
     while (true) {
       ListPage page = bucket.list(query, deadline);
       objects.addAll(page.objects());
       if (!page.truncated() || objects.size() >= count) {
         return objects;
       }
-      query = query.next(page);
+      if (page.nextToken() == null) {
+        throw new UfsException(
+            Kind.UNKNOWN,
+            "The store truncated the listing of '" + prefix + "' without a continuation token",
+            false,
+            null);
+      }
+      query = new ListQuery(prefix, "", "", page.nextToken(), query.maxKeys());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.KeyOrder;
 import io.cadastre.core.config.ByteSizeType;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.ValueType;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
  * @param requesterPays whether requests say that their sender pays for them
  * @param hidesFolderMarkers whether empty objects named `NAME_$folder$` are not files
  * @param conditions whether requests carry conditions
+ * @param ranges the value of {@link KeyOrder#OPTION}
  * @param encryption of the objects that the mount writes
  * @param acl the canned ACL of the objects that the mount writes
  * @param prices what requests cost
@@ -52,6 +54,7 @@ record S3Options(
     boolean requesterPays,
     boolean hidesFolderMarkers,
     Conditions conditions,
+    String ranges,
     Encryption encryption,
     Optional<String> acl,
     StorePrices prices) {
@@ -94,6 +97,7 @@ record S3Options(
           REQUESTER_PAYS,
           HIDE_FOLDER_MARKERS,
           CONDITIONS,
+          KeyOrder.OPTION,
           Encryption.ALGORITHM,
           Encryption.KEY,
           CannedAcl.OPTION,
@@ -165,6 +169,7 @@ record S3Options(
         bool(settings, REQUESTER_PAYS).orElse(false),
         bool(settings, HIDE_FOLDER_MARKERS).orElse(false),
         conditions(settings),
+        ranges(settings),
         Encryption.of(settings),
         settings.option(CannedAcl.OPTION).map(CannedAcl::parse),
         prices(settings, endpoint.isEmpty() ? "aws" : "none"));
@@ -269,6 +274,14 @@ record S3Options(
     };
   }
 
+  private static String ranges(UfsSettings settings) {
+    String text = settings.option(KeyOrder.OPTION).orElse("auto");
+    if (KeyOrder.Trust.of(text, false).isEmpty()) {
+      throw bad(KeyOrder.OPTION, text, "auto, on or off");
+    }
+    return text;
+  }
+
   private static StorePrices prices(UfsSettings settings, String otherwise) {
     String text = settings.option(PRICES).orElse(otherwise);
     return RequestPrices.parse(text).orElseThrow(() -> bad(PRICES, text, RequestPrices.EXPECTED));
@@ -333,6 +346,7 @@ record S3Options(
         requesterPays,
         hidesFolderMarkers,
         conditions,
+        ranges,
         encryption,
         acl,
         prices);
@@ -348,6 +362,10 @@ record S3Options(
     return endpoint.isEmpty()
         || endpoint.get().getHost().endsWith(".amazonaws.com")
         || endpoint.get().getHost().endsWith(".amazonaws.com.cn");
+  }
+
+  KeyOrder.Trust rangeTrust() {
+    return KeyOrder.Trust.of(ranges, aws()).orElseThrow();
   }
 
   /** Whether conditions are kept for certain. */

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreDeadline;
 import java.util.ArrayList;
@@ -64,22 +65,28 @@ final class SplitPoints {
     if (ranges < 2) {
       return List.of();
     }
-    ListPage head = list(false, null, KeyStream.PAGE_KEYS);
+    ListPage head = list(false, null, ListQuery.PAGE_KEYS);
     if (!head.truncated() || head.objects().isEmpty()) {
       return List.of();
     }
+    // Otherwise all ranges would begin without knowing the order.
+    bucket.learnOrder(deadline);
     List<String> level = firstLevel();
     if (level.size() >= 2 * ranges) {
       return evenly(level, ranges);
     }
     String first = relative(head.objects().get(0).key());
-    return evenly(search(first, 2 * ranges), ranges);
+    return evenly(search(first, 2 * ranges - 1), ranges);
   }
 
   private ListPage list(boolean delimited, String startAfter, int maxKeys) {
     return bucket.list(
-        new S3Bucket.Query(
-            prefix, delimited, startAfter == null ? null : prefix + startAfter, null, maxKeys),
+        new ListQuery(
+            prefix,
+            delimited ? "/" : "",
+            startAfter == null ? "" : prefix + startAfter,
+            "",
+            maxKeys),
         deadline);
   }
 
@@ -89,13 +96,14 @@ final class SplitPoints {
 
   /** Names of the first level in order; empty if they do not fit one page. */
   private List<String> firstLevel() {
-    ListPage page = list(true, null, KeyStream.PAGE_KEYS);
+    ListPage page = list(true, null, ListQuery.PAGE_KEYS);
     if (page.truncated()) {
       return List.of();
     }
     TreeSet<String> level = new TreeSet<>(NamespacePath::compareNames);
     page.objects().stream().map(ObjectStatus::key).map(this::relative).forEach(level::add);
-    page.prefixes().stream().map(this::relative).forEach(level::add);
+    // The end of a range that starts at a name without a slash needs no confirmation.
+    page.prefixes().forEach(key -> level.add(key.substring(prefix.length(), key.length() - 1)));
     level.remove("");
     return List.copyOf(level);
   }

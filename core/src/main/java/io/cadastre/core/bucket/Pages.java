@@ -1,0 +1,159 @@
+package io.cadastre.core.bucket;
+
+import static io.cadastre.core.path.NamespacePath.compareNames;
+
+import io.cadastre.core.bucket.ListedPage.Entry;
+import io.cadastre.core.path.NamespacePath;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The pages of one listing of the store, as entries in key order. The order is checked, not
+ * assumed: each page is sorted here, and must follow what was already taken. Used by one thread.
+ */
+final class Pages<T> {
+  private final boolean directory;
+  private final Deque<Entry<T>> pending = new ArrayDeque<>();
+  private final Set<String> guesses = new HashSet<>();
+  private ListQuery query;
+  private boolean restarted;
+  private boolean ended;
+  private String taken = "";
+
+  /** No later page has a smaller key than this, whether the store lists by key or by name. */
+  private String greatestName = "";
+
+  private Pages(ListQuery query, boolean directory) {
+    this.query = query;
+    this.directory = directory;
+  }
+
+  /** A listing that the store must return in key order, unless it fits one page. */
+  static <T> Pages<T> range(String prefix, String delimiter, String startAfter, int maxKeys) {
+    return new Pages<>(new ListQuery(prefix, delimiter, startAfter, "", maxKeys), false);
+  }
+
+  /**
+   * The children of a directory, which the store may return by key or by name.
+   *
+   * @param startAfter has no slash after the prefix
+   */
+  static <T> Pages<T> directory(String prefix, String startAfter) {
+    // SeaweedFS lists the parent if start-after equals the prefix.
+    String start = startAfter.equals(prefix) ? "" : startAfter;
+    return new Pages<>(new ListQuery(prefix, "/", start, "", ListQuery.PAGE_KEYS), true);
+  }
+
+  boolean isDirectory() {
+    return directory;
+  }
+
+  String prefix() {
+    return query.prefix();
+  }
+
+  /** Adds a subdirectory that may exist although the store does not list it. */
+  void guess(String subdirectory) {
+    guesses.add(subdirectory);
+    pending.add(new Entry<>(subdirectory, null));
+  }
+
+  boolean isGuess(Entry<T> entry) {
+    return guesses.contains(entry.key());
+  }
+
+  /** The request for the next page. */
+  ListQuery query() {
+    return query;
+  }
+
+  void accept(ListedPage<T> page) {
+    merge(page.entries());
+    ended = !page.truncated();
+    if (ended) {
+      return;
+    }
+    Entry<T> last = pending.peekLast();
+    if (!directory
+        && !restarted
+        && !query.startAfter().isEmpty()
+        && last != null
+        && last.object() != null
+        && compareNames(last.key(), query.startAfter()) > 0) {
+      // Some MinIO releases return a token that skips a key, unless start-after names an existing
+      // key (minio/minio#21463).
+      restarted = true;
+      query = new ListQuery(prefix(), query.delimiter(), last.key(), "", query.maxKeys());
+    } else if (page.token().isEmpty()) {
+      throw new InvalidListingException(
+          "truncated the listing of '" + prefix() + "' without a continuation token");
+    } else {
+      query = new ListQuery(prefix(), query.delimiter(), "", page.token(), query.maxKeys());
+    }
+  }
+
+  private void merge(List<Entry<T>> page) {
+    List<Entry<T>> merged = new ArrayList<>(pending);
+    for (Entry<T> entry : page) {
+      String key = entry.key();
+      if (!key.startsWith(prefix())) {
+        throw disorder("lists '" + key + "', which is outside the requested range");
+      }
+      if (guesses.isEmpty() || !guesses.remove(key)) {
+        merged.add(entry);
+      }
+      if (directory) {
+        String name = entry.object() == null ? key.substring(0, key.length() - 1) : key;
+        greatestName = compareNames(name, greatestName) > 0 ? name : greatestName;
+      }
+    }
+    merged.sort(Comparator.comparing(Entry::key, NamespacePath::compareNames));
+    String previous = taken;
+    for (Entry<T> entry : merged) {
+      if (compareNames(entry.key(), previous) <= 0) {
+        throw disorder("lists '" + entry.key() + "' after '" + previous + "'");
+      }
+      previous = entry.key();
+    }
+    pending.clear();
+    pending.addAll(merged);
+  }
+
+  private static InvalidListingException disorder(String what) {
+    return new InvalidListingException(
+        what + ": its listings are not in UTF-8 byte order, so they cannot be used");
+  }
+
+  /** Takes the next entry. Returns null if there is none, or a later page may precede it. */
+  Entry<T> poll() {
+    if (pending.isEmpty()
+        || (directory && !ended && compareNames(pending.element().key(), greatestName) > 0)) {
+      return null;
+    }
+    taken = pending.element().key();
+    return pending.remove();
+  }
+
+  /** Whether the store has reported the end. */
+  boolean ended() {
+    return ended;
+  }
+
+  /**
+   * Whether the reported end may be false. MinIO reads a little more than a page from its disks,
+   * starting at each name in start-after, and then drops the keys before start-after. For {@code
+   * logs/x}, those are all keys of {@code logs-old/}. For a single name they are few, and the
+   * margin of a full page covers them.
+   */
+  boolean mayHaveEndedEarly() {
+    String start = query.startAfter();
+    return !start.isEmpty()
+        && start.startsWith(prefix())
+        && (start.indexOf('/', prefix().length()) >= 0 || query.maxKeys() < ListQuery.PAGE_KEYS);
+  }
+}

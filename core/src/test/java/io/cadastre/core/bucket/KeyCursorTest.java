@@ -1,0 +1,200 @@
+package io.cadastre.core.bucket;
+
+import static io.cadastre.core.path.NamespacePath.compareNames;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cadastre.core.bucket.KeyOrder.Trust;
+import io.cadastre.core.bucket.ListedPage.Entry;
+import io.cadastre.core.bucket.ModelStore.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class KeyCursorTest {
+  private static final String ROOT = "r/";
+  private static final int SEEDS = 300;
+  private static final List<String> NAMES =
+      List.of("a", "a-b", "a-b-c", "a.b", "a.ü", "a b", "a0", "b", "-", ".a", "ü");
+
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void listsWhatS3ListsOnEveryKindOfStore(Kind kind) {
+    assertThat(wrongListings(kind, Trust.VERIFIED)).isEmpty();
+    assertThat(wrongListings(kind, Trust.NONE)).isEmpty();
+  }
+
+  @Test
+  void fullTrustIsRightOnlyForAStoreThatListsLikeS3() {
+    assertThat(wrongListings(Kind.S3, Trust.FULL)).isEmpty();
+    assertThat(wrongListings(Kind.EARLY_END, Trust.FULL)).isNotEmpty();
+    assertThat(wrongListings(Kind.BY_NAME, Trust.FULL)).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void childrenIncludeEveryLaterName(Kind kind) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      List<String> keys = keys(random, kind);
+      String name = random.nextBoolean() ? "" : any(random, NAMES);
+      ModelStore store = new ModelStore(kind, keys, 1 + random.nextInt(5));
+      List<String> expected = expected(keys, ROOT, "/", name.isEmpty() ? "" : ROOT + name);
+
+      List<String> listed = list(KeyCursor.children(verified(), ROOT, name), store);
+
+      assertThat(listed)
+          .as("seed %d", seed)
+          .isSubsetOf(expected)
+          .isSortedAccordingTo((a, b) -> compareNames(a, b));
+      assertThat(listed)
+          .as("seed %d", seed)
+          .containsAll(
+              expected.stream()
+                  .filter(key -> compareNames(key.replaceAll("/$", ""), ROOT + name) > 0)
+                  .toList());
+    }
+  }
+
+  @Test
+  void aRightStoreGetsOneProbeAndOneRequestForEachLevelOfALastKey() {
+    ModelStore store = new ModelStore(Kind.S3, partitions("t/", 100), 1_000);
+    KeyOrder order = verified();
+
+    assertThat(list(order, store, "r/t/p=10/f00")).hasSize(4_499);
+    assertThat(store.queries).hasSize(1 + 5);
+
+    store.queries.clear();
+    assertThat(list(order, store, "r/t/p=99/f00")).hasSize(49);
+    assertThat(store.queries).hasSize(1 + 3);
+
+    store.queries.clear();
+    assertThat(list(new KeyOrder(ROOT, Trust.FULL), store, "r/t/p=99/f00")).hasSize(49);
+    assertThat(store.queries).hasSize(1);
+  }
+
+  @Test
+  void afterAFalseEndTheRestIsListedInFullPages() {
+    List<String> keys = new ArrayList<>(partitions("logs-old/", 30));
+    keys.addAll(partitions("logs/", 100));
+    ModelStore store = new ModelStore(Kind.EARLY_END, keys, 1_000);
+
+    assertThat(list(verified(), store, "r/logs/p=10/f00")).hasSize(4_499);
+    // The probe, the false end, two levels, five pages, and the top level.
+    assertThat(store.queries).hasSize(10);
+  }
+
+  @Test
+  void aPageThatIsNotAfterThePreviousOneIsRefused() {
+    KeyCursor<String> cursor = KeyCursor.of(new KeyOrder(ROOT, Trust.FULL), ROOT, "", "", 1);
+    assertThat(cursor.accept(page("r/b", "token"))).hasSize(1);
+
+    assertThatThrownBy(() -> cursor.accept(page("r/a", "token")))
+        .isInstanceOf(InvalidListingException.class)
+        .hasMessageStartingWith("lists 'r/a' after 'r/b'");
+  }
+
+  private static ListedPage<String> page(String key, String token) {
+    return new ListedPage<>(List.of(new Entry<>(key, key)), true, token);
+  }
+
+  private static KeyOrder verified() {
+    return new KeyOrder(ROOT, Trust.VERIFIED);
+  }
+
+  private static List<String> partitions(String table, int count) {
+    return IntStream.range(0, 50 * count)
+        .mapToObj(i -> ROOT + table + "p=" + twoDigits(i / 50) + "/f" + twoDigits(i % 50))
+        .toList();
+  }
+
+  private static String twoDigits(int number) {
+    return (number < 10 ? "0" : "") + number;
+  }
+
+  private static List<String> wrongListings(Kind kind, Trust trust) {
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      List<String> keys = keys(random, kind);
+      ModelStore store = new ModelStore(kind, keys, 1 + random.nextInt(8));
+      KeyOrder order = new KeyOrder(ROOT, trust);
+      for (int i = 0; i < 10; i++) {
+        String prefix = random.nextBoolean() ? ROOT : startOf(random, any(random, keys));
+        String delimiter = any(random, List.of("", "", "/", "/", "-", "/a"));
+        String after =
+            any(
+                random,
+                List.of("", any(random, keys), startOf(random, any(random, keys)), key(random)));
+        List<String> expected = expected(keys, prefix, delimiter, after);
+        Object actual;
+        try {
+          int maxKeys = any(random, List.of(1, 3, 1_000));
+          actual = list(KeyCursor.of(order, prefix, delimiter, after, maxKeys), store);
+        } catch (InvalidListingException e) {
+          actual = e;
+        }
+        if (!expected.equals(actual)) {
+          wrong.add(seed + ": " + List.of(prefix, delimiter, after) + actual + " for " + expected);
+        }
+      }
+    }
+    return wrong.stream().limit(3).toList();
+  }
+
+  private static List<String> expected(
+      List<String> keys, String prefix, String delimiter, String after) {
+    return new ModelStore(Kind.S3, keys, 0)
+        .all(prefix, delimiter)
+        .filter(key -> compareNames(key, after) > 0)
+        .toList();
+  }
+
+  /** Only S3 has empty names, or a file and a directory with the same name. */
+  private static List<String> keys(Random random, Kind kind) {
+    List<String> keys =
+        new ArrayList<>(
+            Stream.generate(() -> key(random)).limit(1 + random.nextInt(80)).distinct().toList());
+    if (kind == Kind.S3) {
+      keys.addAll(List.of("r/a//b", "r/a/../b", "r/./a", "r//"));
+      return keys;
+    }
+    return keys.stream()
+        .filter(file -> keys.stream().noneMatch(key -> key.startsWith(file + "/")))
+        .toList();
+  }
+
+  private static String key(Random random) {
+    StringBuilder key = new StringBuilder(ROOT);
+    for (int depth = random.nextInt(4); depth > 0; depth--) {
+      key.append(any(random, NAMES)).append('/');
+    }
+    return key + (random.nextInt(6) == 0 ? "" : any(random, NAMES));
+  }
+
+  private static String startOf(Random random, String key) {
+    return key.substring(0, random.nextInt(ROOT.length(), key.length() + 1));
+  }
+
+  private static <T> T any(Random random, List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private static List<String> list(KeyOrder order, ModelStore store, String after) {
+    return list(KeyCursor.of(order, ROOT, "", after, ListQuery.PAGE_KEYS), store);
+  }
+
+  private static List<String> list(KeyCursor<String> cursor, ModelStore store) {
+    List<String> keys = new ArrayList<>();
+    for (int requests = 0; !cursor.ended(); requests++) {
+      assertThat(requests).isLessThan(1_000);
+      cursor.accept(store.list(cursor.query())).forEach(entry -> keys.add(entry.key()));
+    }
+    return keys;
+  }
+}

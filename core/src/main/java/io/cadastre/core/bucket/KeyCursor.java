@@ -47,6 +47,12 @@ public final class KeyCursor<T> {
   /** The last entry that was returned, or the start. */
   private String position;
 
+  /**
+   * The position at which a walk last changed to a range. A range that finds nothing is not
+   * repeated.
+   */
+  private String resumedAt;
+
   /** Null unless the next request is a probe of the order. */
   private ListQuery probe;
 
@@ -221,7 +227,8 @@ public final class KeyCursor<T> {
   }
 
   private void enter(Pages<T> parent, String directory) {
-    if (order.isByKey()) {
+    if (order.isByKey() && !position.equals(resumedAt)) {
+      resumedAt = position;
       listings.pop();
       String start = KeyOrder.justBefore(directory);
       listings.push(Pages.range(parent.prefix(), delimiter, start, ListQuery.PAGE_KEYS));

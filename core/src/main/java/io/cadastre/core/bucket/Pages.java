@@ -25,12 +25,16 @@ final class Pages<T> {
   private boolean ended;
   private String taken = "";
 
+  /** Where the latest page began. */
+  private String start;
+
   /** No later page has a smaller key than this, whether the store lists by key or by name. */
   private String greatestName = "";
 
   private Pages(ListQuery query, boolean directory) {
     this.query = query;
     this.directory = directory;
+    this.start = query.startAfter();
   }
 
   /** A listing that the store must return in key order, unless it fits one page. */
@@ -45,8 +49,8 @@ final class Pages<T> {
    */
   static <T> Pages<T> directory(String prefix, String startAfter) {
     // SeaweedFS lists the parent if start-after equals the prefix.
-    String start = startAfter.equals(prefix) ? "" : startAfter;
-    return new Pages<>(new ListQuery(prefix, "/", start, "", ListQuery.PAGE_KEYS), true);
+    String after = startAfter.equals(prefix) ? "" : startAfter;
+    return new Pages<>(new ListQuery(prefix, "/", after, "", ListQuery.PAGE_KEYS), true);
   }
 
   boolean isDirectory() {
@@ -79,6 +83,7 @@ final class Pages<T> {
       return;
     }
     Entry<T> last = pending.peekLast();
+    start = last == null ? start : last.key();
     if (!directory
         && !restarted
         && !query.startAfter().isEmpty()
@@ -145,14 +150,15 @@ final class Pages<T> {
   }
 
   /**
-   * Whether the reported end may be false. MinIO reads a little more than a page from its disks,
-   * starting at each name in start-after, and then drops the keys before start-after. For {@code
-   * logs/x}, those are all keys of {@code logs-old/}. For a single name they are few, and the
-   * margin of a full page covers them.
+   * Whether the reported end of a range may be false. MinIO reads a little more than a page from
+   * its disks, beginning at each name in the start position, and then drops the keys before that
+   * position. For {@code logs/x}, those are all keys of {@code logs-old/}. For a single name they
+   * are few, and the margin of a full page covers them. It treats a token in the same way once it
+   * has lost the cache that the token refers to.
    */
   boolean mayHaveEndedEarly() {
-    String start = query.startAfter();
-    return !start.isEmpty()
+    return !directory
+        && !start.isEmpty()
         && start.startsWith(prefix())
         && (start.indexOf('/', prefix().length()) >= 0 || query.maxKeys() < ListQuery.PAGE_KEYS);
   }

@@ -67,7 +67,7 @@ class KeyCursorTest {
     KeyOrder order = verified();
 
     assertThat(list(order, store, "r/t/p=10/f00")).hasSize(4_499);
-    assertThat(store.queries).hasSize(1 + 5);
+    assertThat(store.queries).hasSize(1 + 5 + 3);
 
     store.queries.clear();
     assertThat(list(order, store, "r/t/p=99/f00")).hasSize(49);
@@ -85,8 +85,22 @@ class KeyCursorTest {
     ModelStore store = new ModelStore(Kind.EARLY_END, keys, 1_000);
 
     assertThat(list(verified(), store, "r/logs/p=10/f00")).hasSize(4_499);
-    // The probe, the false end, two levels, five pages, and the top level.
-    assertThat(store.queries).hasSize(10);
+    // The probe, the false end, two levels, five pages, and three levels.
+    assertThat(store.queries).hasSize(1 + 1 + 2 + 5 + 3);
+  }
+
+  @Test
+  void aCommonPrefixWithoutKeysIsEnteredOnce() {
+    ModelStore store = new ModelStore(Kind.S3, List.of("r/a.ü/1", "r/a.ü/2", "r/a.ü/3"), 2);
+    ModelStore withDeleteMarker = new ModelStore(Kind.S3, List.of("r/a.ü/1", "r/a/deleted"), 2);
+    KeyCursor<String> cursor = KeyCursor.of(verified(), ROOT, "", "r/a.ü/3", 1_000);
+
+    for (int requests = 0; !cursor.ended(); requests++) {
+      assertThat(requests).isLessThan(20);
+      ListQuery query = cursor.query();
+      boolean top = query.prefix().equals(ROOT) && !query.delimiter().isEmpty();
+      assertThat(cursor.accept((top ? withDeleteMarker : store).list(query))).isEmpty();
+    }
   }
 
   @Test

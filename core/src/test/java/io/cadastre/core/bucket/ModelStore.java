@@ -16,6 +16,8 @@ final class ModelStore {
     S3,
     /** Counts the keys of earlier siblings against the page, as MinIO does. */
     EARLY_END,
+    /** Does the same after a token, as MinIO does when it has lost its cache. */
+    EARLY_END_AFTER_TOKEN,
     /** Its token skips a key unless start-after exists, as in minio/minio#21463. */
     SKIPPING_TOKEN,
     /** Lists a directory tree by name, as SeaweedFS does. */
@@ -58,8 +60,10 @@ final class ModelStore {
         query.token().isEmpty()
             ? all.stream().filter(key -> follows(key, start)).toList()
             : all.subList(all.indexOf(query.token()) + 1, all.size());
-    if (kind == Kind.EARLY_END) {
-      long wasted = all.stream().filter(key -> isEarlierSibling(key, query)).count();
+    if (kind == Kind.EARLY_END || kind == Kind.EARLY_END_AFTER_TOKEN) {
+      boolean lost = kind == Kind.EARLY_END_AFTER_TOKEN && query.delimiter().isEmpty();
+      String from = lost && start.isEmpty() ? query.token() : start;
+      long wasted = all.stream().filter(key -> isEarlierSibling(key, query, from)).count();
       rest = wasted == 0 ? rest : rest.stream().limit(Math.max(0, limit + 2 - wasted)).toList();
     }
     List<Entry<String>> entries = new ArrayList<>();
@@ -86,8 +90,7 @@ final class ModelStore {
         : compareNames(key, start) > 0;
   }
 
-  private static boolean isEarlierSibling(String key, ListQuery query) {
-    String start = query.startAfter();
+  private static boolean isEarlierSibling(String key, ListQuery query, String start) {
     for (int slash = start.indexOf('/', query.prefix().length());
         slash >= 0;
         slash = start.indexOf('/', slash + 1)) {

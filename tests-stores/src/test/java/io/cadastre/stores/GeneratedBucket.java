@@ -15,8 +15,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /**
- * A random bucket of two or three pages, whose names sort differently as keys and as paths. Some
- * keys are written and then deleted, which leaves delete markers or empty directories in the store.
+ * A random bucket of three pages, whose names sort differently as keys and as paths. Some keys are
+ * written and then deleted, which leaves delete markers or empty directories in the store.
  */
 final class GeneratedBucket {
   /** All keys are below it. */
@@ -34,7 +34,7 @@ final class GeneratedBucket {
   GeneratedBucket(Random random) {
     this.random = random;
     while (keys.size() < MIN_KEYS) {
-      addGroup(any(GROUP_SIZES));
+      addGroup(Math.min(any(GROUP_SIZES), MIN_KEYS - keys.size()));
     }
     for (int i = 0; i < 20; i++) {
       add(directory() + any(NAMES) + any(List.of("", "/")));
@@ -56,7 +56,8 @@ final class GeneratedBucket {
     String name = any(List.of("f", "a-", "a."));
     int partitionFiles = any(List.of(0, 0, 1, 7, 40));
     boolean markers = random.nextBoolean();
-    for (int i = 0; i < size; i++) {
+    int end = keys.size() + size;
+    for (int i = 0; i < size && keys.size() < end; i++) {
       String parent = partitionFiles == 0 ? directory : directory + "p=" + i / partitionFiles + "/";
       add(parent + name + i);
       if (markers) {

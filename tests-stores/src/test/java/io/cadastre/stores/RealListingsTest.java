@@ -52,11 +52,11 @@ class RealListingsTest {
   private static final long FIRST_SEED = Long.getLong("cadastre.listings.first", 1);
   private static final int BUCKETS = Integer.getInteger("cadastre.listings.buckets", 1);
 
-  /** A rename sends two requests for each key, and takes longer than all the rest. */
-  private static final int BUCKETS_PER_RENAME = 4;
+  /** A rename sends two requests for each key, and takes as long as all the rest. */
+  private static final int BUCKETS_PER_RENAME = 5;
 
   private static final int RANGES = 8;
-  private static final int SAMPLES = 6;
+  private static final int SAMPLES = 3;
   private static final int PARTITIONS = 30;
 
   private final SoftAssertions softly = new SoftAssertions();

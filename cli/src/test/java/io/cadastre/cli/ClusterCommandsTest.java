@@ -525,6 +525,17 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void aLeaderThatCannotCheckMountsNothing() {
+    master.answer = call -> FakeMaster.error(ErrorCode.UNSUPPORTED, "The request has no operation");
+
+    Result result = cli.run("fs", "mount", "-p", "--check", "/a/d", "file:///s");
+
+    assertThat(result.exit()).isEqualTo(2);
+    assertThat(result.err()).contains("upgrade the cluster");
+    assertThat(master.calls).isNotEmpty().allMatch(CallRequest::hasCheckMount);
+  }
+
+  @Test
   void mountSendsItsOptions() {
     cli.run("fs", "mount", "--writable", "--option", "a=1", "--option", "b=x=y", "/d", "file:///s");
 

@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.Identity;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
+import io.cadastre.core.api.proto.MountCheckReport;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
@@ -15,6 +16,7 @@ import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.api.proto.TokenList;
 import io.cadastre.core.config.ReadFrom;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.token.AccessToken;
 import java.time.Duration;
@@ -277,6 +279,25 @@ public final class MetadataClient implements AutoCloseable {
 
   public Answer<Done> unmount(String path) {
     return call(Operation.unmount(path));
+  }
+
+  /**
+   * Has the leader try what a mount needs from its store. A failed check is part of the report, and
+   * not an exception. The checks end within this client's timeout. Only for superusers.
+   *
+   * @throws MetadataException UNSUPPORTED if the leader runs an earlier release
+   */
+  public Answer<MountCheckReport> checkMount(MountCheckRequest request) {
+    try {
+      return call(Operation.checkMount(request));
+    } catch (MetadataException e) {
+      throw e.code() == ErrorCode.UNSUPPORTED
+          ? new MetadataException(
+              ErrorCode.UNSUPPORTED,
+              "The leader runs a release that cannot check mounts; upgrade the cluster",
+              e)
+          : e;
+    }
   }
 
   public Answer<MountTable> listMounts() {

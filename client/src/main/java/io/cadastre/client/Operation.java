@@ -32,6 +32,7 @@ import io.cadastre.core.api.proto.ListPolicies;
 import io.cadastre.core.api.proto.ListTasks;
 import io.cadastre.core.api.proto.ListTokens;
 import io.cadastre.core.api.proto.Mount;
+import io.cadastre.core.api.proto.MountCheckReport;
 import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Policies;
@@ -288,6 +289,15 @@ public final class Operation<T> {
     return mutation(CallRequest.newBuilder().setUnmount(Unmount.newBuilder().setPath(path)));
   }
 
+  /** See {@link MetadataClient#checkMount}. */
+  static Operation<MountCheckReport> checkMount(MountCheckRequest request) {
+    return read(
+        Answerer.LEADER,
+        CallRequest.newBuilder().setCheckMount(request.toProto()),
+        CallResponse.ResultCase.MOUNT_CHECK,
+        CallResponse::getMountCheck);
+  }
+
   public static Operation<MountTable> listMounts() {
     return listMounts(ReadOptions.DEFAULT);
   }
@@ -490,7 +500,7 @@ public final class Operation<T> {
     return "Operation[" + request.getOpCase() + "]";
   }
 
-  private static List<MountOption> mountOptions(Map<String, String> options) {
+  static List<MountOption> mountOptions(Map<String, String> options) {
     return options.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .map(o -> MountOption.newBuilder().setName(o.getKey()).setValue(o.getValue()).build())

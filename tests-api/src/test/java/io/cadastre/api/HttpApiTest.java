@@ -64,6 +64,8 @@ class HttpApiTest {
             "Mounted.notice",
             "Updated.notice",
             "Mounted.access",
+            "MountAccessPolicy.policy",
+            "MountAccessPolicy.storeUri",
             "Written.inheritsAcl",
             "Renamed.notice",
             "Cancelled.notice",

@@ -9,6 +9,7 @@ import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountChanges;
+import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
@@ -23,6 +24,7 @@ import io.cadastre.ufs.hdfs.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -126,6 +128,43 @@ class HdfsProxyUserTest {
       alice.createDirectory("/m/d");
       assertThat(store.attributes("d")).isEqualTo("alice:staff 755");
     }
+  }
+
+  @Test
+  void aCheckFindsWhatTheNameNodeWillRefuse() {
+    mount();
+    MountCheckRequest mount = MountCheckRequest.ofMount("/m");
+    assertThat(check(mount.withTestUser("alice").withTestWrites(true)))
+        .contains(
+            "OK proxy user", "OK changes", "OK owners", "OK clock", "OK acl support", "OK cleanup")
+        .noneMatch(line -> line.startsWith("FAILED"));
+    assertThat(check(mount.withTestUser("bob"))).contains("FAILED proxy user");
+    assertThat(check(mount.withTestUser("gateway"))).contains("SKIPPED proxy user");
+    assertThat(check(mount.withTestWrites(true))).contains("OK proxy user", "FAILED changes");
+    assertThat(store.entries("")).isEmpty();
+
+    store.chmod("", 0777);
+    master.client().createDirectory("/m/private", DirectoryOptions.DEFAULT.withMode(0700));
+    MountOptions writable = MountOptions.DEFAULT.withWritable(true);
+    Map<String, String> ordinary = Map.of("hdfs.user", "gateway", "hdfs.events", "true");
+    assertThat(
+            check(
+                MountCheckRequest.ofStore(store.uri(), writable.withProperties(ordinary))
+                    .withTestWrites(true)))
+        .contains("WARNING access", "OK changes", "WARNING owners", "FAILED events", "OK cleanup");
+    assertThat(
+            check(
+                MountCheckRequest.ofStore(
+                        store.uri(), writable.withProperties(Map.of("hdfs.events", "true")))
+                    .withTestWrites(true)))
+        .allMatch(line -> line.startsWith("OK"));
+    assertThat(store.entries("")).containsExactly("private d");
+  }
+
+  private List<String> check(MountCheckRequest request) {
+    return master.client().checkMount(request).value().getChecksList().stream()
+        .map(check -> check.getStatus() + " " + check.getName())
+        .toList();
   }
 
   private void mount() {

@@ -12,7 +12,7 @@ public enum ExitCodes {
   NO(
       1,
       "The path does not exist; for `test` and `exists`: false; for `fs wait`: timed out; an"
-          + " online check or `diff` found a difference"),
+          + " online check or `diff` found a difference; a mount check failed"),
   USAGE(
       2,
       "Invalid command, option, path or value, or a missing confirmation; nothing was"

@@ -3,6 +3,7 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CommandGroup;
 import io.cadastre.cli.base.HadoopWords;
 import io.cadastre.cli.base.Subcommands;
+import io.cadastre.cli.check.CheckMountCommand;
 import io.cadastre.cli.feed.FeedCommand;
 import io.cadastre.cli.feed.WatchCommand;
 import io.cadastre.cli.xattr.XattrCommand;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Command;
   TestCommand.class,
   WaitCommand.class,
   MountCommand.class,
+  CheckMountCommand.class,
   UpdateMountCommand.class,
   UnmountCommand.class,
   MountsCommand.class,

@@ -3,8 +3,10 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.check.CheckOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.MountEntry;
@@ -15,11 +17,14 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.MountJson;
 import io.cadastre.core.path.NamespacePath;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -77,6 +82,13 @@ final class MountCommand extends ClusterCommand {
               + " below it inherit owner, group and mode.")
   private Integer mode;
 
+  @Option(
+      names = "--check",
+      description = "Check the store first, like check-mount. If a check fails, mount nothing.")
+  private boolean checkFirst;
+
+  @Mixin private CheckOptions checks;
+
   @Parameters(index = "0", arity = "0..1", paramLabel = "PATH", description = "Absolute path.")
   private NamespacePath path;
 
@@ -94,8 +106,11 @@ final class MountCommand extends ClusterCommand {
       throw CliFailure.usage("Missing STORE-URI; expected: mount PATH STORE-URI");
     }
     boolean hasValues = Stream.of(access, interval, owner, group, mode).anyMatch(Objects::nonNull);
-    if (path == null && (hasValues || shared || !options.isEmpty())) {
+    if (path == null && (hasValues || shared || checkFirst || !options.isEmpty())) {
       throw CliFailure.usage("Missing PATH and STORE-URI; expected: mount PATH STORE-URI");
+    }
+    if (checks.areGiven() && !checkFirst) {
+      throw CliFailure.usage("--test-writes and --test-user need --check");
     }
     if (interval != null) {
       ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.parse(interval, "--sync-interval");
@@ -103,6 +118,11 @@ final class MountCommand extends ClusterCommand {
           .warning(interval, "--sync-interval")
           .ifPresent(output()::warn);
     }
+  }
+
+  @Override
+  protected Optional<Duration> defaultTimeout() {
+    return checkFirst ? Optional.of(CheckOptions.TIMEOUT) : Optional.empty();
   }
 
   private MountOptions mountOptions() {
@@ -169,6 +189,15 @@ final class MountCommand extends ClusterCommand {
             .line(json() ? MountJson.of(mount).toString() : output().name(MountText.line(mount)));
       }
       return ExitCodes.OK;
+    }
+    if (checkFirst) {
+      ExitCodes checked =
+          checks.run(client, MountCheckRequest.ofStore(storeUri, mountOptions()), output(), json());
+      output().flush();
+      if (checked != ExitCodes.OK) {
+        output().note("Nothing was mounted, because a check has failed");
+        return checked;
+      }
     }
     if (parents && !path.isRoot()) {
       client.createDirectory(path.parent().toString(), DirectoryOptions.DEFAULT.withParents(true));

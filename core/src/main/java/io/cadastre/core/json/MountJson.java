@@ -1,5 +1,7 @@
 package io.cadastre.core.json;
 
+import io.cadastre.core.api.proto.MountCheck;
+import io.cadastre.core.api.proto.MountCheckReport;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.api.proto.MountOption;
@@ -31,6 +33,23 @@ public final class MountJson {
       json.put("events", of(mount.getEvents()));
     }
     return json;
+  }
+
+  /** The checks of a mount, or its policy if only that was requested. */
+  public static Json of(MountCheckReport report) {
+    Json json = Json.object().put("storeUri", report.getStoreUri());
+    return report.getPolicy().isEmpty()
+        ? json.put("passed", report.getPassed())
+            .putAll("checks", report.getChecksList(), MountJson::check)
+        : json.put("policy", report.getPolicy());
+  }
+
+  private static Json check(MountCheck check) {
+    return Json.object()
+        .put("name", check.getName())
+        .put("status", check.getStatus())
+        .put("detail", check.getDetail())
+        .putIfPresent("remedy", check.getRemedy());
   }
 
   private static Json of(MountEvents events) {

@@ -7,6 +7,7 @@ import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
 import io.cadastre.server.namespace.FeedReads;
+import io.cadastre.server.namespace.MountChecks;
 import io.cadastre.server.namespace.NamespaceReads;
 import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.namespace.SyncCommands;
@@ -70,6 +71,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             replica,
             reads,
             feeds,
+            new MountChecks(role, reads, ufs.mounted()),
             changes.transactions(),
             new OperationFactory.Parts(
                 changes.resolver(), ufs.access(), ufs.mounted(), feedSources),

@@ -18,6 +18,7 @@ final class MountRoutes {
         mount(calls),
         updateMount(calls),
         unmount(calls),
+        checkMount(calls),
         policies(calls),
         setPolicy(calls),
         unsetPolicy(calls));
@@ -126,6 +127,46 @@ final class MountRoutes {
                 """,
             """
                 {"path":"/files","unmounted":true,"repeated":false,"stateIndex":1043}
+                """);
+  }
+
+  private static Route checkMount(ApiCalls calls) {
+    return Route.post(
+            "/v1/mounts/check",
+            "Tries what a mount needs from its store, like `fs check-mount`. The status is 200"
+                + " even if a check fails.",
+            List.of(
+                optional("path", Field.Type.PATH, "The mount point of an existing mount."),
+                optional("storeUri", Field.Type.TEXT, "Instead of `path`: the URI of a store."),
+                optional(
+                    "writable",
+                    Field.Type.FLAG,
+                    "With `storeUri`: checks it for a writable mount."),
+                optional("options", Field.Type.MAP, "With `storeUri`: the mount options."),
+                optional(
+                    "testWrites",
+                    Field.Type.FLAG,
+                    "Lets the check of a writable mount write below one new scratch directory."),
+                optional(
+                    "testUser",
+                    Field.Type.TEXT,
+                    "The user to impersonate, and to give a new directory to. The default is the"
+                        + " caller."),
+                optional(
+                    "policyOnly",
+                    Field.Type.FLAG,
+                    "Returns the least IAM policy for an S3 mount, and runs no checks."),
+                optional(
+                    "timeout", Field.Type.DURATION, "The timeout of the request, such as 2m.")),
+            exchange -> MountsResource.check(calls, exchange))
+        .returns(MountSchemas.CHECKED, MountSchemas.ACCESS_POLICY)
+        .example(
+            """
+                {"path":"/files"}
+                """,
+            """
+                {"storeUri":"file:///srv/data","passed":true,"checks":[
+                 {"name":"root","status":"OK","detail":"file:///srv/data is a directory"}]}
                 """);
   }
 

@@ -73,6 +73,24 @@ final class MountSchemas {
               STRING,
               "A warning about a mount's store, which did not prevent the change.");
 
+  private static final Schema CHECK =
+      Schema.object("MountCheck", "One check of a store.")
+          .has("name", STRING, "What was checked, such as `listing` or `s3:PutObject`.")
+          .has("status", STRING, "`OK`, `WARNING`, `FAILED` or `SKIPPED`.")
+          .has("detail", STRING, "What the check has seen, or why it did not run.")
+          .optional("remedy", STRING, "What to do.");
+
+  static final Schema CHECKED =
+      Schema.object("MountChecks", "The response without `policyOnly`.")
+          .has("storeUri", STRING, "The URI of the store.")
+          .has("passed", BOOLEAN, "Whether no check has failed.")
+          .has("checks", Type.of(CHECK).array(), "The checks, in order.");
+
+  static final Schema ACCESS_POLICY =
+      Schema.object("MountAccessPolicy", "The response with `policyOnly`.")
+          .has("storeUri", STRING, "The URI of the store.")
+          .has("policy", STRING, "The IAM policy, as JSON text.");
+
   private static final Schema POLICY =
       Schema.object("Policy", "The settings of a subtree.")
           .has("path", STRING, "The root of the subtree.")

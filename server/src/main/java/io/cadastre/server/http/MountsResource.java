@@ -2,6 +2,7 @@ package io.cadastre.server.http;
 
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.CheckMount;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.Mount;
@@ -92,6 +93,25 @@ record MountsResource(ApiCalls calls) implements Route.Resource {
 
   static Json unmounted(Arguments arguments, Done done) {
     return Json.object().put("path", arguments.path("path")).put("unmounted", true);
+  }
+
+  static void check(ApiCalls calls, ApiExchange exchange) {
+    Arguments arguments = exchange.arguments();
+    CheckMount.Builder check =
+        CheckMount.newBuilder()
+            .setPath(arguments.has("path") ? arguments.path("path").toString() : "")
+            .setStoreUri(arguments.has("storeUri") ? arguments.text("storeUri") : "")
+            .setWritable(arguments.flag("writable"))
+            .addAllOptions(options(arguments))
+            .setTestWrites(arguments.flag("testWrites"))
+            .setTestUser(arguments.has("testUser") ? arguments.text("testUser") : "")
+            .setPolicyOnly(arguments.flag("policyOnly"));
+    calls.look(
+        exchange,
+        CallRequest.newBuilder()
+            .setCheckMount(check)
+            .setTimeoutMillis(ReadFields.timeoutMillis(arguments)),
+        response -> exchange.answer(HttpStatus.OK, MountJson.of(response.getMountCheck())));
   }
 
   private static List<MountOption> options(Arguments arguments) {

@@ -15,6 +15,8 @@ import io.cadastre.ufs.decorate.MountLimits;
 import io.cadastre.ufs.decorate.ObservedUnderFileSystem;
 import io.cadastre.ufs.decorate.RatedUnderFileSystem;
 import io.cadastre.ufs.decorate.RootGuardUnderFileSystem;
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
@@ -25,10 +27,12 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -182,6 +186,34 @@ public final class MountedFileSystems implements AutoCloseable {
                 events.check(deadline);
               }
             });
+  }
+
+  /** A run in which each check has the deadline of a store request. */
+  public CheckRun newCheck(CheckRun.Request request, Duration total) {
+    return new CheckRun(request, settings.deadline(), total, InstantSource.system());
+  }
+
+  /** Checks a store with a client of its own. Invalid options are a finding too. Blocks. */
+  public void check(String uri, List<MountOption> options, CheckRun run) {
+    AtomicReference<UfsSettings> valid = new AtomicReference<>();
+    boolean opens =
+        run.require(
+            "options",
+            deadline -> {
+              openUnmounted(uri, options).close();
+              valid.set(settings(SecretOptions.resolve(options)));
+              return Finding.ok("The options are valid, and the leader can read their secrets");
+            });
+    if (opens) {
+      registry.check(uri, valid.get(), run);
+    }
+  }
+
+  /** See {@link UnderFileSystems#accessPolicy}. The secrets need not exist yet. */
+  public Optional<String> accessPolicy(String uri, List<MountOption> options, boolean writable) {
+    List<MountOption> open =
+        options.stream().filter(option -> !SecretOptions.isSecret(option.name())).toList();
+    return registry.accessPolicy(uri, settings(SecretOptions.resolve(open)), writable);
   }
 
   private static boolean sameStore(MountPoint one, MountPoint other) {

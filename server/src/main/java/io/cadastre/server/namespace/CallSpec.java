@@ -36,7 +36,11 @@ public final class CallSpec {
 
   /** The components that run calls. */
   record Services(
-      NamespaceReads reads, FeedReads feeds, LeaderReads leader, NamespaceChanges changes) {}
+      NamespaceReads reads,
+      FeedReads feeds,
+      LeaderReads leader,
+      MountChecks checks,
+      NamespaceChanges changes) {}
 
   /** Runs a call on a planner thread. May throw a {@code MetadataException}. */
   interface Handler {

@@ -208,6 +208,11 @@ public final class CallSpecs {
                 request -> request.getUnmount().getPath(),
                 (request, parts) -> new UnmountOperation(request.getUnmount()))
             .with(ADMINISTRATIVE),
+        read(
+                OpCase.CHECK_MOUNT,
+                request -> MountChecks.subject(request.getCheckMount()),
+                (services, call) -> services.checks().check(call))
+            .with(ADMINISTRATIVE),
         stateRead(
                 OpCase.LIST_MOUNTS,
                 NO_SUBJECT,

@@ -32,6 +32,7 @@ public final class NamespaceService {
       ReplicaReads replica,
       NamespaceReads reads,
       FeedReads feeds,
+      MountChecks checks,
       Transactions transactions,
       OperationFactory.Parts parts,
       SyncService sync,
@@ -44,6 +45,7 @@ public final class NamespaceService {
             reads,
             feeds,
             new LeaderReads(leaderships, reads, overview),
+            checks,
             new NamespaceChanges(leaderships, transactions, parts, sync, filter));
     this.sync = sync;
   }

@@ -75,6 +75,21 @@ public final class ReadOnlyGate {
     check();
   }
 
+  /**
+   * Runs work that writes to a store without the journal, and counts it as a change meanwhile.
+   *
+   * @throws MetadataException READ_ONLY while the switch is on
+   */
+  public <T> T asChange(Supplier<T> work) {
+    running.incrementAndGet();
+    try {
+      check();
+      return work.get();
+    } finally {
+      running.decrementAndGet();
+    }
+  }
+
   /** Counts a change that an earlier leader left open, until it is settled. */
   void inherit(LockedOutcome outcome) {
     running.incrementAndGet();

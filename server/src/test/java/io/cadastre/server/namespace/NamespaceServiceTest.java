@@ -44,6 +44,7 @@ class NamespaceServiceTest {
             null,
             null,
             null,
+            null,
             sync,
             null);
     for (int i = 0; i < 50; i++) {

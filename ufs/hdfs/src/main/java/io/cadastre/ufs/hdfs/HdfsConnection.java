@@ -90,6 +90,12 @@ final class HdfsConnection implements AutoCloseable {
     return settings.impersonatesCallers();
   }
 
+  /** Whether requests for this user need no impersonation. Logs in if necessary. */
+  boolean isOwnUser(String user) {
+    client();
+    return login.isUser(user);
+  }
+
   /**
    * Sends a change as this user, or as the mount's own user if there is none.
    *

@@ -1,6 +1,8 @@
 package io.cadastre.ufs.hdfs;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -47,6 +49,16 @@ public final class HdfsUnderFileSystemFactory implements UnderFileSystemFactory 
             new EditEvents(
                 location, connection(location, settings), HdfsSettings.eventsInterval(settings)))
         : Optional.empty();
+  }
+
+  @Override
+  public void check(UfsLocation location, UfsSettings settings, CheckRun run) {
+    HdfsConnection connection = connection(location, settings);
+    try (UnderFileSystem store = new HdfsUnderFileSystem(location, connection, settings)) {
+      CommonChecks.tree(store, run);
+      new HdfsChecks(new HdfsTree(location, connection), connection).run(run);
+    }
+    CommonChecks.events(this, location, settings, run);
   }
 
   private static HdfsConnection connection(UfsLocation location, UfsSettings settings) {

@@ -21,9 +21,9 @@ final class AclReader {
   /** The mount option that lets the mode alone decide. */
   static final String IGNORE = "file.acls.ignore";
 
-  private static final byte[] ACCESS = Libc.terminated("system.posix_acl_access");
+  static final byte[] ACCESS = Libc.terminated("system.posix_acl_access");
   private static final byte[] DEFAULT = Libc.terminated("system.posix_acl_default");
-  private static final byte[] NFS4 = Libc.terminated("system.nfs4_acl");
+  static final byte[] NFS4 = Libc.terminated("system.nfs4_acl");
   private static final byte[] ABSENT = {};
 
   /** Short, because another file system can get the device number after an unmount. */

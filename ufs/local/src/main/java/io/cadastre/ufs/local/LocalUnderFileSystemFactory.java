@@ -1,6 +1,8 @@
 package io.cadastre.ufs.local;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -53,6 +55,15 @@ public final class LocalUnderFileSystemFactory implements UnderFileSystemFactory
     return settings.flag(WatchedTree.EVENTS)
         ? Optional.of(new WatchedTree(store, new StoreTree(location).root()))
         : Optional.empty();
+  }
+
+  @Override
+  public void check(UfsLocation location, UfsSettings settings, CheckRun run) {
+    try (UnderFileSystem store = create(location, settings)) {
+      new LocalChecks(new StoreTree(location).root(), settings.flag(AclReader.IGNORE))
+          .run(run, CommonChecks.tree(store, run));
+    }
+    CommonChecks.events(this, location, settings, run);
   }
 
   private static LocalUnderFileSystem open(

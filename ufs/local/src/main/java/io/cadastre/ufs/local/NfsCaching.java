@@ -26,15 +26,23 @@ final class NfsCaching {
   /** Reads the mount table. */
   static void warn(Path root) {
     try {
-      List<String> mounts =
-          Files.readAllLines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1);
-      riskOf(mounts, DeviceNumber.text(FileAttributes.ofTarget(root).device()))
+      riskOf(root)
           .ifPresent(
               risk ->
                   LOG.warn("{} is an NFS mount where {}; see docs/stores/local.md", root, risk));
     } catch (IOException e) {
       LOG.debug("Cannot determine the mount options of {}", root, e);
     }
+  }
+
+  /** Reads the mount table; empty on a system that has none. */
+  static Optional<String> riskOf(Path root) throws IOException {
+    Path table = Path.of("/proc/self/mountinfo");
+    return Files.exists(table)
+        ? riskOf(
+            Files.readAllLines(table, StandardCharsets.ISO_8859_1),
+            DeviceNumber.text(FileAttributes.ofTarget(root).device()))
+        : Optional.empty();
   }
 
   /**

@@ -61,6 +61,10 @@ record Encryption(Map<String, String> headers) {
     return algorithm.startsWith(KMS);
   }
 
+  boolean usesKms() {
+    return isKms(headers.getOrDefault(HEADER, ""));
+  }
+
   /** Adds this encryption to an object's headers, unless the object has its own KMS key. */
   Map<String, String> on(Map<String, String> object) {
     Map<String, String> all = new TreeMap<>(object);

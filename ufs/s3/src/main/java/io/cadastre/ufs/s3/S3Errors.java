@@ -125,6 +125,11 @@ final class S3Errors {
         : Kind.UNKNOWN;
   }
 
+  /** The store's error code; empty if it has sent none. */
+  static String code(UfsException failure) {
+    return failure.getCause() instanceof AwsServiceException e ? code(e) : "";
+  }
+
   static String code(AwsServiceException failure) {
     return failure.awsErrorDetails() == null || failure.awsErrorDetails().errorCode() == null
         ? ""

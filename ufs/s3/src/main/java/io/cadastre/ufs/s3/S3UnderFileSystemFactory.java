@@ -1,6 +1,8 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -42,6 +44,23 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
   public Optional<StoreEvents> openEvents(UfsLocation location, UfsSettings settings) {
     S3Options options = S3Options.of(settings, location.scheme());
     return QueueOptions.of(settings).map(queue -> new QueueEvents(queue, options));
+  }
+
+  @Override
+  public void check(UfsLocation location, UfsSettings settings, CheckRun run) {
+    S3Bucket bucket = bucket(location, settings);
+    try (UnderFileSystem store = new S3UnderFileSystem(bucket, settings.listingPageEntries())) {
+      new S3Checks(bucket, store, QueueOptions.of(settings), run).run();
+    }
+    CommonChecks.events(this, location, settings, run);
+  }
+
+  @Override
+  public Optional<String> accessPolicy(
+      UfsLocation location, UfsSettings settings, boolean writable) {
+    try (S3Bucket bucket = bucket(location, settings)) {
+      return Optional.of(new IamPolicy(bucket, QueueOptions.of(settings)).text(writable));
+    }
   }
 
   private static S3Bucket bucket(UfsLocation location, UfsSettings settings) {

@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import org.apache.pekko.http.scaladsl.Http;
 import org.elasticmq.rest.sqs.SQSRestServer;
@@ -10,6 +11,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sqs.SqsClient;
+import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
 
 /** An SQS server on this host, and what S3 would send to its queues. Thread-safe. */
@@ -39,6 +41,11 @@ public final class QueueServer implements AutoCloseable {
 
   public void send(String queue, String message) {
     client.sendMessage(send -> send.queueUrl(queue).messageBody(message));
+  }
+
+  /** Receives the messages that are visible now. */
+  public List<Message> receive(String queue) {
+    return client.receiveMessage(receive -> receive.queueUrl(queue)).messages();
   }
 
   /** Messages that are in a queue, hidden ones included. */

@@ -6,6 +6,7 @@ import io.cadastre.ufs.decorate.ContextLoader;
 import io.cadastre.ufs.decorate.ContextLoaderEvents;
 import io.cadastre.ufs.decorate.ContextLoaderFiles;
 import io.cadastre.ufs.decorate.ContextLoaderUnderFileSystem;
+import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.UfsFiles;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -79,6 +80,20 @@ final class PluginFactory implements UnderFileSystemFactory {
     return ContextLoader.within(
             found.loader, () -> linked(() -> found.factory.openEvents(location, settings)))
         .map(events -> new ContextLoaderEvents(events, found.loader));
+  }
+
+  @Override
+  public void check(UfsLocation location, UfsSettings settings, CheckRun run) {
+    Loaded found = load();
+    ContextLoader.within(found.loader, () -> found.factory.check(location, settings, run));
+  }
+
+  @Override
+  public Optional<String> accessPolicy(
+      UfsLocation location, UfsSettings settings, boolean writable) {
+    Loaded found = load();
+    return ContextLoader.within(
+        found.loader, () -> linked(() -> found.factory.accessPolicy(location, settings, writable)));
   }
 
   @Override

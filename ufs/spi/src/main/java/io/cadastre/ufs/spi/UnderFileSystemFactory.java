@@ -48,6 +48,31 @@ public interface UnderFileSystemFactory {
   }
 
   /**
+   * Tries what a mount of a location will need, and records the findings in the run. Every request
+   * to the store must be sent within {@link CheckRun#check}, which bounds its time. A check writes
+   * only to paths from {@link CheckRun#claim}, and consumes no event.
+   *
+   * @throws MetadataException INVALID_ARGUMENT as in {@link #create}
+   */
+  default void check(UfsLocation location, UfsSettings settings, CheckRun run) {
+    try (UnderFileSystem store = create(location, settings)) {
+      CommonChecks.tree(store, run);
+    }
+    CommonChecks.events(this, location, settings, run);
+  }
+
+  /**
+   * Returns the least access policy that a mount needs, in the store's own format; empty if the
+   * store has no such policies. Sends no request to the store.
+   *
+   * @throws MetadataException INVALID_ARGUMENT as in {@link #create}
+   */
+  default Optional<String> accessPolicy(
+      UfsLocation location, UfsSettings settings, boolean writable) {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the canonical form of a location, in which it is compared with others. May contact the
    * store, for example to resolve symbolic links. A part that cannot be resolved is left unchanged.
    */

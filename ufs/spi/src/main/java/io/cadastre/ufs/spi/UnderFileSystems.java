@@ -84,6 +84,18 @@ public final class UnderFileSystems {
     return factory(location).openEvents(location, settings);
   }
 
+  /** See {@link UnderFileSystemFactory#check}. */
+  public void check(String uri, UfsSettings settings, CheckRun run) {
+    UfsLocation location = UfsLocation.parse(uri);
+    factory(location).check(location, settings, run);
+  }
+
+  /** See {@link UnderFileSystemFactory#accessPolicy}. */
+  public Optional<String> accessPolicy(String uri, UfsSettings settings, boolean writable) {
+    UfsLocation location = UfsLocation.parse(uri);
+    return factory(location).accessPolicy(location, settings, writable);
+  }
+
   /**
    * Returns the canonical location of a URI, for use with {@link UfsLocation#intersects}. May block
    * on a request to the store.

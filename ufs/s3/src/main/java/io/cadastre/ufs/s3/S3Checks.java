@@ -1,0 +1,289 @@
+package io.cadastre.ufs.s3;
+
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.CommonChecks;
+import io.cadastre.ufs.spi.Finding;
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsException.Kind;
+import io.cadastre.ufs.spi.UnderFileSystem;
+import io.cadastre.ufs.spi.WriteChecks;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Runs the checks of a bucket in order, for `fs check-mount`. One run, on one thread at a time. */
+final class S3Checks {
+  private static final Set<String> WRONG_CREDENTIALS =
+      Set.of(
+          "InvalidAccessKeyId",
+          "SignatureDoesNotMatch",
+          "ExpiredToken",
+          "InvalidToken",
+          "InvalidTokenId",
+          "TokenRefreshRequired");
+  private static final Set<String> WRONG_REGION =
+      Set.of(
+          "PermanentRedirect",
+          "TemporaryRedirect",
+          "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException",
+          "InvalidRegion",
+          "InvalidRegionName");
+
+  /** These sort differently as keys and as paths, and in UTF-8 and UTF-16. */
+  private static final List<String> KEYS =
+      List.of("a-b/x", "a.b", "a/x", "a0", "b", "b-c/x", "\u4e2d", "\uff5e", "\ud83d\ude00", "a");
+
+  private final S3Bucket bucket;
+  private final UnderFileSystem store;
+  private final Optional<QueueOptions> queue;
+  private final CheckRun run;
+  private final ScratchObjects scratch;
+
+  // The first request, a listing.
+  private long sentMillis;
+  private long answeredMillis;
+  private SdkHttpResponse response;
+  private UfsException refusal;
+  private Optional<String> sample = Optional.empty();
+
+  private Optional<Finding> missingPermission = Optional.empty();
+
+  S3Checks(S3Bucket bucket, UnderFileSystem store, Optional<QueueOptions> queue, CheckRun run) {
+    this.bucket = bucket;
+    this.store = store;
+    this.queue = queue;
+    this.run = run;
+    this.scratch = new ScratchObjects(bucket, run);
+  }
+
+  void run() {
+    run.require("connection", this::connection);
+    run.check("clock", deadline -> clock());
+    run.require("region", deadline -> region());
+    run.require(S3Permission.LIST.action, deadline -> listing());
+    CommonChecks.root(store, run);
+    run.check("listing", deadline -> new ListingCheck(bucket, store, "", deadline).run());
+    try {
+      permissions();
+      if (run.request().writable()) {
+        run.check("changes", writing(this::changes));
+        run.check("key order", writing(this::keyOrder));
+        run.check("part copy", writing(this::partCopy));
+        run.check(
+            "conditions", writing(deadline -> new ConditionCheck(bucket, scratch, deadline).run()));
+        run.check("encryption", writing(this::encryption));
+        run.check("acl", writing(deadline -> acl()));
+      } else {
+        run.checkByWriting("changes", this::changes);
+      }
+    } finally {
+      run.cleanUp(store.uriOf(run.scratch()), scratch::remove);
+    }
+  }
+
+  private void permissions() {
+    PermissionChecks checks = new PermissionChecks(bucket, queue, scratch, run, sample);
+    for (S3Permission permission : checks.needed()) {
+      if (permission != S3Permission.LIST) {
+        run.check(permission.action, deadline -> checks.check(permission, deadline));
+      }
+    }
+    missingPermission = checks.obstacleToChanges();
+  }
+
+  private Function<StoreDeadline, Finding> writing(Function<StoreDeadline, Finding> check) {
+    return deadline ->
+        scratch
+            .obstacle(deadline)
+            .or(() -> missingPermission)
+            .orElseGet(() -> check.apply(deadline));
+  }
+
+  private Finding connection(StoreDeadline deadline) {
+    String endpoint = bucket.options().endpoint().map(Object::toString).orElse("AWS");
+    sentMillis = run.nowMillis();
+    try {
+      ListObjectsV2Response page =
+          ListingCheck.page(bucket, bucket.directoryKey(""), null, null, deadline);
+      response = page.sdkHttpResponse();
+      sample =
+          page.contents().stream().map(S3Object::key).filter(key -> !key.endsWith("/")).findFirst();
+    } catch (UfsException e) {
+      refusal = e;
+      if (e.getMessage().contains(S3Credentials.FAILED)
+          || WRONG_CREDENTIALS.contains(S3Errors.code(e))) {
+        return Finding.failed(
+            e.getMessage(),
+            "Correct the mount's access key or profile, or the credentials of the masters' host");
+      }
+      if (S3Errors.code(e).equals("NoSuchBucket")) {
+        return Finding.failed(
+            e.getMessage(), "Correct the bucket's name or s3.endpoint, or create the bucket");
+      }
+      if (!(e.getCause() instanceof AwsServiceException answer) || e.retryable()) {
+        return Finding.failed(
+            e.getMessage(),
+            "Check that the leader can reach "
+                + endpoint
+                + ", and the options s3.endpoint, s3.path.style and s3.ca.file");
+      }
+      response = answer.awsErrorDetails().sdkHttpResponse();
+    }
+    answeredMillis = run.nowMillis();
+    return Finding.ok(endpoint + " responds");
+  }
+
+  private Finding clock() {
+    try {
+      String date = response.firstMatchingHeader("Date").orElse("");
+      long millis =
+          ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+              .toInstant()
+              .toEpochMilli();
+      return CheckRun.compareClocks(sentMillis, millis, answeredMillis);
+    } catch (DateTimeParseException e) {
+      return Finding.skipped("The store's response has no valid Date header");
+    }
+  }
+
+  private Finding region() {
+    S3Options options = bucket.options();
+    String used = options.region().orElseGet(() -> HostRegion.of(options));
+    Optional<String> actual =
+        response.firstMatchingHeader("x-amz-bucket-region").filter(name -> !name.isEmpty());
+    String remedy =
+        "Set "
+            + S3Options.REGION
+            + actual.map(name -> "=" + name).orElse(" to the bucket's region");
+    if (refusal != null
+        && (WRONG_REGION.contains(S3Errors.code(refusal)) || response.statusCode() / 100 == 3)) {
+      return Finding.failed(refusal.getMessage(), remedy);
+    }
+    if (options.aws() && !actual.orElse(used).equals(used)) {
+      return Finding.warning(
+          "The bucket is in " + actual.get() + ", but each master first asks " + used, remedy);
+    }
+    return Finding.ok(
+        actual
+            .map(name -> "The bucket is in " + name)
+            .orElse("The store accepts the mount's region"));
+  }
+
+  private Finding listing() {
+    if (refusal == null) {
+      return Finding.ok("Allowed");
+    }
+    if (refusal.kind() != Kind.DENIED) {
+      return Finding.failed(refusal);
+    }
+    Finding denied = PermissionChecks.denied(S3Permission.LIST, refusal);
+    return Finding.failed(
+        denied.detail(),
+        denied.remedy()
+            + ". For a Requester Pays bucket, set "
+            + S3Options.REQUESTER_PAYS
+            + "=true");
+  }
+
+  private Finding changes(StoreDeadline deadline) {
+    // Other checks may have left no key, and so no directory.
+    scratch.put("kept", deadline);
+    return WriteChecks.change(store, run, deadline);
+  }
+
+  private Finding keyOrder(StoreDeadline deadline) {
+    for (String key : KEYS) {
+      try {
+        scratch.put("keys/" + key, deadline);
+      } catch (UfsException e) {
+        // A store on a file system cannot have both `a` and `a/x`, and a mount never writes both.
+        if (!key.equals("a") || deadline.expired()) {
+          throw e;
+        }
+      }
+    }
+    return new ListingCheck(bucket, store, run.claim("keys"), deadline).run();
+  }
+
+  private Finding partCopy(StoreDeadline deadline) {
+    scratch.put("part-source", deadline);
+    String source = scratch.key("part-source");
+    String key = scratch.key("part");
+    String upload = scratch.beginUpload("part", deadline);
+    try {
+      bucket.change(
+          "copy a part of",
+          source,
+          deadline,
+          limits ->
+              bucket
+                  .client()
+                  .uploadPartCopy(
+                      copy ->
+                          copy.sourceBucket(bucket.name())
+                              .sourceKey(source)
+                              .destinationBucket(bucket.name())
+                              .destinationKey(key)
+                              .uploadId(upload)
+                              .partNumber(1)
+                              .overrideConfiguration(limits)));
+      return Finding.ok("The endpoint copies in parts; the speed of large copies is not checked");
+    } catch (UfsException e) {
+      if (e.kind() != Kind.UNSUPPORTED && !S3Errors.isInvalidArgument(e)) {
+        throw e;
+      }
+      return Finding.warning(
+          "The endpoint has no UploadPartCopy, so the rename of a large object can time out",
+          "Raise s3.request.timeout and cadastre.master.ufs.deadline if you rename large objects");
+    }
+  }
+
+  private Finding encryption(StoreDeadline deadline) {
+    scratch.put("encryption", deadline);
+    String key = scratch.key("encryption");
+    Optional<HeadObjectResponse> head = bucket.head(key, deadline);
+    String algorithm = head.map(HeadObjectResponse::serverSideEncryptionAsString).orElse("");
+    Map<String, String> wanted = bucket.options().encryption().headers();
+    if (!wanted.getOrDefault(Encryption.HEADER, algorithm).equals(algorithm)) {
+      return Finding.failed(
+          "The mount requests "
+              + wanted.get(Encryption.HEADER)
+              + ", but a new object has "
+              + (algorithm.isEmpty() ? "no encryption" : algorithm),
+          "Enable that encryption in the store, or remove " + Encryption.ALGORITHM);
+    }
+    if (algorithm.isEmpty()) {
+      return Finding.ok("New objects are not encrypted, and the mount requests no encryption");
+    }
+    Optional<String> kmsKey = head.map(HeadObjectResponse::ssekmsKeyId);
+    if (kmsKey.isPresent()) {
+      try {
+        bucket.get(key, 1, deadline);
+      } catch (UfsException e) {
+        return e.kind() == Kind.DENIED
+            ? PermissionChecks.denied(S3Permission.DECRYPT, e)
+            : Finding.failed(e);
+      }
+    }
+    return Finding.ok("New objects have " + algorithm + kmsKey.map(id -> " with " + id).orElse(""));
+  }
+
+  /** The first write has proved this. */
+  private Finding acl() {
+    return Finding.ok(
+        "The bucket accepts writes "
+            + bucket.options().acl().map(acl -> "with the ACL " + acl).orElse("without an ACL"));
+  }
+}

@@ -8,6 +8,7 @@ import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountChanges;
+import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -89,6 +90,8 @@ class RestoredMasterTest {
       assertThat(code(() -> client.loadMetadata("/m", LoadOptions.DEFAULT, told -> {})))
           .isEqualTo(ErrorCode.MOUNT_INACTIVE);
       assertThat(code(() -> client.updateMount("/m", MountChanges.NONE.withWritable(true))))
+          .isEqualTo(ErrorCode.MOUNT_INACTIVE);
+      assertThat(code(() -> client.checkMount(MountCheckRequest.ofMount("/m"))))
           .isEqualTo(ErrorCode.MOUNT_INACTIVE);
       copy.restart();
     }

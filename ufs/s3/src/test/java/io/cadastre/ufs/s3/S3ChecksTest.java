@@ -226,6 +226,17 @@ class S3ChecksTest {
   }
 
   @Test
+  void aStoreThatHidesWhetherAKeyIsMissingFails() {
+    fill(1);
+    server.between(
+        (request, store) -> {
+          Answer answer = store.get();
+          return answer.status() == 404 ? Answer.of(403, "") : answer;
+        });
+    assertThat(check(false).get("s3:GetObject").remedy()).contains("without a condition");
+  }
+
+  @Test
   void aWrongRegionIsCorrected() {
     Answer moved = Answer.error(301, "PermanentRedirect");
     server.between(

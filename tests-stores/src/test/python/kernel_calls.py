@@ -43,7 +43,14 @@ def encode_acl(entries: List[str]) -> bytes:
     return ACL_HEADER + b"".join(ACL_ENTRY.pack(tag, rights, number) for tag, number, rights in sorted(rows))
 
 
+def on_server(path: str) -> str:
+    """Under scripts/with-nfs, the entry on the server's disk. An NFSv4 client can neither read nor set POSIX ACLs."""
+    mount = os.environ.get("CADASTRE_TEST_NFS")
+    return os.path.abspath(path).replace(mount, os.environ["CADASTRE_TEST_NFS_DISK"], 1) if mount else path
+
+
 def read_acl(path: str, attribute: str, prefix: str) -> str:
+    path = on_server(path)
     if attribute not in os.listxattr(path):
         return ""
     rows = ACL_ENTRY.iter_unpack(os.getxattr(path, attribute)[len(ACL_HEADER):])
@@ -75,9 +82,9 @@ def set_time(path: str, millis: str) -> None:
 def set_attributes(path: str, owner: str, group: str, mode: str, acl: str, millis: str) -> str:
     os.chown(path, uid(owner), gid(group))
     entries = acl.split(",")
-    os.setxattr(path, ACCESS_ACL, encode_acl([entry for entry in entries if not entry.startswith("default:")]))
+    os.setxattr(on_server(path), ACCESS_ACL, encode_acl([entry for entry in entries if not entry.startswith("default:")]))
     if os.path.isdir(path):
-        os.setxattr(path, DEFAULT_ACL, encode_acl([entry for entry in entries if entry.startswith("default:")]))
+        os.setxattr(on_server(path), DEFAULT_ACL, encode_acl([entry for entry in entries if entry.startswith("default:")]))
     os.chmod(path, int(mode))
     if int(millis):
         set_time(path, millis)

@@ -3,6 +3,7 @@ package io.cadastre.stores.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,11 @@ class CommandsDifferentialTest {
   @ParameterizedTest
   @MethodSource("stores")
   @Timeout(7200)
-  void commandsObeyTheRules(String store, @TempDir Path temporary) throws Exception {
+  void commandsObeyTheRules(
+      String store,
+      @TempDir Path temporary,
+      @TempDir(factory = StoreDirectory.class) Path storeDirectory)
+      throws Exception {
     Path directory = temporary.toRealPath();
     assumeTrue(
         Programs.run(directory, List.of("cp", "--version")).output().contains("GNU coreutils"),
@@ -38,7 +43,7 @@ class CommandsDifferentialTest {
     try (Testbed testbed = new Testbed(directory)) {
       for (int done = 1; done <= SEEDS; done++) {
         long seed = FIRST_SEED + done - 1;
-        Path own = Files.createDirectory(directory.resolve("seed-" + seed));
+        Path own = Files.createDirectory(storeDirectory.toRealPath().resolve("seed-" + seed));
         String repeat = "scripts/check copy-commands -- --store " + store + " --seed " + seed;
         new Run(testbed, own, seed, store.equals("s3"), tally)
             .firstFailure()

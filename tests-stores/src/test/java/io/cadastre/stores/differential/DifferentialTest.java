@@ -2,6 +2,7 @@ package io.cadastre.stores.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,8 +39,12 @@ class DifferentialTest {
   @ParameterizedTest
   @MethodSource("setups")
   @Timeout(7200)
-  void cadastreAgreesWithTheBareStore(Setup setup, @TempDir Path directory) throws Exception {
-    try (Store store = setup.open(directory);
+  void cadastreAgreesWithTheBareStore(
+      Setup setup,
+      @TempDir Path directory,
+      @TempDir(factory = StoreDirectory.class) Path storeDirectory)
+      throws Exception {
+    try (Store store = setup.open(storeDirectory);
         Testbed testbed = new Testbed(directory, store, Map.of())) {
       checkBareClientWorks(testbed);
       Search search = new Search(setup, testbed);
@@ -64,10 +69,13 @@ class DifferentialTest {
   @ParameterizedTest
   @MethodSource("transferSetups")
   @Timeout(7200)
-  void copiesAndMovesLoseNothingAndGrantNothing(Setup setup, @TempDir Path directory)
+  void copiesAndMovesLoseNothingAndGrantNothing(
+      Setup setup,
+      @TempDir Path directory,
+      @TempDir(factory = StoreDirectory.class) Path storeDirectory)
       throws Exception {
     List<String> failures = new ArrayList<>();
-    try (Store store = setup.open(directory);
+    try (Store store = setup.open(storeDirectory);
         Testbed testbed = new Testbed(directory, store, StoreHook.SETTINGS)) {
       for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
         Generator generator = new Generator(seed);

@@ -1,6 +1,7 @@
 package io.cadastre.stores.differential;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -104,8 +105,9 @@ record Transfer(
         yield true;
       }
       case STREAMS -> {
-        IOUtils.copyBytes(
-            source.open(paths[0]), destination.create(copy, overwrites), configuration);
+        try (InputStream in = source.open(paths[0])) {
+          IOUtils.copyBytes(in, destination.create(copy, overwrites), configuration);
+        }
         yield true;
       }
       case SHELL_CP -> shell(configuration, paths, copy, "-cp");

@@ -3,8 +3,11 @@ package io.cadastre.stores.permissions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.inode.Acl;
+import io.cadastre.core.inode.AclEntry;
 import io.cadastre.server.testing.Trees;
 import io.cadastre.stores.PythonProcess;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -12,9 +15,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Local directories. A Python process makes the system calls, because a JVM has only one user. */
 final class KernelStore implements Store {
@@ -91,6 +98,47 @@ final class KernelStore implements Store {
               Long.parseLong(fields[7])));
     }
     return new Tree(entries);
+  }
+
+  /** NFSv4 has no masks. The server applies them to the entries, and keeps only the mode. */
+  @Override
+  public Entry shown(Entry entry) {
+    if (!StoreDirectory.isOnNfs4()) {
+      return entry;
+    }
+    Acl acl = Acl.parse(entry.acl());
+    int mask = (entry.mode() >> 3) & 7;
+    List<AclEntry> entries = masked(acl.access(), mask);
+    if (entries.size() == 1 && entries.get(0).permissions() == mask) {
+      entries.clear();
+    }
+    int defaultMask = rights(acl.defaults(), line -> line.tag() == AclEntry.Tag.MASK).orElse(7);
+    List<AclEntry> defaults = masked(acl.defaults(), defaultMask);
+    if (defaults.stream().anyMatch(line -> !line.name().isEmpty())) {
+      int union = rights(defaults, AclEntry::isMasked).orElseThrow();
+      defaults.add(new AclEntry(AclEntry.Scope.DEFAULT, AclEntry.Tag.MASK, "", union));
+    }
+    entries.addAll(defaults);
+    return entry.withAcl(
+        entry.mode(),
+        Acl.of(entries).entries(entry.mode()).stream()
+            .map(AclEntry::toString)
+            .collect(Collectors.joining(",")));
+  }
+
+  private static List<AclEntry> masked(List<AclEntry> entries, int mask) {
+    return entries.stream()
+        .filter(line -> line.tag() != AclEntry.Tag.MASK)
+        .map(
+            line ->
+                line.isMasked()
+                    ? new AclEntry(line.scope(), line.tag(), line.name(), line.permissions() & mask)
+                    : line)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static OptionalInt rights(List<AclEntry> entries, Predicate<AclEntry> filter) {
+    return entries.stream().filter(filter).mapToInt(AclEntry::permissions).reduce((a, b) -> a | b);
   }
 
   @Override

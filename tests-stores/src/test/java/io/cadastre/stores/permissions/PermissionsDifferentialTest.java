@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +38,15 @@ class PermissionsDifferentialTest {
   @ParameterizedTest
   @MethodSource("stores")
   @Timeout(7200)
-  void cadastreDecidesAsTheStoreDoes(Store.Kind kind, @TempDir Path directory) throws Exception {
+  void cadastreDecidesAsTheStoreDoes(
+      Store.Kind kind,
+      @TempDir Path directory,
+      @TempDir(factory = StoreDirectory.class) Path storeDirectory)
+      throws Exception {
     Tally rare = new Tally();
     Tally tally;
-    try (Store store = kind == Store.Kind.HDFS ? new NameNodeStore() : new KernelStore(directory);
+    try (Store store =
+            kind == Store.Kind.HDFS ? new NameNodeStore() : new KernelStore(storeDirectory);
         TestMaster master =
             TestMaster.in(directory)
                 .withInMemoryJournal()

@@ -29,9 +29,15 @@ record Step(Store store, boolean syncs, Tree before, Call call, Side bare, Side 
     if (!bare.outcome.isAllowed()) {
       return Optional.of("grants more than the store");
     }
-    return call.operation().isRead() && !outcome.detail().equals(before.result(call))
+    return call.operation().isRead() && !outcome.detail().equals(shown().result(call))
         ? Optional.of("returns a wrong result")
         : Optional.empty();
+  }
+
+  private Tree shown() {
+    Tree shown = before.only(path -> true);
+    shown.entries().replaceAll((path, entry) -> store.shown(entry));
+    return shown;
   }
 
   /** What needs a {@link Difference}. Only a call that the store allows can have one. */

@@ -30,6 +30,11 @@ interface Store extends AutoCloseable {
 
   Tree read(URI root) throws IOException;
 
+  /** An entry as the store's clients see it. */
+  default Entry shown(Entry entry) {
+    return entry;
+  }
+
   /** Makes a call as its user. A read returns no result. */
   Outcome run(URI root, Call call) throws IOException;
 

@@ -8,6 +8,7 @@ import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.AbstractUfsFilesTest;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -23,7 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Files in a directory of this host: the suite, and what can be in the way of them. */
 class LocalFilesTest extends AbstractUfsFilesTest {
-  @TempDir Path directory;
+  @TempDir(factory = StoreDirectory.class)
+  Path directory;
+
   private Path root;
 
   @Override

@@ -8,6 +8,7 @@ import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.AbstractUnderFileSystemTest;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The suite that all stores pass. */
 class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
-  @TempDir Path root;
+  @TempDir(factory = StoreDirectory.class)
+  Path root;
 
   @Override
   protected UnderFileSystem open(UfsSettings settings) {
@@ -78,6 +80,11 @@ class LocalUnderFileSystemTest extends AbstractUnderFileSystemTest {
     store().replace("a", "b", null, null, soon());
 
     assertThat(names("")).containsExactly("b");
+  }
+
+  @Override
+  protected boolean repeatsRequests() {
+    return StoreDirectory.isOnNfs();
   }
 
   @Override

@@ -550,7 +550,17 @@ public abstract class AbstractUnderFileSystemTest {
   void onlyOneOfManyCreatesTheSame() throws Exception {
     List<Kind> outcomes = atOnce(8, i -> file("same"));
     assertThat(outcomes).filteredOn(kind -> kind == null).hasSize(1);
-    assertThat(outcomes).filteredOn(kind -> kind == Kind.EXISTS).hasSize(7);
+    assertThat(outcomes)
+        .filteredOn(kind -> kind == Kind.EXISTS || (kind == Kind.UNKNOWN && repeatsRequests()))
+        .hasSize(7);
+  }
+
+  /**
+   * Whether the store's client silently sends a request again, as an NFS client does. A create that
+   * loses a race then cannot tell whether its own first attempt has won.
+   */
+  protected boolean repeatsRequests() {
+    return false;
   }
 
   // Deleting.
@@ -772,7 +782,11 @@ public abstract class AbstractUnderFileSystemTest {
     String second = present("f").fingerprint();
     assertThat(second).isNotEqualTo(first);
     if (store.supportsOwnership()) {
-      store.setAttributes("f", UfsAttributes.NONE.withMode(0611), soon());
+      // A chmod within the same tick of the store's clock keeps the change time.
+      StoreDeadline ticked = StoreDeadline.after(Duration.ofSeconds(5));
+      do {
+        store.setAttributes("f", UfsAttributes.NONE.withMode(0611), soon());
+      } while (present("f").fingerprint().equals(second) && !ticked.expired());
       assertThat(present("f").fingerprint()).isNotEqualTo(second);
     }
     String third = present("f").fingerprint();

@@ -7,8 +7,11 @@ import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import io.cadastre.core.inode.AclEntry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,8 +35,22 @@ public final class Setfacl {
   public static void set(Path path, String text) {
     assumeTrue(Platform.isLinux(), "POSIX ACLs need Linux");
     List<AclEntry> entries = Stream.of(text.split(",", -1)).map(AclEntry::parse).toList();
-    set(path, "system.posix_acl_access", entries, AclEntry.Scope.ACCESS);
-    set(path, "system.posix_acl_default", entries, AclEntry.Scope.DEFAULT);
+    // An NFSv4 client cannot set POSIX ACLs, but the server translates those on its disk.
+    Path target = StoreDirectory.isOnNfs4() ? StoreDirectory.onServer(path) : path;
+    set(target, "system.posix_acl_access", entries, AclEntry.Scope.ACCESS);
+    set(target, "system.posix_acl_default", entries, AclEntry.Scope.DEFAULT);
+    if (!target.equals(path)) {
+      dropCachedAttributes(path, target);
+    }
+  }
+
+  /** A chmod that changes nothing makes the NFS client read the mode and the ACL again. */
+  private static void dropCachedAttributes(Path path, Path onServer) {
+    try {
+      Files.setAttribute(path, "unix:mode", Files.getAttribute(onServer, "unix:mode"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void set(Path path, String name, List<AclEntry> all, AclEntry.Scope scope) {

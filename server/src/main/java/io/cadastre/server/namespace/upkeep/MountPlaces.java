@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out where the stores of mounts are that an earlier release has made, or whose store did not
- * say so at the time.
+ * Journals the place of each mount that lacks one, because an earlier release created the mount or
+ * its store did not respond. It also replaces the one name that earlier releases gave to all NFS
+ * servers behind tunnels.
  */
 public final class MountPlaces implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(MountPlaces.class);
@@ -64,7 +65,8 @@ public final class MountPlaces implements LeaderTask {
   }
 
   private static boolean isUnplaced(AppliedView view, MountPoint mount) {
-    return !mount.inactive() && view.storedMount(mount.mountId()).getPlaceRealm().isEmpty();
+    String realm = view.storedMount(mount.mountId()).getPlaceRealm();
+    return !mount.inactive() && (realm.isEmpty() || new StorePlace(realm, "").isNfsTunnel());
   }
 
   private static void journal(Leadership leadership, MountPoint mount, StorePlace place)

@@ -173,4 +173,16 @@ class ChangedPlacesTest {
     mount.master.restart();
     await().atMost(Duration.ofSeconds(30)).until(() -> place().equals(own));
   }
+
+  @Test
+  void theNameThatAllNfsTunnelsSharedIsReplaced() {
+    String own = place();
+    PutMount row;
+    try (AppliedView view = mount.master.view()) {
+      row = mounted(view).toBuilder().setPlaceRealm("nfs:127.0.0.1").build();
+    }
+    mount.master.journal(List.of(Records.of(row)));
+    mount.master.restart();
+    await().atMost(Duration.ofSeconds(30)).until(() -> place().equals(own));
+  }
 }

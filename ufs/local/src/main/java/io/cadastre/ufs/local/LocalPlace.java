@@ -27,7 +27,7 @@ final class LocalPlace {
    * @param top what of it is shown, from its own root
    * @param mountPoint where
    */
-  private record Mounted(String top, String mountPoint, String type, String source) {
+  private record Mounted(String device, String top, String mountPoint, String type, String source) {
     /** A line of `/proc/self/mountinfo`; empty if it is of another form. */
     static Optional<Mounted> parse(String line) {
       String[] halves = line.split(" - ", 2);
@@ -36,7 +36,8 @@ final class LocalPlace {
       return mount.length < 5 || fileSystem.length < 2
           ? Optional.empty()
           : Optional.of(
-              new Mounted(plain(mount[3]), plain(mount[4]), fileSystem[0], plain(fileSystem[1])));
+              new Mounted(
+                  mount[2], plain(mount[3]), plain(mount[4]), fileSystem[0], plain(fileSystem[1])));
     }
 
     /** Blanks and the like are written as octal numbers, bytes as they are. */
@@ -91,11 +92,12 @@ final class LocalPlace {
       }
     }
     if (innermost != null) {
-      int export = innermost.source().indexOf(":/");
-      if (innermost.type().startsWith("nfs") && export > 0) {
-        String server = innermost.source().substring(0, export);
-        String exported = StorePlace.trimmed(innermost.source().substring(export + 1));
-        return place("nfs:" + server, exported + "/" + innermost.within(directory));
+      Optional<StorePlace> export = ofExport(innermost.source());
+      if (innermost.type().startsWith("nfs") && export.isPresent()) {
+        String tunnel =
+            export.get().isNfsTunnel() ? "(" + firstMountPoint(innermost, mounts) + ")" : "";
+        return place(
+            export.get().realm() + tunnel, export.get().path() + "/" + innermost.within(directory));
       }
       Matcher uuid = UUID.matcher(claims.of(innermost.source()));
       if (uuid.find()) {
@@ -103,6 +105,27 @@ final class LocalPlace {
       }
     }
     return place("host:" + hostId, directory.toString());
+  }
+
+  /** The place of an NFS export, from its {@code server:/path}; empty for another form. */
+  static Optional<StorePlace> ofExport(String source) {
+    int path = source.indexOf(":/");
+    return path > 0
+        ? Optional.of(place("nfs:" + source.substring(0, path), source.substring(path + 1)))
+        : Optional.empty();
+  }
+
+  /**
+   * Distinguishes the file systems behind tunnels. All masters mount one at the same path, whereas
+   * the port of its tunnel changes with each mount. Bind mounts share the device of the original.
+   */
+  private static String firstMountPoint(Mounted mounted, List<String> mounts) {
+    return mounts.stream()
+        .flatMap(line -> Mounted.parse(line).stream())
+        .filter(other -> other.device().equals(mounted.device()))
+        .findFirst()
+        .orElse(mounted)
+        .mountPoint();
   }
 
   private static StorePlace place(String realm, String path) {

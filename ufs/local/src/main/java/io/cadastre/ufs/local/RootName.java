@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.ufs.spi.StorePlace;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -62,8 +63,6 @@ record RootName(String type, String source, String inode, Map<String, String> cl
 
   /** Behind an address of this host there may be any server. */
   private boolean isTunnel() {
-    return source.startsWith("localhost:")
-        || source.startsWith("127.")
-        || source.startsWith("[::1]:");
+    return LocalPlace.ofExport(source).filter(StorePlace::isNfsTunnel).isPresent();
   }
 }

@@ -38,6 +38,21 @@ class LocalPlaceTest {
   }
 
   @Test
+  void fileSystemsBehindTunnelsDifferByTheirMountPoints() {
+    String[] mounts = {
+      ROOT,
+      "90 27 0:45 / /efs/a rw - nfs4 127.0.0.1:/ rw,vers=4.1,port=20101",
+      "91 27 0:46 / /efs/b rw - nfs4 127.0.0.1:/ rw,vers=4.1,port=20102",
+      "92 27 0:45 /team /bound rw - nfs4 127.0.0.1:/ rw,vers=4.1,port=20101"
+    };
+    StorePlace team = new StorePlace("nfs:127.0.0.1(/efs/a)", "team");
+    assertThat(place("/efs/a/team", mounts)).isEqualTo(team);
+    assertThat(place("/bound", mounts)).isEqualTo(team);
+    assertThat(place("/efs/b", mounts).intersects(team)).isFalse();
+    assertThat(team.isNfsTunnel()).as("the leader would journal it again and again").isFalse();
+  }
+
+  @Test
   void aDiskIsToldByItsUuidAlsoThroughABindMount() {
     StorePlace expected = new StorePlace("disk:0f3c", "srv/data/a");
     assertThat(place("/srv/data/a", ROOT)).isEqualTo(expected);

@@ -49,6 +49,14 @@ public record StorePlace(String realm, String path) {
   }
 
   /**
+   * Returns whether the realm names an NFS server only by a loopback address. Such an address leads
+   * to a tunnel, as with Amazon EFS, and any server can be behind it.
+   */
+  public boolean isNfsTunnel() {
+    return realm.matches("nfs:(localhost|127(\\.\\d+){3}|\\[::1])");
+  }
+
+  /**
    * Returns this place under the name in the mount's {@link UfsSettings#STORE_NAME} option, if it
    * is set. The option is for a store that is known by two names.
    *

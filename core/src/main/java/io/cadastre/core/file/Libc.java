@@ -13,6 +13,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class Libc {
   private static final int ENODATA = 61;
   private static final int EOPNOTSUPP = 95;
 
+  private static final int CLONE_FS = 0x200;
   private static final int AT_FDCWD = -100;
   private static final int O_PATH_CLOEXEC = 010000000 | 02000000;
 
@@ -86,6 +88,10 @@ public final class Libc {
     static native int openat(int directory, byte[] path, int flags);
 
     static native int close(int descriptor);
+
+    static native int unshare(int flags);
+
+    static native int umask(int mask);
 
     static native int getpwuid_r(int uid, Pointer record, Pointer text, long size, long[] found);
 
@@ -165,6 +171,16 @@ public final class Libc {
   /** Closing an {@code O_PATH} descriptor cannot fail. */
   public static void close(int descriptor) {
     Calls.close(descriptor);
+  }
+
+  /**
+   * Sets the umask of the calling thread alone. The thread also stops sharing its working
+   * directory, which a JVM never changes.
+   *
+   * @return the previous umask; empty if the kernel refuses, as under Docker's seccomp profile
+   */
+  public static OptionalInt setThreadUmask(int umask) {
+    return Calls.unshare(CLONE_FS) == 0 ? OptionalInt.of(Calls.umask(umask)) : OptionalInt.empty();
   }
 
   public static Optional<String> userName(int uid) throws IOException {

@@ -37,32 +37,36 @@ final class AclReader {
 
   private record Device(long number, long checkedNanos) {}
 
+  /** An ACL, and the mode that goes with it. See {@link Nfs4Acl#toPosix} for why it can differ. */
+  record Permissions(int mode, Acl acl) {}
+
   AclReader(PrincipalNames names, boolean ignored) {
     this.names = names;
     this.ignored = ignored;
   }
 
   /**
-   * Returns the ACL of a file or directory; none if the mount ignores ACLs.
+   * Returns the permissions of a file or directory; without an ACL if the mount ignores ACLs.
    *
    * @param path does not end in a symbolic link that should be followed
    */
-  Acl read(Path path, FileAttributes attributes) throws IOException {
+  Permissions read(Path path, FileAttributes attributes) throws IOException {
+    int mode = attributes.mode();
     if (!applies(attributes)) {
-      return Acl.NONE;
+      return new Permissions(mode, Acl.NONE);
     }
     if (Libc.unavailableReason().isPresent()) {
-      return unreadable(Libc.unavailableReason().get());
+      return unreadable(mode, Libc.unavailableReason().get());
     }
     try {
       Optional<Nfs4Acl> nfs4 = nfs4(path, attributes);
       return nfs4.isPresent()
-          ? nfs4.get().toPosix(attributes.mode(), attributes.isDirectory())
-          : posix(path, attributes);
+          ? nfs4.get().toPosix(mode, attributes.isDirectory())
+          : new Permissions(mode, posix(path, attributes));
     } catch (AccessDeniedException e) {
-      return unreadable("the file system does not let the master read it");
+      return unreadable(mode, "the file system does not let the master read it");
     } catch (IllegalArgumentException e) {
-      return unreadable(e.getMessage());
+      return unreadable(mode, e.getMessage());
     }
   }
 
@@ -77,14 +81,17 @@ final class AclReader {
    *
    * @return empty if only the file system knows the mode that a child will get
    */
-  Optional<Acl> inheritance(Path directory, FileAttributes attributes) throws IOException {
+  Optional<Acl> inheritance(Path directory, FileAttributes attributes, boolean childIsDirectory)
+      throws IOException {
     if (Libc.unavailableReason().isPresent()) {
       return ignored || !Libc.IS_LINUX ? Optional.of(Acl.NONE) : Optional.empty();
     }
     try {
       Optional<Nfs4Acl> nfs4 = nfs4(directory, attributes);
       if (nfs4.isPresent()) {
-        return nfs4.get().isInherited() ? Optional.empty() : Optional.of(Acl.NONE);
+        return nfs4.get().isInheritedBy(childIsDirectory)
+            ? Optional.empty()
+            : Optional.of(Acl.NONE);
       }
       return Optional.of(Acl.of(entries(directory, DEFAULT, Scope.DEFAULT)));
     } catch (AccessDeniedException | IllegalArgumentException e) {
@@ -127,8 +134,9 @@ final class AclReader {
     return PosixAcl.decode(Libc.attribute(path, attribute).orElse(ABSENT), scope, names);
   }
 
-  private static Acl unreadable(String reason) {
-    return Acl.unreadable(
-        reason + ". To check only modes, set the mount option " + IGNORE + "=true");
+  private static Permissions unreadable(int mode, String reason) {
+    return new Permissions(
+        mode,
+        Acl.unreadable(reason + ". To check only modes, set the mount option " + IGNORE + "=true"));
   }
 }

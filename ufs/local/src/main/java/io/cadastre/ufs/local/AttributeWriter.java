@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,9 +27,11 @@ final class AttributeWriter {
   private static final long NOW_TOLERANCE_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
   private final StoreTree tree;
+  private final AclReader acls;
 
-  AttributeWriter(StoreTree tree) {
+  AttributeWriter(StoreTree tree, AclReader acls) {
     this.tree = tree;
+    this.acls = acls;
   }
 
   void set(String path, UfsAttributes requested) {
@@ -43,6 +47,12 @@ final class AttributeWriter {
       UfsAttributes wanted = permitted(requested, entry, uri);
       Optional<UserPrincipal> owner = wanted.owner().map(name -> Principals.user(name, uri));
       Optional<GroupPrincipal> group = wanted.group().map(name -> Principals.group(name, uri));
+      // The root may be a link.
+      Path file = path.isEmpty() ? tree.root().toRealPath() : tree.pathOf(path);
+      OptionalInt mode =
+          wanted.mode().isEmpty()
+              ? wanted.mode()
+              : modeToSet(wanted.mode().getAsInt(), now.mode(), acls.read(file, now).mode());
       if (owner.isPresent()) {
         entry.view().setOwner(owner.get());
         changed = true;
@@ -51,8 +61,8 @@ final class AttributeWriter {
         entry.view().setGroup(group.get());
         changed = true;
       }
-      if (wanted.mode().isPresent()) {
-        setMode(entry, wanted.mode().getAsInt());
+      if (mode.isPresent()) {
+        setMode(entry, mode.getAsInt());
         changed = true;
       }
       if (wanted.mtimeMillis().isPresent()) {
@@ -63,6 +73,21 @@ final class AttributeWriter {
           ? StoreErrors.unknown("set all attributes of", uri, e)
           : tree.explain("set attributes of", path, e);
     }
+  }
+
+  /**
+   * Callers derive a new mode from the one that they see, as {@code chmod o+r} does. If that shows
+   * the mask of an NFSv4 ACL, the server must not get the mask's extra bits, because it would grant
+   * them to the owning group.
+   *
+   * @param stored the mode that the file system reports
+   * @param shown the mode in the entry's status
+   * @return empty if the entry should keep its mode and ACL
+   */
+  static OptionalInt modeToSet(int wanted, int stored, int shown) {
+    return shown != stored && wanted == (shown & 07777)
+        ? OptionalInt.empty()
+        : OptionalInt.of(wanted & ~(shown & ~stored));
   }
 
   /**

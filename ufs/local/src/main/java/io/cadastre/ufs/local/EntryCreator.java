@@ -40,14 +40,14 @@ final class EntryCreator {
           new NewEntry(
               attributes,
               above,
-              acls.inheritance(parent.path().resolve("."), above),
+              acls.inheritance(parent.path().resolve("."), above, directory),
               tree.uriOf(path));
       free = !NameCalls.isThere(tree.pathOf(path));
       Path entry = parent.resolve(UfsPath.name(path));
       if (directory) {
-        calls.createDirectory(entry, wanted.initialAttributes());
+        wanted.create(mode -> calls.createDirectory(entry, mode));
       } else {
-        calls.createFile(entry, wanted.initialAttributes());
+        wanted.create(mode -> calls.createFile(entry, mode));
       }
       if (!attributes.isEmpty()) {
         finish(path, parent, directory, wanted);

@@ -81,6 +81,13 @@ record FileAttributes(
     return instant.getEpochSecond() * 1_000_000_000L + instant.getNano();
   }
 
+  FileAttributes withMode(int newMode) {
+    return newMode == mode
+        ? this
+        : new FileAttributes(
+            newMode, uid, gid, size, mtimeMillis, mtimeNanos, ctimeNanos, inode, device);
+  }
+
   boolean isDirectory() {
     return (mode & TYPE_MASK) == DIRECTORY;
   }

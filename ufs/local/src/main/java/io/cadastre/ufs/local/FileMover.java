@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Renames entries. A replacing rename is one rename(2). The JDK has no call that renames without
@@ -18,6 +20,10 @@ import java.nio.file.Path;
  * between leaves both names with one inode. A program that puts another file under the old name
  * between our last look at it and the removal, two system calls, loses that file.
  *
+ * <p>NFS has no such call either, and its client keeps an open file that is unlinked under one of
+ * the {@link SillyNames}. So that the old directory can be deleted, as after rename(2), the old
+ * name first moves to the new directory and is removed there.
+ *
  * <p>Directories, and files where the file system has no hard links or the kernel refuses them for
  * files of others, are looked for at the destination and then renamed in one step. A program that
  * creates the destination between these two calls loses it, if it is a file or an empty directory;
@@ -27,6 +33,8 @@ import java.nio.file.Path;
  * first attempt ({@link NameCalls}): then the inode at the new name tells.
  */
 final class FileMover {
+  private static final Logger LOG = LoggerFactory.getLogger(FileMover.class);
+
   private final StoreTree tree;
   private final NameCalls calls;
 
@@ -158,7 +166,7 @@ final class FileMover {
       String source, Path from, FileAttributes attributes, String destination, Path to) {
     try {
       if (FileAttributes.of(from).sameFile(FileAttributes.of(to))) {
-        calls.delete(from);
+        removeOldName(from, attributes, destination, to);
         return;
       }
     } catch (NoSuchFileException e) {
@@ -171,6 +179,49 @@ final class FileMover {
       throw takeBack(source, from, destination, to, e);
     }
     throw takeBack(source, from, destination, to, new IOException("it was replaced concurrently"));
+  }
+
+  private void removeOldName(Path from, FileAttributes attributes, String destination, Path to)
+      throws IOException {
+    if (!removesBeside(from, attributes, to)) {
+      calls.delete(from);
+      return;
+    }
+    Path surplus = to.resolveSibling(SillyNames.of(attributes));
+    try {
+      calls.rename(from, surplus);
+    } catch (IOException e) {
+      if (!isAt(surplus, attributes)) {
+        // The new directory may have no room for another name.
+        calls.delete(from);
+        return;
+      }
+    }
+    try {
+      calls.delete(surplus);
+    } catch (NoSuchFileException e) {
+      // The request was sent twice.
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot remove {}, an extra name of {}",
+          surplus.getFileName(),
+          tree.uriOf(destination),
+          e);
+    }
+  }
+
+  /** In a sticky directory, the master may be unable to remove a name of another user's file. */
+  private boolean removesBeside(Path from, FileAttributes attributes, Path to) {
+    try {
+      if (!calls.isNfs(to.getParent(), attributes.device())) {
+        return false;
+      }
+      FileAttributes directory = FileAttributes.ofTarget(to.getParent());
+      return (directory.mode() & FileAttributes.STICKY) == 0
+          && !directory.sameFile(FileAttributes.ofTarget(from.getParent()));
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** The old name could not be removed: removes the new one, so that nothing has changed. */

@@ -169,7 +169,7 @@ final class LocalListing implements UfsListing {
     return new Page(entries, unreadable, head == null);
   }
 
-  /** The result for one entry. Both fields are null if it has vanished since its name was read. */
+  /** The result for one entry. Both fields are null if it is hidden or has vanished. */
   private record Look(UfsStatus status, UnreadableEntry unreadable) {}
 
   /** Reads the entry's current status. */
@@ -181,7 +181,9 @@ final class LocalListing implements UfsListing {
     Path entry = source.directory.resolve(name);
     for (int attempt = 1; ; attempt++) {
       try {
-        return new Look(reader.status(name, FileAttributes.of(entry), entry), null);
+        return SillyNames.isSurplus(name, entry)
+            ? new Look(null, null)
+            : new Look(reader.status(name, FileAttributes.of(entry), entry), null);
       } catch (UnreadableException e) {
         return new Look(null, new UnreadableEntry(name, true, e.getMessage()));
       } catch (NoSuchFileException e) {

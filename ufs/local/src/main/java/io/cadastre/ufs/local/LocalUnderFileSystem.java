@@ -37,6 +37,8 @@ import java.util.List;
  *       may not be listed is an ordinary entry, and listing it is DENIED.
  *   <li>An entry that vanishes after its name was read is omitted. If the directory itself was
  *       replaced, the listing fails.
+ *   <li>The extra name that an open file keeps after a rename on NFS is omitted ({@link
+ *       SillyNames}).
  *   <li>An ACL that cannot be read or translated closes its entry ({@link AclReader}).
  *   <li>Other file systems that are mounted below the root are part of the store.
  * </ul>
@@ -74,7 +76,7 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     PrincipalNames names = new PrincipalNames();
     AclReader acls = new AclReader(names, settings.flag(AclReader.IGNORE));
     this.reader = new StatusReader(names, acls);
-    this.writer = new AttributeWriter(tree);
+    this.writer = new AttributeWriter(tree, acls);
     this.creator = new EntryCreator(tree, calls, acls);
     this.mover = new FileMover(tree, calls);
     this.disks = new HostDisks(settings);
@@ -191,6 +193,9 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     }
     FileAttributes attributes = null;
     try {
+      if (SillyNames.isSurplus(UfsPath.name(path), file)) {
+        throw tree.absent(path, new NoSuchFileException(path));
+      }
       attributes = FileAttributes.of(file);
       return reader.status(UfsPath.name(path), attributes, file);
     } catch (NoSuchFileException e) {

@@ -15,6 +15,11 @@ import java.nio.file.attribute.FileAttribute;
  * there these two errors do not say that nothing has changed. Tests lose answers by overriding.
  */
 class NameCalls {
+  /** The file system that {@link #isNfs} checked last; initially null. */
+  private volatile Device checked;
+
+  private record Device(long number, boolean nfs) {}
+
   void link(Path name, Path file) throws IOException {
     Files.createLink(name, file);
   }
@@ -51,6 +56,16 @@ class NameCalls {
     } catch (IOException e) {
       return true;
     }
+  }
+
+  /** Whether a directory is on NFS. Reads the mount table only when the device changes. */
+  boolean isNfs(Path directory, long device) throws IOException {
+    Device known = checked;
+    if (known == null || known.number != device) {
+      known = new Device(device, Files.getFileStore(directory).type().startsWith("nfs"));
+      checked = known;
+    }
+    return known.nfs;
   }
 
   /** Whether the server has something at a path now, as far as it can be asked. */

@@ -81,19 +81,33 @@ final class NewEntry {
     initialMode = OptionalInt.of(startsClosed ? inherited & OWNER_BITS : inherited);
   }
 
-  /** The argument for the call that creates the entry. */
-  FileAttribute<?>[] initialAttributes() {
+  /** The system call that creates the entry. */
+  interface Creation {
+    void run(FileAttribute<?>... attributes) throws IOException;
+  }
+
+  void create(Creation creation) throws IOException {
     if (initialMode.isEmpty()) {
-      return new FileAttribute<?>[0];
+      creation.run();
+    } else if (permissions.isPresent()) {
+      creation.run(asAttribute(initialMode.getAsInt()));
+    } else {
+      int mode = initialMode.getAsInt();
+      try (CallerUmask umask = new CallerUmask(mode, wanted.unmaskedMode().orElse(mode))) {
+        creation.run(asAttribute(umask.mode()));
+      }
     }
+  }
+
+  private static FileAttribute<?> asAttribute(int mode) {
     Set<PosixFilePermission> bits = EnumSet.noneOf(PosixFilePermission.class);
     PosixFilePermission[] fromHighest = PosixFilePermission.values();
     for (int i = 0; i < fromHighest.length; i++) {
-      if ((initialMode.getAsInt() & (0400 >> i)) != 0) {
+      if ((mode & (0400 >> i)) != 0) {
         bits.add(fromHighest[i]);
       }
     }
-    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(bits)};
+    return PosixFilePermissions.asFileAttribute(bits);
   }
 
   /** Whether an entry that was created with these attributes needs {@link #finish}. */

@@ -4,6 +4,7 @@ import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.AclEntry;
 import io.cadastre.core.inode.AclEntry.Scope;
 import io.cadastre.core.inode.AclEntry.Tag;
+import io.cadastre.ufs.local.AclReader.Permissions;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,8 @@ final class Nfs4Acl {
   private static final int ALLOW = 0;
   private static final int DENY = 1;
 
-  private static final int FILE_OR_DIRECTORY_INHERIT = 0x1 | 0x2;
+  private static final int FILE_INHERIT = 0x1;
+  private static final int FILE_OR_DIRECTORY_INHERIT = FILE_INHERIT | 0x2;
   private static final int INHERIT_ONLY = 0x8;
   private static final int IDENTIFIER_GROUP = 0x40;
 
@@ -105,20 +107,25 @@ final class Nfs4Acl {
     };
   }
 
-  /** Whether new children inherit entries. */
-  boolean isInherited() {
-    return !inheritable.isEmpty();
+  /** Whether a new child inherits entries (section 6.4.3.1). */
+  boolean isInheritedBy(boolean directory) {
+    return inheritable.stream().anyMatch(ace -> directory || (ace.flags & FILE_INHERIT) != 0);
   }
 
   /**
-   * Returns a POSIX ACL that, with the entry's mode, grants nobody more than this ACL does.
+   * Returns a mode and a POSIX ACL that together grant nobody more than this ACL does.
+   *
+   * <p>The group bits of a POSIX mode are the mask of all named entries. Linux's server reports
+   * them that way, but section 6.3.2 computes them from {@code GROUP@} and {@code EVERYONE@} alone.
+   * The returned group bits therefore include the rights of the named entries, unless the server's
+   * bits lack a right of {@code GROUP@}, and so do act as a mask.
    *
    * @throws IllegalArgumentException if there is none
    */
-  Acl toPosix(int mode, boolean directory) {
+  Permissions toPosix(int mode, boolean directory) {
     // Some servers report an empty ACL for an entry that has only a mode.
     if (effective.isEmpty() && inheritable.isEmpty()) {
-      return Acl.NONE;
+      return new Permissions(mode, Acl.NONE);
     }
     for (Ace ace : effective) {
       if (!ace.allows && !ace.local) {
@@ -130,20 +137,26 @@ final class Nfs4Acl {
       throw new IllegalArgumentException("it is an NFSv4 ACL that grants less than the mode");
     }
     List<AclEntry> entries = groupClass(effective, Scope.ACCESS, directory);
-    if (entries.size() == 1 && ((mode >> 3) & 7 & ~entries.get(0).permissions()) == 0) {
+    int groupBits = (mode >> 3) & 7;
+    int owningGroup = entries.get(0).permissions();
+    int mask = (owningGroup & ~groupBits) == 0 ? groupBits | union(entries) : groupBits;
+    if (entries.size() == 1 && (groupBits & ~owningGroup) == 0) {
       entries.clear();
     }
-    if (directory && isInherited()) {
+    if (directory && !inheritable.isEmpty()) {
       entries.addAll(defaults());
     }
-    return Acl.of(entries);
+    return new Permissions(mode | (mask << 3), Acl.of(entries));
+  }
+
+  private static int union(List<AclEntry> entries) {
+    return entries.stream().mapToInt(AclEntry::permissions).reduce(0, (a, b) -> a | b);
   }
 
   private List<AclEntry> defaults() {
     List<AclEntry> entries = groupClass(inheritable, Scope.DEFAULT, true);
     if (entries.size() > 1) {
-      int mask = entries.stream().mapToInt(AclEntry::permissions).reduce(0, (a, b) -> a | b);
-      entries.add(new AclEntry(Scope.DEFAULT, Tag.MASK, "", mask));
+      entries.add(new AclEntry(Scope.DEFAULT, Tag.MASK, "", union(entries)));
     }
     for (Who who : List.of(OWNER, EVERYONE)) {
       entries.add(new AclEntry(Scope.DEFAULT, who.tag, "", permissions(inheritable, who, true)));

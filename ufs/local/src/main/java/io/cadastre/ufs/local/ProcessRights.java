@@ -9,6 +9,7 @@ import java.util.List;
 /** What the kernel lets this process do with files, from {@code /proc/self/status}. */
 final class ProcessRights {
   private static final int CAP_CHOWN = 0;
+  private static final int CAP_DAC_OVERRIDE = 1;
   private static final int CAP_FSETID = 4;
 
   private static final String USER = System.getProperty("user.name");
@@ -26,6 +27,19 @@ final class ProcessRights {
 
   static boolean mayChown() {
     return has(CAP_CHOWN);
+  }
+
+  /** The umask that this process started with; 0 if the kernel does not report it. */
+  static int umask() {
+    return field("Umask:").stream()
+        .mapToInt(text -> Integer.parseInt(text, 8))
+        .findFirst()
+        .orElse(0);
+  }
+
+  /** Whether modes and ACLs on this host's own disks never deny access to this process. */
+  static boolean overridesPermissions() {
+    return has(CAP_DAC_OVERRIDE);
   }
 
   static boolean isInGroup(int gid) {

@@ -1,6 +1,5 @@
 package io.cadastre.ufs.local;
 
-import io.cadastre.core.inode.Acl;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +20,7 @@ final class StatusReader {
   UfsStatus status(String name, FileAttributes attributes, Path path)
       throws IOException, UnreadableException {
     String linkTarget = linkTarget(attributes, path);
-    Acl acl = acls.read(path, attributes);
+    AclReader.Permissions permissions = acls.read(path, attributes);
     for (int attempt = 1; attributes.isDirectory() && acls.applies(attributes); attempt++) {
       // With the mode from before `setfacl -b` and the ACL from after it, the old mask would pass
       // for the group's rights, and open the whole subtree.
@@ -34,12 +33,13 @@ final class StatusReader {
       }
       attributes = now;
       linkTarget = linkTarget(attributes, path);
-      acl = acls.read(path, attributes);
+      permissions = acls.read(path, attributes);
     }
     String owner = names.user(attributes.uid(), path);
     return attributes
+        .withMode(permissions.mode())
         .toStatus(name, owner, names.group(attributes.gid(), path), linkTarget)
-        .withAcl(acl);
+        .withAcl(permissions.acl());
   }
 
   /**

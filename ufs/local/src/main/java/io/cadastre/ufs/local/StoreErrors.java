@@ -33,6 +33,11 @@ final class StoreErrors {
           Map.entry("Invalid cross-device link", Kind.REFUSED),
           Map.entry("Operation not supported", Kind.UNSUPPORTED));
 
+  /** A process that overrides the permissions of its host is usually denied by a file server. */
+  private static final String SQUASHED =
+      "permission denied to the master, although it is privileged on its host. On NFS, export the"
+          + " directory with no_root_squash; see \"The master's access\" in docs/stores/local.md";
+
   private StoreErrors() {}
 
   static Kind kindOf(IOException failure) {
@@ -57,7 +62,7 @@ final class StoreErrors {
   /** For a user: `permission denied`, `Read-only file system`. */
   static String reasonOf(IOException failure) {
     if (failure instanceof AccessDeniedException) {
-      return "permission denied";
+      return ProcessRights.overridesPermissions() ? SQUASHED : "permission denied";
     } else if (failure instanceof NoSuchFileException) {
       return "no such file or directory";
     } else if (failure instanceof FileAlreadyExistsException) {

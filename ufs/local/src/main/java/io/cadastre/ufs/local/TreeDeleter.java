@@ -111,6 +111,7 @@ final class TreeDeleter {
     deadline.check();
     Path name = entry.getFileName();
     if (deletable != null
+        && !SillyNames.isSurplus(name.toString(), entry)
         && !deletable.test(path, FileAttributes.of(entry).toStatus(name.toString(), "", "", ""))) {
       throw new StepOver();
     }

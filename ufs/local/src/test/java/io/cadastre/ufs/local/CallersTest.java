@@ -16,6 +16,7 @@ import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.testing.Setfacl;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,7 +46,9 @@ class CallersTest {
   private static final UfsAttributes BY_CALLER = UfsAttributes.NONE.withCaller(CALLER);
   private static final UfsAttributes NEW = BY_CALLER.withOwner(USER).withGroup("70009");
 
-  @TempDir Path root;
+  @TempDir(factory = StoreDirectory.class)
+  Path root;
+
   private UnderFileSystem store;
   private Action beforeMkdir = () -> {};
   private Action afterMkdir = () -> {};
@@ -89,10 +94,12 @@ class CallersTest {
           0777 | 027 | ''
           2777 | 002 | ''
           0777 | 022 | user::rwx,user:70005:rwx,group::---,mask::rwx,other::---
+          0777 | 002 | user::rwx,user:70005:rwx,group::---,mask::rwx,other::---
+          0777 | 077 | user::rwx,user:70005:rwx,group::r-x,mask::rwx,other::r-x
           2777 | 077 | user::rwx,group::r-x,group:70006:rwx,mask::rwx,other::r-x
           0777 | 000 | user::rwx,group::r-x,other::r-x
           """)
-  void aNewDirectoryIsAsIfTheCallerHadCreatedIt(String parentMode, String umask, String defaults)
+  void aNewEntryIsAsIfTheCallerHadCreatedIt(String parentMode, String umask, String defaults)
       throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/setpriv")), "Missing tool: setpriv");
     Files.setAttribute(root, "unix:gid", OTHER_ID);
@@ -108,15 +115,44 @@ class CallersTest {
                 "--clear-groups",
                 "sh",
                 "-c",
-                "umask " + umask + " && mkdir direct")
+                "umask " + umask + " && mkdir direct && : >file")
             .directory(root.toFile())
             .start();
     assertThat(mkdir.waitFor()).isZero();
+    if (StoreDirectory.isOnNfs3() && !defaults.isEmpty() && parentMode.startsWith("2")) {
+      // The client sets the inherited ACL afterwards, which clears the setgid bit of a non-member.
+      int mode = status("direct").mode() | FileAttributes.SETGID;
+      Files.setAttribute(root.resolve("direct"), "unix:mode", mode);
+    }
 
     int mode = 0777 & ~Integer.parseInt(umask, 8);
     UfsStatus made = store.createDirectory("d", NEW.withMode(mode).withUnmaskedMode(0777), soon());
+    UfsStatus file =
+        store.createFile("f", NEW.withMode(mode & 0666).withUnmaskedMode(0666), soon());
 
     assertThat(access(made)).isEqualTo(access(status("direct")));
+    assertThat(access(file)).isEqualTo(access(status("file")));
+  }
+
+  @Test
+  void aCallersUmaskReachesNeitherOtherThreadsNorLaterCalls() throws Exception {
+    int usual = modeOfNew("before");
+    ExecutorService other = Executors.newSingleThreadExecutor();
+    try {
+      assertThat(other.submit(() -> modeOfNew("started")).get()).isEqualTo(usual);
+      try (CallerUmask umask = new CallerUmask(0501, 0777)) {
+        assumeTrue(umask.mode() == 0777, "this kernel gives a thread no umask of its own");
+        assertThat(modeOfNew("own")).isEqualTo(0501);
+        assertThat(other.submit(() -> modeOfNew("other")).get()).isEqualTo(usual);
+      }
+    } finally {
+      other.shutdown();
+    }
+    assertThat(modeOfNew("after")).isEqualTo(usual);
+  }
+
+  private int modeOfNew(String directory) throws IOException {
+    return FileAttributes.of(Files.createDirectory(root.resolve(directory))).mode() & 0777;
   }
 
   @ParameterizedTest

@@ -40,7 +40,43 @@ class Nfs4AclTest {
           770 | A::carol@example.com:rx | user:carol@example.com:r-x,group::---
           """)
   void nobodyGainsRights(String mode, String aces, String posix) throws IOException {
-    assertThat(translate(mode, aces)).isEqualTo(Acl.parse(posix));
+    assertThat(translate(mode, aces))
+        .isEqualTo(new AclReader.Permissions(Integer.parseInt(mode, 8), Acl.parse(posix)));
+  }
+
+  /** The first mode is as RFC 7530 computes it: from OWNER@, GROUP@ and EVERYONE@ alone. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          700 | A::OWNER@:rwaDx A::70001:rwaDx | 770 | user:70001:rwx,group::---
+          755 | A::OWNER@:rwaDx A:g:70002:wa A::EVERYONE@:rx | 775 | group::r-x,group:70002:rwx
+          700 | A::OWNER@:rwaDx D::70001:wa A::70001:rwax | 750 | user:70001:r-x,group::---
+          # Group bits that lack a right of GROUP@ are a mask already.
+          740 | A::OWNER@:rwaDx A::70001:rwaDx A::GROUP@:rx | 740 | user:70001:rwx,group::r-x
+          """)
+  void theMaskAdmitsTheNamedEntries(String mode, String aces, String shown, String posix)
+      throws IOException {
+    assertThat(translate(mode, aces))
+        .isEqualTo(new AclReader.Permissions(Integer.parseInt(shown, 8), Acl.parse(posix)));
+  }
+
+  @Test
+  void aChmodDoesNotGiveTheMaskToTheOwningGroup() {
+    assertThat(AttributeWriter.modeToSet(0774, 040700, 040770)).hasValue(0704);
+    assertThat(AttributeWriter.modeToSet(0700, 040700, 040770)).hasValue(0700);
+    assertThat(AttributeWriter.modeToSet(0770, 040700, 040770)).isEmpty();
+    assertThat(AttributeWriter.modeToSet(0770, 040770, 040770)).hasValue(0770);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false, false", "d, true, false", "f, true, true"})
+  void aFileInheritsOnlyEntriesForFiles(String flags, boolean directory, boolean file)
+      throws IOException {
+    Nfs4Acl acl = Nfs4Acl.decode(encode("A:" + flags + ":70001:rx"), new PrincipalNames());
+    assertThat(acl.isInheritedBy(true)).isEqualTo(directory);
+    assertThat(acl.isInheritedBy(false)).isEqualTo(file);
   }
 
   @ParameterizedTest
@@ -64,7 +100,7 @@ class Nfs4AclTest {
     }
   }
 
-  private static Acl translate(String mode, String aces) throws IOException {
+  private static AclReader.Permissions translate(String mode, String aces) throws IOException {
     return Nfs4Acl.decode(encode(aces), new PrincipalNames())
         .toPosix(Integer.parseInt(mode, 8), true);
   }

@@ -18,6 +18,10 @@ _ACL_ENTRY = struct.Struct("<HHI")  # The tag, the rights, and the id.
 _MASKED_TAGS = {0x02: "user:{}", 0x04: "group:", 0x08: "group:{}"}
 _MASK_AND_OTHER_TAGS = (0x10, 0x20)
 _OWNING_GROUP = "group:"
+_NFS4_XATTR = "system.nfs4_acl"  # RFC 7530, section 6.2.1.
+_NFS4_ENTRY = struct.Struct(">4I")  # The type, the flags, the rights, and the length of the name.
+_NFS4_ALLOW, _NFS4_DENY, _NFS4_INHERIT_ONLY = 0, 1, 0x08
+_NFS4_RIGHTS = {4: 0x01, 2: 0x06, 1: 0x20}
 
 
 class Permissions(NamedTuple):
@@ -27,6 +31,7 @@ class Permissions(NamedTuple):
     group: Union[str, int]
     masked: dict[str, int]  # The rights of the ACL entries that the mode does not hold, by "user:NAME" and so on.
     acl: bytes = b""  # As Linux stores it.
+    nfs4_acl: bytes = b""
 
     @staticmethod
     def of_entry(entry: Entry) -> "Permissions":
@@ -39,14 +44,15 @@ class Permissions(NamedTuple):
 
     @staticmethod
     def of_file(file: Union[str, int]) -> "Permissions":
-        status, acl = os.stat(file), read_xattr(file, _ACL_XATTR)
+        status, acl = os.stat(file), _read_xattr(file, _ACL_XATTR)
         masked = {_MASKED_TAGS[tag].format(who): rights
                   for tag, rights, who in _ACL_ENTRY.iter_unpack(acl[_ACL_HEADER_BYTES:]) if tag in _MASKED_TAGS}
-        return Permissions(status.st_mode & _INHERITED_BITS, status.st_gid, masked, acl)
+        mode, nfs4_acl = status.st_mode & _INHERITED_BITS, _read_xattr(file, _NFS4_XATTR)
+        return Permissions(mode, status.st_gid, masked or _nfs4_masked(nfs4_acl, mode), acl, nfs4_acl)
 
     def mode_for(self, new: "Permissions") -> int:
         """The mode with which a file that has the group and the ACL of `new` grants nobody more than these permissions."""
-        same_acl = new.masked == self.masked
+        same_acl = new.masked == self.masked and (not self.masked or new.nfs4_acl == self.nfs4_acl)
         if same_acl and new.group == self.group:
             return self.mode
         mask = group = self.mode >> 3 & 7
@@ -59,13 +65,39 @@ class Permissions(NamedTuple):
         everybody = group & other
         if new.group != self.group:
             group = other = everybody
+        new_mask = new.mode >> 3 & 7
+        if new.masked and not any(rights & ~new_mask for rights in new.masked.values()):
+            mask &= new_mask | everybody  # NFSv4 reports entries after the mask, so a wider mask can reveal more rights.
         for who, rights in new.masked.items():
             if who == _OWNING_GROUP or not same_acl:
                 mask &= (group if who == _OWNING_GROUP else everybody) | ~rights
         return self.mode & ~0o077 | (mask if new.masked else group) << 3 | other
 
 
-def read_xattr(file: Union[str, int], name: str) -> bytes:
+def _nfs4_masked(acl: bytes, mode: int) -> dict[str, int]:
+    """The worst case of an NFSv4 ACL as POSIX entries: a named user or group gets all rights, or none if it is denied any."""
+    masked: dict[str, int] = {}
+    allowed = denied = 0
+    offset = 4
+    while offset < len(acl):
+        kind, flags, rights, length = _NFS4_ENTRY.unpack_from(acl, offset)
+        offset += _NFS4_ENTRY.size
+        who = acl[offset:offset + length]
+        offset += length + -length % 4
+        if kind not in (_NFS4_ALLOW, _NFS4_DENY) or flags & _NFS4_INHERIT_ONLY or who == b"OWNER@":
+            continue
+        if who not in (b"GROUP@", b"EVERYONE@"):
+            masked.update({"user:denied": 0} if kind == _NFS4_DENY else {"user:allowed": 7})
+        elif kind == _NFS4_ALLOW:
+            allowed |= rights & ~denied
+        else:
+            denied |= rights
+    group = sum(bit for bit, rights in _NFS4_RIGHTS.items() if allowed & rights == rights)
+    only_mode = len(acl) <= 4 or not (masked or mode >> 3 & 7 & ~group)
+    return {} if only_mode else {**masked, _OWNING_GROUP: group}
+
+
+def _read_xattr(file: Union[str, int], name: str) -> bytes:
     """Empty if the file or its file system has no such attribute."""
     try:
         return os.getxattr(file, name) if hasattr(os, "getxattr") else b""
@@ -103,6 +135,10 @@ def inherit_locally(file: int, old: Permissions) -> None:
         with suppress(OSError):
             os.fchown(file, -1, old.group)
     with suppress(OSError, AttributeError):  # Only Linux has these functions.
+        if old.nfs4_acl and os.stat(file).st_gid == old.group:
+            os.setxattr(file, _NFS4_XATTR, old.nfs4_acl)  # This also sets the mode. A chmod could discard the ACL again.
+            return
+    with suppress(OSError, AttributeError):
         if old.acl:
             closed = (_ACL_ENTRY.pack(tag, 0 if tag in _MASK_AND_OTHER_TAGS else rights, who)
                       for tag, rights, who in _ACL_ENTRY.iter_unpack(old.acl[_ACL_HEADER_BYTES:]))

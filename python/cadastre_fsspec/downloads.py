@@ -8,10 +8,8 @@ from io import BytesIO
 from tempfile import TemporaryFile
 from typing import IO, Iterator, Optional
 
-from .attributes import Permissions, create_local, inherit_locally, read_xattr
+from .attributes import Permissions, create_local, inherit_locally
 from .writing import temporary_name
-
-_NFS4_ACL_XATTR = "system.nfs4_acl"
 
 
 @contextmanager
@@ -71,8 +69,7 @@ def _prepare_rename(new: int, path: str) -> bool:
     inherit_locally(new, permissions)
     with suppress(OSError, AttributeError):
         os.fchown(new, old.st_uid, -1)
-    kept = (Permissions.of_file(new) == permissions and os.stat(new).st_uid == old.st_uid
-            and read_xattr(new, _NFS4_ACL_XATTR) == read_xattr(path, _NFS4_ACL_XATTR))
+    kept = Permissions.of_file(new) == permissions and os.stat(new).st_uid == old.st_uid
     return kept or old.st_nlink > 1  # The other hard links keep their contents.
 
 

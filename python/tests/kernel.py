@@ -21,7 +21,18 @@ def set_acl(path: str, kind: str, group: int = 0) -> None:
     """Sets the access or the default ACL: the owner and NAMED_USER may read and write, and the group has these rights."""
     owner = 7 if kind == "default" else 6  # The owner must be able to enter a new directory.
     entries = [(0x01, owner, -1), (0x02, 6, NAMED_USER), (0x04, group, -1), (0x10, 6, -1), (0x20, 0, -1)]
-    os.setxattr(path, f"system.posix_acl_{kind}", struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries))
+    target = _on_nfs4_server(path)
+    acl = struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)
+    os.setxattr(target, f"system.posix_acl_{kind}", acl)
+    if target != path:
+        os.chmod(path, os.stat(target).st_mode)  # The NFS client then reads the mode and the ACL again.
+
+
+def _on_nfs4_server(path: str) -> str:
+    """Under scripts/with-nfs. An NFSv4 client cannot set POSIX ACLs, but the server translates those on its disk."""
+    if not os.environ.get("CADASTRE_TEST_NFS_VERSION", "").startswith("4"):
+        return path
+    return path.replace(os.environ["CADASTRE_TEST_NFS"], os.environ["CADASTRE_TEST_NFS_DISK"], 1)
 
 
 def rights(path: str) -> set[str]:

@@ -3,6 +3,7 @@
 import errno
 import os
 import shutil
+import struct
 from itertools import product
 from pathlib import Path
 from typing import Any, Optional
@@ -64,6 +65,29 @@ def test_the_mode_without_an_acl_grants_nobody_more() -> None:
     assert narrowed("user:bob:---") == 0o700
     assert narrowed("group:guests:---") == 0o750
     assert mode_of({"aclUnreadable": "denied"}) == 0o700
+
+
+@pytest.mark.parametrize("mode, entries, narrowed", [
+    (0o640, [(0, 0x01, b"GROUP@")], 0o640),  # The ACL only repeats the mode.
+    (0o660, [(0, 0x07, b"70001"), (0, 0x01, b"GROUP@")], 0o640),
+    (0o644, [(0, 0x07, b"70001"), (0, 0x01, b"EVERYONE@")], 0o644),
+    (0o644, [(1, 0x01, b"70001"), (0, 0x01, b"EVERYONE@")], 0o600),
+])
+def test_the_mode_without_an_nfs4_acl_grants_nobody_more(
+        tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: int, entries: list[tuple[int, int, bytes]], narrowed: int) -> None:
+    acl = struct.pack(">I", len(entries)) + b"".join(
+        struct.pack(">4I", kind, 0, rights, len(who)) + who + bytes(-len(who) % 4) for kind, rights, who in entries)
+    (path := tmp_path / "old").touch()
+    path.chmod(mode)
+    monkeypatch.setattr(os, "getxattr", lambda _, name: acl if name == "system.nfs4_acl" else b"", raising=False)
+    old = Permissions.of_file(str(path))
+    assert old.mode_for(Permissions(0o600, old.group, {})) == narrowed
+
+
+def test_a_wider_mask_reveals_no_rights_that_nfs4_has_hidden() -> None:
+    new = Permissions(0o600, "staff", {"user:bob": 0, "group:": 0})
+    assert Permissions(0o640, "staff", {}).mode_for(new) == 0o600
+    assert Permissions(0o644, "staff", {}).mode_for(new) == 0o644
 
 
 @needs_root

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.hadoop.fs.ChecksumFileSystem;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -28,6 +29,10 @@ import org.apache.hadoop.util.Shell;
 final class DiskSide implements Side {
   /** Where {@code ls -l} marks an ACL. Java cannot read one. */
   private static final int ACL_MARK = 10;
+
+  /** A line of nfs4_getfacl that allows or denies something to a named user or group. */
+  private static final Pattern NAMED_NFS4_ENTRY =
+      Pattern.compile("^[AD]:\\w*:(?!(OWNER|GROUP|EVERYONE)@:)", Pattern.MULTILINE);
 
   private final FileSystem local;
 
@@ -113,7 +118,28 @@ final class DiskSide implements Side {
             found.owner().getName(),
             found.group().getName(),
             FsPermission.valueOf("-" + symbols).toShort(),
-            listed.charAt(ACL_MARK) == '+' ? null : Collections.emptyList()));
+            listed.charAt(ACL_MARK) == '+' || hasNfs4Acl(onDisk(path))
+                ? null
+                : Collections.emptyList()));
+  }
+
+  static boolean isOnNfs4(java.nio.file.Path path) {
+    try {
+      return Files.getFileStore(path).type().equals("nfs4");
+    } catch (IOException notInTheMountTable) {
+      return false;
+    }
+  }
+
+  /** Many versions of ls do not mark an NFSv4 ACL. */
+  private static boolean hasNfs4Acl(java.nio.file.Path path) {
+    try {
+      return isOnNfs4(path)
+          && NAMED_NFS4_ENTRY.matcher(Shell.execCommand("nfs4_getfacl", path.toString())).find();
+    } catch (IOException e) {
+      // The program is not installed, or the server has no ACLs.
+      return false;
+    }
   }
 
   @Override

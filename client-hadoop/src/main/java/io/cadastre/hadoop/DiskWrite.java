@@ -105,6 +105,8 @@ final class DiskWrite implements Write {
       Access adopted = side.access(copy).get();
       if (old.get().hasAcl()
           || adopted.hasAcl()
+          // Without nfs4_getfacl, an ACL can be invisible there.
+          || DiskSide.isOnNfs4(target)
           || !adopted.owner.equals(old.get().owner)
           || !adopted.group.equals(old.get().group)
           || !Files.getAttribute(target, "unix:nlink").equals(1)) {

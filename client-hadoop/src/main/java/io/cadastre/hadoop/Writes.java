@@ -49,12 +49,39 @@ final class Writes {
     } else if (old.isPresent() && old.get().storeUri().isEmpty()) {
       throw outsideMounts(path);
     }
-    if (old.isPresent() && old.get().isCompleteFile()) {
+    if (old.isPresent()
+        && old.get().isCompleteFile()
+        && !inheritsNfs4AclOf(old.get(), path, wish)) {
       wish.limitToReplaced(Access.of(old.get()));
     }
     Announced temporary = Announced.at(cluster, ReplacingWrite.temporaryPath(path), wish, false);
     Write write = open(temporary, wish, false);
     return new ReplacingWrite(cluster, temporary, write, path);
+  }
+
+  /**
+   * Whether a new file on NFSv4 inherits the old file's ACL, and grants no more. A file that starts
+   * closed cannot get that ACL later, because the server applies the mode to its entries. An empty
+   * trial file shows what the server does.
+   */
+  private boolean inheritsNfs4AclOf(Entry old, String path, NewFile.Wish wish) throws IOException {
+    Access replaced = Access.of(old);
+    if (!replaced.hasAcl()
+        || !Stores.onDisk(Stores.path(old.storeUri())).filter(DiskSide::isOnNfs4).isPresent()) {
+      return false;
+    }
+    Announced trial = Announced.at(cluster, ReplacingWrite.temporaryPath(path), wish, false);
+    Write empty = open(trial, wish, false);
+    Access inherited;
+    try {
+      empty.finish();
+      inherited = Access.of(cluster.status(trial.path()));
+    } catch (IOException | RuntimeException e) {
+      trial.delete(e);
+      throw e;
+    }
+    cluster.change("delete", "path", trial.path());
+    return replaced.limit(inherited.mode, inherited) == inherited.mode;
   }
 
   private Write open(Announced file, NewFile.Wish wish, boolean overwrite) throws IOException {

@@ -13,6 +13,9 @@ record Entry(
   /** The test sets only earlier times, so they show whether a file was replaced or touched. */
   static final int MAX_MTIME_MILLIS = 1_000_000_000;
 
+  /** On NFSv3, Linux turns an earlier time into 0. */
+  static final int MIN_MTIME_MILLIS = 1_000;
+
   static final int STICKY = 01000;
 
   private static final String[] RIGHTS = {"---", "--x", "-w-", "-wx", "r--", "r-x", "rw-", "rwx"};

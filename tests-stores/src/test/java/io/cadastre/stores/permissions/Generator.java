@@ -110,7 +110,7 @@ final class Generator {
   }
 
   private long time() {
-    return random.nextInt(1, Entry.MAX_MTIME_MILLIS);
+    return random.nextInt(Entry.MIN_MTIME_MILLIS, Entry.MAX_MTIME_MILLIS);
   }
 
   String existingPath(Tree tree) {

@@ -48,7 +48,7 @@ final class RareCases {
 
   private static Entry entry(boolean isDirectory, int mode, String defaults) {
     String acl = Entry.baseAcl(mode, "") + defaults;
-    return new Entry(isDirectory, OWNER.name(), FOREIGN_GROUP, mode, acl, 1);
+    return new Entry(isDirectory, OWNER.name(), FOREIGN_GROUP, mode, acl, Entry.MIN_MTIME_MILLIS);
   }
 
   static void run(MetadataClient admin, Store store, Tally tally) throws IOException {

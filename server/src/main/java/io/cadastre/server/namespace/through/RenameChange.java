@@ -25,6 +25,7 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +38,6 @@ import java.util.Optional;
  * copies.
  */
 final class RenameChange implements StoreChange {
-  /** A store that copies may need more than one deadline for a larger file. */
-  private static final long MAX_BYTES_WITHOUT_STEPS = 1L << 30;
-
   private final MountedFileSystems mounted;
   private final MountResolution from;
   private final MountResolution to;
@@ -67,14 +65,19 @@ final class RenameChange implements StoreChange {
     this.body = source.body();
     this.inSteps =
         mayStep
-            && (body.getKind() == InodeKind.DIRECTORY || body.getSize() > MAX_BYTES_WITHOUT_STEPS)
             && !body.getIncomplete()
-            && mounted.of(from.mount()).store().supportsRenameInSteps()
-            && (!destination.exists() || mounted.of(from.mount()).store().supportsReplaceInSteps());
+            && needsSteps(mounted.of(from.mount()).store(), destination);
     this.replaced = destination.exists() ? destination.body() : null;
     this.records =
         records.withRow(
             InodeRow.withBody(source.row(), InodeRow.mtimeMillis(source.row()), nowMillis, body));
+  }
+
+  private boolean needsSteps(UnderFileSystem store, Resolution target) {
+    return store.supportsRenameInSteps()
+        && (!target.exists() || store.supportsReplaceInSteps())
+        && (body.getKind() == InodeKind.DIRECTORY
+            || store.needsStepsToRename(body.getSize(), mounted.deadline()));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,20 +37,40 @@ final class RenameSteps extends SubtreeSteps {
 
   private final CopyFingerprints fingerprints = new CopyFingerprints();
 
+  /** Whether the last step has only prepared copies, or waited for them. */
+  private boolean waited;
+
   RenameSteps(MountedFileSystems mounted, IntentProgress from) {
     super(mounted, from);
   }
 
   @Override
   Outcome advance(FencedStore store) {
+    waited = false;
     return switch (progress.getPhase()) {
       case CHECKING -> check(store);
       case COPYING -> copy(store);
       case DELETING -> deleteOriginals(store);
-      case UNDOING ->
-          step(store, Action.DELETE_COPIES, null).finished() ? undone(store) : new Continue();
+      case UNDOING -> finishes(store, Action.DELETE_COPIES) ? undone(store) : new Continue();
       case UNRECOGNIZED -> giveUp(store.call(), "its phase is unknown to this release");
     };
+  }
+
+  /** Runs a step that may wait for a long copy request, and returns whether it was the last. */
+  private boolean finishes(FencedStore store, Action action) {
+    UfsStep.Result result = step(store, action, null);
+    waited = !result.finished() && result.entries() + result.bytes() + result.kept() == 0;
+    if (waited) {
+      // The request has its own timeout. Until then, clients see this count as progress.
+      progress.setComparedAgain(progress.getComparedAgain() + 1);
+    }
+    return result.finished();
+  }
+
+  /** A request that always fails after a long wait must stop the rename in the end. */
+  @Override
+  boolean isProgress() {
+    return !waited;
   }
 
   private Outcome check(FencedStore store) {
@@ -73,7 +94,7 @@ final class RenameSteps extends SubtreeSteps {
   }
 
   private Outcome copy(FencedStore store) {
-    if (step(store, Action.COPY, null).finished()) {
+    if (finishes(store, Action.COPY)) {
       if (progress.getEntries() == 0) {
         return giveUp(store.call(), "another program has deleted the source");
       }

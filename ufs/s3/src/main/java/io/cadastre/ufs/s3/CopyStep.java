@@ -1,48 +1,65 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.s3.BackgroundCopies.Progress;
+import io.cadastre.ufs.s3.BackgroundCopies.Work;
 import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStep;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One step that copies the next small objects concurrently, or the next parts of one large object.
- * A repeated step adopts the copies that carry its rename's stamp. Any other object at the
+ * One step of copying. Depending on the next object, it does one of these:
+ *
+ * <ul>
+ *   <li>It copies the next small objects concurrently.
+ *   <li>It begins the {@link Upload}s of the next large objects.
+ *   <li>It continues these uploads; see {@link BackgroundCopies}.
+ *   <li>It completes the first ones that have all their parts.
+ * </ul>
+ *
+ * <p>A repeated step adopts the copies that carry its rename's stamp. Any other object at the
  * destination stops the rename, unless the caller asked to replace it. For one call.
  */
 final class CopyStep {
-  /** After so many restarts of one multipart copy, a step fails instead of reporting progress. */
+  /** After so many restarts of one object's copy, a step fails instead of reporting progress. */
   private static final int MAX_RESTARTS = 3;
+
+  /** No further upload is begun when so many parts are waiting. This bounds the position. */
+  private static final int MAX_WAITING_PARTS = 4 * BackgroundCopies.MAX_REQUESTS;
+
+  /** In place of an ETag, the results of a whole copy. The second may lack its stamp. */
+  private static final String STAMPED = "stamped";
+
+  private static final String UNSTAMPED = "unstamped";
 
   private final S3Bucket bucket;
   private final ObjectCopier copier;
-  private final MultipartCopier multipart;
   private final UfsStep step;
   private final StoreDeadline deadline;
   private final StepPosition at;
   private final ObjectRange from;
   private final ObjectRange to;
 
-  /** The originals whose copies this step has made, and that may have no stamp. */
+  /** The uploads for the next position, by their originals. */
+  private final Map<ObjectStatus, Upload> uploads = new LinkedHashMap<>();
+
+  /** The originals whose copies this step verifies, and that may have no stamp. */
   private final Set<ObjectStatus> unstamped = ConcurrentHashMap.newKeySet();
 
-  CopyStep(
-      S3Bucket bucket,
-      ObjectCopier copier,
-      MultipartCopier multipart,
-      UfsStep step,
-      StoreDeadline deadline) {
+  CopyStep(S3Bucket bucket, ObjectCopier copier, UfsStep step, StoreDeadline deadline) {
     this.bucket = bucket;
     this.copier = copier;
-    this.multipart = multipart;
     this.step = step;
     this.deadline = deadline;
     this.at = StepPosition.of(step);
@@ -53,18 +70,38 @@ final class CopyStep {
   UfsStep.Result run(RequestThreads threads) {
     ObjectRange.Page page = from.firstPage(deadline);
     List<ObjectStatus> objects = page.objects();
-    if (at.upload() != null && (objects.isEmpty() || !isUploading(objects.get(0)))) {
+    for (ObjectStatus object : objects) {
+      at.uploads().stream()
+          .filter(upload -> fits(upload, object))
+          .forEach(upload -> uploads.put(object, upload));
+    }
+    List<Upload> outdated = at.uploads().stream().filter(u -> !uploads.containsValue(u)).toList();
+    if (!outdated.isEmpty()) {
       return restart(
+          outdated,
           new UfsException(
               Kind.REFUSED, "Another program keeps changing " + bucket.uriOf(step.path())));
     }
     if (objects.isEmpty()) {
       return new UfsStep.Result(true, at.text(), 0, 0, 0);
     }
-    if (at.upload() != null || isLarge(objects.get(0))) {
-      return copyLarge(page);
-    }
     List<ObjectStatus> small = objects.stream().takeWhile(object -> !isLarge(object)).toList();
+    if (!small.isEmpty()) {
+      return copySmall(page, small, threads);
+    }
+    if (!uploads.containsKey(objects.get(0))) {
+      return beginUploads(objects, threads);
+    }
+    List<ObjectStatus> ready =
+        objects.stream()
+            .takeWhile(
+                object -> uploads.containsKey(object) && uploads.get(object).hasAllParts(object))
+            .toList();
+    return ready.isEmpty() ? continueUploads() : completeUploads(page, ready, threads);
+  }
+
+  private UfsStep.Result copySmall(
+      ObjectRange.Page page, List<ObjectStatus> small, RequestThreads threads) {
     Set<String> taken =
         bucket.options().conditionsHold() && !step.repeated() && step.replaced() == null
             ? Set.of()
@@ -74,8 +111,15 @@ final class CopyStep {
       copies.add(
           () -> {
             Optional<Copy> copy =
-                taken.contains(from.name(object)) ? stillToDo(object) : Optional.of(copyOf(object));
-            copy.ifPresent(this::copyWhole);
+                taken.contains(from.name(object))
+                    ? stillToDo(object, deadline)
+                    : Optional.of(copyOf(object));
+            if (copy.isPresent()) {
+              checkTimeFor(object);
+              if (!copyWhole(copy.get(), deadline)) {
+                unstamped.add(object);
+              }
+            }
             return object;
           });
     }
@@ -87,16 +131,24 @@ final class CopyStep {
     return new Copy(object, to.prefix() + from.name(object), null, at.renameId());
   }
 
-  private boolean isUploading(ObjectStatus object) {
-    return at.upload().key().equals(copyOf(object).key())
-        && at.upload().etag().equals(object.etag());
+  private boolean fits(Upload upload, ObjectStatus object) {
+    return upload.partBytes() > 0
+        && upload.etag().equals(object.etag())
+        && upload.key().equals(copyOf(object).key());
   }
 
-  /** A single copy of several gigabytes can outlast the deadline, and would do so every time. */
   private boolean isLarge(ObjectStatus object) {
-    return object.size() > bucket.options().singleCopyMaxBytes()
+    return uploads.containsKey(object)
         || (at.file() && object.size() > 0)
-        || (step.repeated() && object.size() > MultipartCopier.PART_BYTES);
+        || copier.method().needsSteps(object.size(), deadline);
+  }
+
+  /** A copy that has waited for a thread for long could arrive after the step has ended. */
+  private void checkTimeFor(ObjectStatus object) {
+    if (CopyMethod.timeFor(object.size()).toMillis() > deadline.remainingMillis()) {
+      throw new UfsException(
+          Kind.UNAVAILABLE, "The store is too busy to copy " + bucket.uri(object.key()) + " now");
+    }
   }
 
   /**
@@ -104,9 +156,9 @@ final class CopyStep {
    *
    * @throws UfsException EXISTS if another writer's object is there
    */
-  private Optional<Copy> stillToDo(ObjectStatus object) {
+  private Optional<Copy> stillToDo(ObjectStatus object, StoreDeadline until) {
     Copy copy = copyOf(object);
-    StampedObject there = StampedObject.read(bucket, copy.key(), deadline).orElse(null);
+    StampedObject there = StampedObject.read(bucket, copy.key(), until).orElse(null);
     if (there == null) {
       return Optional.of(copy);
     }
@@ -134,104 +186,210 @@ final class CopyStep {
         "Another program has written " + bucket.uri(copy.key()) + " during the rename");
   }
 
-  private void copyWhole(Copy copy) {
+  /** Returns whether the copy certainly has its stamp. */
+  private boolean copyWhole(Copy copy, StoreDeadline until) {
     try {
-      ObjectHeaders headers = copier.headers(copy, deadline);
-      copier.copyWhole(copy, headers, deadline);
-      checkLock(copy, headers);
-      if (!headers.hasStamp() || !bucket.options().stampsHold()) {
-        unstamped.add(copy.source());
-      }
+      ObjectHeaders headers = copier.headers(copy, until);
+      copier.copyWhole(copy, headers, until);
+      checkLock(copy, headers, until);
+      return headers.hasStamp() && bucket.options().stampsHold();
     } catch (UfsException e) {
-      if (!hasArrived(copy, e)) {
+      if (!hasArrived(copy, e, until)) {
         throw S3Errors.retryableIfDisputed(e);
       }
+      return true;
     }
   }
 
-  private void checkLock(Copy copy, ObjectHeaders headers) {
+  private void checkLock(Copy copy, ObjectHeaders headers, StoreDeadline until) {
     if (headers.hasLock()) {
-      StampedObject.read(bucket, copy.key(), deadline).ifPresent(headers::checkLock);
+      StampedObject.read(bucket, copy.key(), until).ifPresent(headers::checkLock);
     }
   }
 
   /** A request that was sent twice is refused because of the copy that it has made itself. */
-  private boolean hasArrived(Copy copy, UfsException failure) {
+  private boolean hasArrived(Copy copy, UfsException failure, StoreDeadline until) {
     try {
       return (S3Errors.isDisputed(failure) || S3Errors.isTaken(failure) || S3Errors.isGone(failure))
-          && stillToDo(copy.source()).isEmpty();
+          && stillToDo(copy.source(), until).isEmpty();
     } catch (UfsException e) {
       throw failure.inFlight() ? failure : e;
     }
   }
 
-  private UfsStep.Result copyLarge(ObjectRange.Page page) {
-    ObjectStatus object = page.objects().get(0);
-    Copy copy = stillToDo(object).orElse(null);
-    Upload upload = at.upload();
-    if (copy == null) {
-      if (upload != null) {
-        multipart.abort(upload);
+  /** Looks ahead, so that objects of a few parts each are copied concurrently too. */
+  private UfsStep.Result beginUploads(List<ObjectStatus> objects, RequestThreads threads) {
+    Map<ObjectStatus, Upload> begun = new ConcurrentHashMap<>();
+    List<Callable<Upload>> requests = new ArrayList<>();
+    long parts = 0;
+    for (ObjectStatus object :
+        objects.stream().filter(this::isLarge).limit(BackgroundCopies.MAX_REQUESTS).toList()) {
+      if (parts < MAX_WAITING_PARTS && !uploads.containsKey(object)) {
+        requests.add(() -> begun.put(object, begin(object)));
       }
-      return verified(page, List.of(object), 0);
+      parts += 1 + object.size() / copier.method().partBytes(object.size());
     }
-    if (!step.proceed().getAsBoolean()) {
-      return new UfsStep.Result(false, at.text(), 0, 0, 0);
-    }
-    long before = upload == null ? 0 : multipart.copiedBytes(object, upload);
     try {
-      if (upload == null) {
-        upload =
-            copier
-                .begin(copy, copier.headers(copy, deadline), step.proceed(), deadline)
-                .orElse(null);
-      } else if (before < object.size()) {
-        upload = nextParts(object, upload);
-      } else {
-        ObjectHeaders headers = copier.headers(copy, deadline);
-        multipart.complete(copy, upload, deadline);
-        checkLock(copy, headers);
-        return verified(page, List.of(object), 0);
-      }
+      threads.first(requests, step.proceed());
     } catch (UfsException e) {
-      if (hasArrived(copy, e)) {
-        return verified(page, List.of(object), 0);
-      }
-      if (at.upload() != null && (S3Errors.isDisputed(e) || e.kind() == Kind.UNSUPPORTED)) {
-        return restart(S3Errors.retryableIfDisputed(e));
-      }
+      begun.values().forEach(copier::abort);
       throw S3Errors.retryableIfDisputed(e);
     }
-    if (upload == null) {
-      copyWhole(copy);
-      return verified(page, List.of(object), object.size());
-    }
-    return new UfsStep.Result(
-        false, at.withUpload(upload).text(), 0, multipart.copiedBytes(object, upload) - before, 0);
+    uploads.putAll(begun);
+    return unfinished(at, 0);
   }
 
-  /** A part that arrives late is invisible, so the next step need not wait for it. */
-  private Upload nextParts(ObjectStatus object, Upload upload) {
+  private Upload begin(ObjectStatus object) {
+    return stillToDo(object, deadline)
+        .map(copy -> copier.begin(copy, at.file(), deadline))
+        .orElseGet(() -> Upload.whole(copyOf(object)).withParts(List.of(STAMPED)));
+  }
+
+  private UfsStep.Result continueUploads() {
+    List<ObjectStatus> sources = List.copyOf(uploads.keySet());
+    List<Progress> results =
+        copier
+            .background()
+            .advance(sources.stream().map(this::workOf).toList(), step.proceed(), deadline);
+    Map<Upload, UfsException> lost = new LinkedHashMap<>();
+    long bytes = 0;
+    for (int i = 0; i < sources.size(); i++) {
+      ObjectStatus source = sources.get(i);
+      Upload upload = results.get(i).upload();
+      bytes += upload.copiedBytes(source) - uploads.get(source).copiedBytes(source);
+      uploads.put(source, upload);
+      UfsException failure = results.get(i).failure().orElse(null);
+      if (failure == null) {
+        continue;
+      }
+      if (upload.isWhole()) {
+        throw failure;
+      } else if (upload.parts().isEmpty() && copier.method().fallsBack(source, failure)) {
+        copier.abort(upload);
+        uploads.put(source, copier.announceWhole(copyOf(source)));
+      } else {
+        lost.put(upload, reasonToRestart(failure));
+      }
+    }
+    return lost.isEmpty() ? unfinished(at, bytes) : restart(lost);
+  }
+
+  private Work workOf(ObjectStatus source) {
+    Upload upload = uploads.get(source);
+    return upload.isWhole()
+        ? new Work(upload, 1, number -> copyInBackground(source, upload))
+        : copier.partsOf(source, upload);
+  }
+
+  /**
+   * Sends the CopyObject of a large object, unless an earlier one may still arrive. Only the step's
+   * own time is covered by the leader's lease, so it does not send the request after that either.
+   */
+  private Optional<String> copyInBackground(ObjectStatus source, Upload upload) {
+    if (deadline.expired()) {
+      return Optional.empty();
+    }
+    StoreDeadline until = copier.method().deadlineFor(source.size());
+    boolean mayArrive = copier.background().mayArriveLate(upload);
+    Optional<Copy> copy = stillToDo(source, until);
+    if (copy.isEmpty()) {
+      return Optional.of(STAMPED);
+    }
+    if (mayArrive || deadline.expired()) {
+      return Optional.empty();
+    }
     try {
-      return multipart.copyParts(object, upload, step.proceed(), deadline);
+      return Optional.of(copyWhole(copy.get(), until) ? STAMPED : UNSTAMPED);
     } catch (UfsException e) {
-      throw e.beforeChange();
+      if (S3Errors.isUnanswered(e)) {
+        copier.background().mayArriveFor(upload, CopyMethod.timeFor(source.size()));
+      }
+      throw e;
     }
   }
 
-  private UfsStep.Result restart(UfsException cause) {
-    if (at.restarts() >= MAX_RESTARTS) {
+  private UfsStep.Result completeUploads(
+      ObjectRange.Page page, List<ObjectStatus> ready, RequestThreads threads) {
+    Map<Upload, UfsException> lost = new ConcurrentHashMap<>();
+    List<Callable<ObjectStatus>> requests = new ArrayList<>();
+    for (ObjectStatus object : ready) {
+      Upload upload = uploads.get(object);
+      requests.add(
+          () -> {
+            if (!upload.isWhole()) {
+              complete(object, upload).ifPresent(failure -> lost.put(upload, failure));
+            } else if (upload.parts().contains(UNSTAMPED)) {
+              unstamped.add(object);
+            }
+            return object;
+          });
+    }
+    List<ObjectStatus> completed = threads.first(requests, step.proceed());
+    return lost.isEmpty() ? verified(page, completed, 0) : restart(lost);
+  }
+
+  /** Returns the reason if the copy must start again. */
+  private Optional<UfsException> complete(ObjectStatus object, Upload upload) {
+    Copy copy = stillToDo(object, deadline).orElse(null);
+    if (copy == null) {
+      copier.abort(upload);
+      return Optional.empty();
+    }
+    try {
+      ObjectHeaders headers = copier.headers(copy, deadline);
+      copier.complete(copy, upload, deadline);
+      checkLock(copy, headers, deadline);
+      return Optional.empty();
+    } catch (UfsException e) {
+      return hasArrived(copy, e, deadline) ? Optional.empty() : Optional.of(reasonToRestart(e));
+    }
+  }
+
+  /** Throws the failure of a multipart request, unless a new upload may succeed. */
+  private static UfsException reasonToRestart(UfsException failure) {
+    if (S3Errors.isDisputed(failure)
+        || S3Errors.isInvalidPart(failure)
+        || failure.kind() == Kind.UNSUPPORTED) {
+      return S3Errors.retryableIfDisputed(failure);
+    }
+    throw failure;
+  }
+
+  private UfsStep.Result restart(Map<Upload, UfsException> causes) {
+    List<Upload> lost = uploads.values().stream().filter(causes::containsKey).toList();
+    return restart(lost, causes.get(lost.get(0)));
+  }
+
+  /** Drops uploads, so that a later step begins them again. */
+  private UfsStep.Result restart(List<Upload> lost, UfsException cause) {
+    // An upload that looks ahead is begun only once before its turn.
+    boolean first = lost.stream().anyMatch(upload -> upload.id().equals(at.uploads().get(0).id()));
+    if (first && at.restarts() >= MAX_RESTARTS) {
       throw cause;
     }
-    multipart.abort(at.upload());
-    return new UfsStep.Result(false, at.restarted().text(), 0, 0, 0);
+    if (!copier.abandon(lost, at.renameId(), deadline)) {
+      return new UfsStep.Result(false, at.text(), 0, 0, 0);
+    }
+    uploads.values().removeAll(lost);
+    return unfinished(first ? at.restarted() : at, 0);
+  }
+
+  private UfsStep.Result unfinished(StepPosition next, long bytes) {
+    return new UfsStep.Result(false, withUploads(next).text(), 0, bytes, 0);
+  }
+
+  private StepPosition withUploads(StepPosition next) {
+    return next.withUploads(
+        uploads.values().stream()
+            .sorted((one, other) -> NamespacePath.compareNames(one.key(), other.key()))
+            .toList());
   }
 
   /** Checks that the destination lists each copy with its size, and advances the position. */
   private UfsStep.Result verified(ObjectRange.Page page, List<ObjectStatus> copied, long bytes) {
     Map<String, ObjectStatus> copies =
         copied.isEmpty() ? Map.of() : to.find(copied.stream().map(from::name).toList(), deadline);
-    StepPosition next = at.withUpload(null);
+    StepPosition next = at;
     for (ObjectStatus object : copied) {
       String name = from.name(object);
       ObjectStatus copy = copies.get(name);
@@ -244,7 +402,11 @@ final class CopyStep {
       }
       next = next.withAfter(name);
     }
+    copied.stream()
+        .map(uploads::remove)
+        .filter(Objects::nonNull)
+        .forEach(copier.background()::forget);
     boolean finished = page.last() && copied.size() == page.objects().size();
-    return new UfsStep.Result(finished, next.text(), copied.size(), bytes, 0);
+    return new UfsStep.Result(finished, withUploads(next).text(), copied.size(), bytes, 0);
   }
 }

@@ -7,40 +7,31 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
-/** The requests of a multipart copy. Thread-safe; keeps a few threads for parts. */
-final class MultipartCopier implements AutoCloseable {
+/**
+ * The requests of a multipart copy. An upload is invisible until it is completed, so an earlier
+ * failure has changed nothing. Thread-safe.
+ */
+final class MultipartCopier {
   private static final Logger LOG = LoggerFactory.getLogger(MultipartCopier.class);
 
-  static final long PART_BYTES = 512L << 20;
   private static final int ABORT_MILLIS = 10_000;
-  private static final long MAX_PARTS = 10_000;
-
-  /** Concurrent parts, for all copies of the store. */
-  private static final int PART_THREADS = 16;
 
   private final S3Bucket bucket;
-  private final RequestThreads threads;
+  private final CopyMethod method;
   private final DestinationCondition condition;
 
-  MultipartCopier(S3Bucket bucket) {
+  MultipartCopier(S3Bucket bucket, CopyMethod method) {
     this.bucket = bucket;
-    this.threads = new RequestThreads("s3-part " + bucket.name(), PART_THREADS);
+    this.method = method;
     this.condition = new DestinationCondition(bucket.options());
   }
 
-  /**
-   * Starts an upload, and copies its first parts. The caller completes or aborts it. An upload is
-   * invisible, so a failure has changed nothing.
-   */
-  Upload begin(
-      Copy copy, Map<String, String> headers, BooleanSupplier proceed, StoreDeadline deadline) {
-    Upload upload = null;
+  /** Starts an upload, which the caller completes or aborts. */
+  Upload begin(Copy copy, Map<String, String> headers, StoreDeadline deadline) {
     try {
       String id =
           bucket.write(
@@ -58,70 +49,43 @@ final class MultipartCopier implements AutoCloseable {
                                   .key(copy.key())
                                   .overrideConfiguration(limits))
                       .uploadId());
-      upload = new Upload(copy.key(), id, copy.source().etag(), List.of());
-      return copyParts(copy.source(), upload, proceed, deadline);
+      ObjectStatus source = copy.source();
+      return new Upload(copy.key(), id, source.etag(), method.partBytes(source.size()), List.of());
     } catch (UfsException e) {
-      if (upload != null) {
-        abort(upload);
-      }
       throw e.beforeChange();
     }
   }
 
-  /** Copies the next parts, for as long as `proceed` allows. */
-  Upload copyParts(
-      ObjectStatus source, Upload upload, BooleanSupplier proceed, StoreDeadline deadline) {
-    long length = partBytes(source);
-    List<Callable<String>> parts = new ArrayList<>();
-    for (long from = copiedBytes(source, upload); from < source.size(); from += length) {
-      int number = upload.parts().size() + parts.size() + 1;
-      String range = "bytes=" + from + "-" + (Math.min(from + length, source.size()) - 1);
-      parts.add(() -> copyPart(source, range, upload.key(), upload.id(), number, deadline));
-    }
-    List<String> etags = new ArrayList<>(upload.parts());
-    etags.addAll(threads.first(parts, proceed));
-    return new Upload(upload.key(), upload.id(), upload.etag(), etags);
-  }
-
-  long copiedBytes(ObjectStatus source, Upload upload) {
-    return Math.min(source.size(), upload.parts().size() * partBytes(source));
-  }
-
-  private long partBytes(ObjectStatus source) {
-    return Math.max(
-        Math.min(PART_BYTES, bucket.options().singleCopyMaxBytes()),
-        (source.size() + MAX_PARTS - 1) / MAX_PARTS);
-  }
-
   /** Returns the part's ETag. */
-  private String copyPart(
-      ObjectStatus source,
-      String range,
-      String destination,
-      String upload,
-      int number,
-      StoreDeadline deadline) {
-    return bucket.change(
-        "copy",
-        source.key(),
-        deadline,
-        limits ->
-            bucket
-                .client()
-                .uploadPartCopy(
-                    request ->
-                        request
-                            .sourceBucket(bucket.name())
-                            .sourceKey(source.key())
-                            .copySourceIfMatch(source.condition())
-                            .copySourceRange(range)
-                            .destinationBucket(bucket.name())
-                            .destinationKey(destination)
-                            .uploadId(upload)
-                            .partNumber(number)
-                            .overrideConfiguration(limits))
-                .copyPartResult()
-                .eTag());
+  String copyPart(ObjectStatus source, Upload upload, int number, StoreDeadline deadline) {
+    long from = (number - 1) * upload.partBytes();
+    long bytes = Math.min(upload.partBytes(), source.size() - from);
+    String range = "bytes=" + from + "-" + (from + bytes - 1);
+    try {
+      return bucket.change(
+          "copy",
+          source.key(),
+          deadline,
+          limits ->
+              bucket
+                  .client()
+                  .uploadPartCopy(
+                      request ->
+                          request
+                              .sourceBucket(bucket.name())
+                              .sourceKey(source.key())
+                              .copySourceIfMatch(source.condition())
+                              .copySourceRange(range)
+                              .destinationBucket(bucket.name())
+                              .destinationKey(upload.key())
+                              .uploadId(upload.id())
+                              .partNumber(number)
+                              .overrideConfiguration(method.forCopyOf(bytes, limits)))
+                  .copyPartResult()
+                  .eTag());
+    } catch (UfsException e) {
+      throw e.beforeChange();
+    }
   }
 
   /**
@@ -193,10 +157,5 @@ final class MultipartCopier implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
     }
-  }
-
-  @Override
-  public void close() {
-    threads.close();
   }
 }

@@ -1,37 +1,44 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.BackgroundCopies.Progress;
+import io.cadastre.ufs.s3.BackgroundCopies.Work;
 import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
-import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
- * Copies an object within its bucket, with all its attributes and a {@link RequestStamp}. The copy
- * appears atomically. CopyObject is the fallback wherever a multipart copy is impossible or would
- * lose an attribute. Thread-safe.
+ * Copies an object within its bucket, with all its attributes and a {@link RequestStamp}, in the
+ * way that {@link CopyMethod} chooses. The copy appears atomically. Thread-safe.
  */
-final class ObjectCopier {
-  /** The limit of CopyObject on AWS. */
-  private static final long MAX_SINGLE_COPY_BYTES = 5L << 30;
-
+final class ObjectCopier implements AutoCloseable {
   private final S3Bucket bucket;
+  private final CopyMethod method;
   private final MultipartCopier multipart;
+  private final BackgroundCopies background;
   private final DestinationCondition condition;
-  private final EndpointFeature partCopies = new EndpointFeature(true);
-  private final EndpointFeature tagging = new EndpointFeature(true);
 
-  ObjectCopier(S3Bucket bucket, MultipartCopier multipart) {
+  ObjectCopier(S3Bucket bucket) {
     this.bucket = bucket;
-    this.multipart = multipart;
+    this.method = new CopyMethod(bucket);
+    this.multipart = new MultipartCopier(bucket, method);
+    this.background = new BackgroundCopies(bucket.name());
     this.condition = new DestinationCondition(bucket.options());
+  }
+
+  CopyMethod method() {
+    return method;
+  }
+
+  BackgroundCopies background() {
+    return background;
   }
 
   /**
@@ -61,55 +68,169 @@ final class ObjectCopier {
   }
 
   /**
-   * Copies a file within one deadline. More endpoints enforce conditions on uploads than on
-   * CopyObject, so a copy to a free key is an upload, unless conditions are known to hold. A locked
-   * object is the exception, because some endpoints ignore the lock of a multipart upload. So is an
-   * archived object: the upload of an empty one would not read it, and the store could not refuse.
+   * Copies a file within one deadline.
    *
    * @return the copy's ETag
    * @throws UfsException as {@link #copyWhole}
    */
   String copyFile(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
-    S3Options options = bucket.options();
-    long size = copy.source().size();
-    boolean asUpload =
-        size > options.singleCopyMaxBytes()
-            || (copy.replaced() == null
-                && !headers.hasLock()
-                && !headers.isArchived()
-                && !options.conditionsHold()
-                && options.conditions() != S3Options.Conditions.OFF);
-    Optional<String> uploaded = Optional.empty();
-    if (asUpload && size == 0) {
-      uploaded =
-          withTags(copy, headers, deadline)
-              .map(all -> bucket.create(copy.key(), new byte[0], all, deadline));
-    } else if (asUpload) {
-      uploaded =
-          begin(copy, headers, () -> true, deadline)
-              .map(upload -> complete(copy, upload, deadline));
-    }
+    Optional<Map<String, String>> ofUpload =
+        method.uploadHeaders(copy, () -> headers, true, deadline);
+    Optional<String> uploaded =
+        copy.source().size() == 0
+            ? ofUpload.map(all -> bucket.create(copy.key(), new byte[0], all, deadline))
+            : ofUpload
+                .flatMap(all -> beginParts(copy, all, deadline))
+                .flatMap(upload -> finish(copy, upload, deadline));
     return uploaded.orElseGet(() -> copyWhole(copy, headers, deadline));
   }
 
-  private String complete(Copy copy, Upload upload, StoreDeadline deadline) {
+  /** Returns empty if CopyObject must make the copy instead. */
+  private Optional<Upload> beginParts(
+      Copy copy, Map<String, String> headers, StoreDeadline deadline) {
     try {
-      return Objects.toString(multipart.complete(copy, upload, deadline), "");
+      return Optional.of(multipart.begin(copy, headers, deadline));
+    } catch (UfsException e) {
+      if (method.fallsBack(copy.source(), e)) {
+        return Optional.empty();
+      }
+      throw withPermissions(e);
+    }
+  }
+
+  /** Returns the copy's ETag, or empty if CopyObject must make the copy instead. */
+  private Optional<String> finish(Copy copy, Upload begun, StoreDeadline deadline) {
+    Upload upload = begun;
+    try {
+      upload = allParts(copy.source(), begun, deadline);
+      return Optional.of(Objects.toString(multipart.complete(copy, upload, deadline), ""));
     } catch (UfsException e) {
       // Also after a timeout, so that the copy does not appear after the rename has failed.
-      multipart.abort(upload);
+      abort(upload);
+      if (upload.parts().isEmpty() && method.fallsBack(copy.source(), e)) {
+        return Optional.empty();
+      }
       throw e;
     }
   }
 
+  private Upload allParts(ObjectStatus source, Upload begun, StoreDeadline deadline) {
+    if (begun.partCount(source) == 1) {
+      return begun.withParts(List.of(multipart.copyPart(source, begun, 1, deadline)));
+    }
+    Upload upload = begun;
+    while (!upload.hasAllParts(source)) {
+      bucket.begin(deadline);
+      Progress progress =
+          background.advance(List.of(partsOf(source, upload)), () -> true, deadline).get(0);
+      if (progress.failure().isPresent()) {
+        throw progress.failure().get();
+      }
+      upload = progress.upload();
+    }
+    background.forget(upload);
+    return upload;
+  }
+
   /**
-   * Copies an object with one CopyObject, which keeps its tags.
+   * Starts a copy in steps, but changes nothing that is visible.
+   *
+   * @param alone whether the object is renamed by itself, and not with its directory
+   */
+  Upload begin(Copy copy, boolean alone, StoreDeadline deadline) {
+    return method
+        .uploadHeaders(copy, () -> headers(copy, deadline), alone, deadline)
+        .flatMap(all -> beginParts(copy, all, deadline))
+        .orElseGet(() -> announceWhole(copy));
+  }
+
+  /** Returns the entry that a position must have before a later step sends the CopyObject. */
+  Upload announceWhole(Copy copy) {
+    Upload upload = Upload.whole(copy);
+    background.mayArriveFor(upload, Duration.ZERO);
+    return upload;
+  }
+
+  Work partsOf(ObjectStatus source, Upload upload) {
+    return new Work(
+        upload,
+        upload.partCount(source),
+        number ->
+            Optional.of(
+                multipart.copyPart(
+                    source, upload, number, method.deadlineFor(upload.partBytes()))));
+  }
+
+  /**
+   * Completes a multipart copy in steps.
+   *
+   * @throws UfsException as {@link MultipartCopier#complete}
+   */
+  void complete(Copy copy, Upload upload, StoreDeadline deadline) {
+    method.checkStillInParts(copy.source(), deadline);
+    multipart.complete(copy, upload, deadline);
+  }
+
+  void abort(Upload upload) {
+    background.forget(upload);
+    if (!upload.isWhole()) {
+      multipart.abort(upload);
+    }
+  }
+
+  /**
+   * Gives up copies in steps. A CopyObject cannot be stopped, so this waits for one step's time if
+   * any may still arrive.
+   *
+   * @return whether all have ended; otherwise the next step must call this again
+   */
+  boolean abandon(List<Upload> uploads, String renameId, StoreDeadline deadline) {
+    if (uploads.stream().anyMatch(upload -> mayArrive(upload, renameId, deadline))) {
+      BackgroundCopies.pause(deadline);
+      return false;
+    }
+    uploads.forEach(this::abort);
+    return true;
+  }
+
+  private boolean mayArrive(Upload upload, String renameId, StoreDeadline deadline) {
+    if (!upload.isWhole() || !upload.parts().isEmpty()) {
+      return false;
+    }
+    return background.isRunning(upload)
+        || (background.mayArriveLate(upload)
+            && StampedObject.read(bucket, upload.key(), deadline)
+                .filter(there -> there.stamp().isOfRename(renameId))
+                .isEmpty());
+  }
+
+  /**
+   * Copies an object with one CopyObject, which keeps its tags and annotations.
    *
    * @return the copy's ETag
    * @throws UfsException PRECONDITION if the source or the destination is not as expected;
    *     otherwise as {@link S3Bucket#change}
    */
   String copyWhole(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
+    try {
+      return copyObject(copy, headers, deadline);
+    } catch (UfsException e) {
+      throw withPermissions(e);
+    }
+  }
+
+  private static UfsException withPermissions(UfsException failure) {
+    return S3Errors.isAccessDenied(failure)
+        ? new UfsException(
+            Kind.DENIED,
+            failure.getMessage()
+                + "; an object with tags also needs s3:GetObjectTagging and s3:PutObjectTagging,"
+                + " and one with annotations s3:GetObjectAnnotation and s3:PutObjectAnnotation",
+            failure.getCause())
+        : failure;
+  }
+
+  private String copyObject(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
     return condition.send(
         copy,
         (ifNoneMatch, ifMatch) ->
@@ -133,77 +254,14 @@ final class ObjectCopier {
                                         headers.hasStamp() ? MetadataDirective.REPLACE : null)
                                     .ifNoneMatch(ifNoneMatch)
                                     .ifMatch(ifMatch)
-                                    .overrideConfiguration(limits))
+                                    .overrideConfiguration(
+                                        method.forCopyOf(copy.source().size(), limits)))
                         .copyObjectResult()
                         .eTag()));
   }
 
-  /** Starts a multipart copy. Returns empty if the caller must use {@link #copyWhole} instead. */
-  Optional<Upload> begin(
-      Copy copy, ObjectHeaders headers, BooleanSupplier proceed, StoreDeadline deadline) {
-    // For a large object, the few requests of another try do not matter.
-    EndpointFeature feature =
-        copy.source().size() > MultipartCopier.PART_BYTES ? new EndpointFeature(true) : partCopies;
-    return feature.use(
-        () ->
-            withTags(copy, headers, deadline)
-                .map(all -> multipart.begin(copy, all, proceed, deadline)),
-        Optional::empty);
-  }
-
-  /** The headers of an upload; empty if only CopyObject can keep the source's attributes. */
-  private Optional<Map<String, String>> withTags(
-      Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
-    if (!headers.hasStamp()) {
-      return needsCopyObject(copy, "its metadata, which is too large or not ASCII");
-    }
-    Map<String, String> all = headers.all();
-    try {
-      String tags = tagging.use(() -> tags(copy.source().key(), deadline), () -> "");
-      if (!tags.isEmpty()) {
-        all.put("x-amz-tagging", tags);
-      }
-      return Optional.of(all);
-    } catch (UfsException e) {
-      if (e.retryable() || S3Errors.isDisputed(e)) {
-        throw e.beforeChange();
-      }
-      return needsCopyObject(copy, "its tags; grant s3:GetObjectTagging. " + e.getMessage());
-    }
-  }
-
-  private Optional<Map<String, String>> needsCopyObject(Copy copy, String loss) {
-    if (copy.source().size() > MAX_SINGLE_COPY_BYTES) {
-      throw new UfsException(
-          Kind.REFUSED,
-          "Cannot rename "
-              + bucket.uri(copy.source().key())
-              + ": a multipart copy would lose "
-              + loss);
-    }
-    return Optional.empty();
-  }
-
-  private String tags(String key, StoreDeadline deadline) {
-    return bucket
-        .send(
-            "read the tags of",
-            key,
-            false,
-            deadline,
-            limits ->
-                bucket
-                    .client()
-                    .getObjectTagging(
-                        request ->
-                            request.bucket(bucket.name()).key(key).overrideConfiguration(limits)))
-        .tagSet()
-        .stream()
-        .map(
-            tag ->
-                SdkHttpUtils.urlEncode(tag.key())
-                    + "="
-                    + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
-        .collect(Collectors.joining("&"));
+  @Override
+  public void close() {
+    background.close();
   }
 }

@@ -1,11 +1,13 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.ufs.spi.DaemonThreads;
+import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -15,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
@@ -121,6 +124,50 @@ final class RequestThreads implements AutoCloseable {
         Thread.currentThread().interrupt();
       }
       throw new UfsException(Kind.UNKNOWN, "Interrupted while requests were in flight", e);
+    }
+  }
+
+  /** Queues a request, and does not wait for it. */
+  <T> Future<T> start(Callable<T> request) {
+    try {
+      return threads.submit(request);
+    } catch (RejectedExecutionException e) {
+      throw new UfsException(Kind.UNAVAILABLE, "The store is closed", e);
+    }
+  }
+
+  /** Returns when the request has ended in any way, or at `end`. */
+  static void await(Future<?> request, StoreDeadline end) {
+    try {
+      request.get(end.remainingNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | CancellationException | TimeoutException e) {
+      // The caller inspects the request.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UfsException(Kind.UNKNOWN, "Interrupted while requests were in flight", e);
+    }
+  }
+
+  /** Returns the response of a request that has ended, or throws its failure. */
+  static <T> T resultOf(Future<T> request) {
+    try {
+      return request.get();
+    } catch (ExecutionException e) {
+      throw failed(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UfsException(Kind.UNKNOWN, "Interrupted while requests were in flight", e);
+    }
+  }
+
+  static boolean hasFailed(Future<?> request) {
+    try {
+      if (request.isDone()) {
+        resultOf(request);
+      }
+      return false;
+    } catch (UfsException e) {
+      return true;
     }
   }
 

@@ -249,7 +249,7 @@ final class S3Bucket implements AutoCloseable {
                 (answer, body) -> firstBytes(body, most + 1)));
   }
 
-  private static byte[] firstBytes(AbortableInputStream body, int most) {
+  static byte[] firstBytes(AbortableInputStream body, int most) {
     try {
       byte[] bytes = body.readNBytes(most);
       if (bytes.length == most) {

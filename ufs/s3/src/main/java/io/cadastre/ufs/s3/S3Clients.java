@@ -31,6 +31,9 @@ final class S3Clients {
   /** A queue answers after 20 s if nothing is in it. */
   private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(40);
 
+  /** A store may be silent during a long copy, so only each request's own timeout ends it. */
+  private static final Duration MAX_SILENCE = Duration.ofDays(1);
+
   private S3Clients() {}
 
   /**
@@ -82,7 +85,6 @@ final class S3Clients {
         Apache5HttpClient.builder()
             .maxConnections(options.connectionsMax())
             .connectionTimeout(options.connectTimeout())
-            .socketTimeout(options.requestTimeout())
             .connectionAcquisitionTimeout(options.requestTimeout());
     options
         .caFile()
@@ -94,7 +96,7 @@ final class S3Clients {
   private static S3Client open(S3Options options, RequestMeter meter) {
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(http(options))
+            .httpClientBuilder(http(options).socketTimeout(MAX_SILENCE))
             .credentialsProvider(S3Credentials.of(options.credentials()))
             .forcePathStyle(options.pathStyle())
             .disableS3ExpressSessionAuth(true)
@@ -105,6 +107,7 @@ final class S3Clients {
             .overrideConfiguration(
                 override ->
                     payer(override, options)
+                        .apiCallAttemptTimeout(options.requestTimeout())
                         .addExecutionInterceptor(meter)
                         .addExecutionInterceptor(new ListPages())
                         .addExecutionInterceptor(new HiddenErrors())

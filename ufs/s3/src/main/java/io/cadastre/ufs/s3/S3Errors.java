@@ -61,6 +61,8 @@ final class S3Errors {
   private static final int PRECONDITION_FAILED = 412;
   private static final int SERVER_ERROR = 500;
   private static final int NOT_IMPLEMENTED = 501;
+  private static final int BAD_GATEWAY = 502;
+  private static final int GATEWAY_TIMEOUT = 504;
 
   private S3Errors() {}
 
@@ -183,7 +185,7 @@ final class S3Errors {
     List<String> remedies = new ArrayList<>();
     if (code.equals("AccessControlListNotSupported")) {
       remedies.add("the bucket has ACLs disabled, so remove the option " + CannedAcl.OPTION);
-    } else if (failure.kind() == Kind.DENIED && (code.isEmpty() || code.equals("AccessDenied"))) {
+    } else if (isAccessDenied(failure)) {
       remedies.add(
           "check that the masters have s3:PutObject"
               + (options.acl().isPresent() ? " and s3:PutObjectAcl" : ""));
@@ -203,6 +205,25 @@ final class S3Errors {
             failure.kind(),
             failure.getMessage() + "; " + String.join("; ", remedies),
             failure.getCause());
+  }
+
+  /** Whether a policy has denied the request, as opposed to a wrong key, signature or clock. */
+  static boolean isAccessDenied(UfsException failure) {
+    return failure.kind() == Kind.DENIED
+        && failure.getCause() instanceof AwsServiceException e
+        && (code(e).isEmpty() || code(e).equals("AccessDenied"));
+  }
+
+  /** Whether a late attempt has replaced a part, so that its ETag is no longer the known one. */
+  static boolean isInvalidPart(UfsException failure) {
+    return failure.getCause() instanceof AwsServiceException e && code(e).equals("InvalidPart");
+  }
+
+  /** Whether the store may still be working on a request, because it has not responded to it. */
+  static boolean isUnanswered(UfsException failure) {
+    int status = lastStatus(failure);
+    return failure.inFlight()
+        && (status == 0 || status == BAD_GATEWAY || status == GATEWAY_TIMEOUT);
   }
 
   /** What some stores say to requests that are too new for them. */

@@ -165,7 +165,7 @@ record S3Options(
         number(settings, CONNECTIONS_MAX, 1, 1_000, 64),
         value(settings, CONNECT_TIMEOUT, TIMEOUTS, "5s"),
         value(settings, REQUEST_TIMEOUT, TIMEOUTS, "30s"),
-        value(settings, SINGLE_COPY_MAX, COPIES, "5GB"),
+        value(settings, SINGLE_COPY_MAX, COPIES, "128MB"),
         bool(settings, REQUESTER_PAYS).orElse(false),
         bool(settings, HIDE_FOLDER_MARKERS).orElse(false),
         conditions(settings),

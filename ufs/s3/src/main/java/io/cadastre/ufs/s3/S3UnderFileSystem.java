@@ -50,7 +50,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
   private final S3Lookup lookup;
   private final DisputedChange disputed;
   private final BucketIdentity identity;
-  private final MultipartCopier multipart;
+  private final ObjectCopier copier;
   private final BatchDeleter batches;
   private final ObjectMover mover;
   private final TreeMover trees;
@@ -65,11 +65,10 @@ final class S3UnderFileSystem implements UnderFileSystem {
     this.lookup = new S3Lookup(bucket);
     this.identity = new BucketIdentity(bucket);
     this.disputed = new DisputedChange(bucket, lookup);
-    this.multipart = new MultipartCopier(bucket);
     this.batches = new BatchDeleter(bucket);
-    ObjectCopier copier = new ObjectCopier(bucket, multipart);
+    this.copier = new ObjectCopier(bucket);
     this.mover = new ObjectMover(bucket, lookup, disputed, copier);
-    this.trees = new TreeMover(bucket, copier, multipart, batches);
+    this.trees = new TreeMover(bucket, copier, batches);
     this.probes = new RequestThreads("s3-probe " + bucket.name(), PROBE_THREADS);
     this.pageEntries = pageEntries;
   }
@@ -442,6 +441,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean needsStepsToRename(long fileBytes, StoreDeadline deadline) {
+    return copier.method().needsSteps(fileBytes, deadline);
+  }
+
+  @Override
   public boolean supportsReplaceInSteps() {
     return true;
   }
@@ -470,7 +474,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
   @Override
   public void close() {
     trees.close();
-    multipart.close();
+    copier.close();
     probes.close();
     bucket.close();
   }

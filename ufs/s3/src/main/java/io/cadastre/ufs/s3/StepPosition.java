@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -17,11 +19,11 @@ import java.util.stream.Collectors;
  * @param action the action to which `after` and `marked` belong
  * @param file whether the source is one object, and not a directory
  * @param renameId identifies the copies of this rename; see {@link RequestStamp}
- * @param restarts how often the multipart copy of the next object was started again
+ * @param restarts how often the copy of the next object was started again
  * @param marked whether the directory has a marker, which is deleted last
  * @param after the last key that is done, without the directory's prefix; null before the first
  * @param copied the originals whose copies have other ETags and no stamps
- * @param upload the multipart copy in progress; null if there is none
+ * @param uploads the copies of large objects that are in progress, in key order
  */
 record StepPosition(
     Action action,
@@ -31,7 +33,7 @@ record StepPosition(
     boolean marked,
     String after,
     CopiedOriginals copied,
-    Upload upload) {
+    List<Upload> uploads) {
   private static final int UPLOAD_FIELD = 4;
 
   /** Precedes the rename id in the field of `copied`. Earlier releases read both as checksums. */
@@ -41,17 +43,53 @@ record StepPosition(
   private static final String NO_ID = "0".repeat(RequestStamp.RENAME_ID_CHARS);
 
   /**
-   * A multipart copy.
+   * The field `PARTS:PART_BYTES:ETAG`. Release 0.2.0 has only the ETag there, and other part sizes.
+   * Each release finds that the other's upload does not fit the source, and starts it again.
+   */
+  private static final Pattern LAYOUT = Pattern.compile("([0-9]+):([0-9]+):(.*)", Pattern.DOTALL);
+
+  /**
+   * The copy of a large object: a multipart upload, or one CopyObject as its only part. The latter
+   * is in a position before it is sent, so that a new leader knows that it may arrive.
    *
    * @param key of the destination
    * @param etag of the source
+   * @param partBytes 0 if unknown
    * @param parts the ETags of the first parts
    */
-  record Upload(String key, String id, String etag, List<String> parts) {}
+  record Upload(String key, String id, String etag, long partBytes, List<String> parts) {
+    private static final String WHOLE = "cadastre-whole-";
+
+    static Upload whole(Copy copy) {
+      ObjectStatus source = copy.source();
+      String id = WHOLE + RequestStamp.newRenameId();
+      return new Upload(copy.key(), id, source.etag(), source.size(), List.of());
+    }
+
+    boolean isWhole() {
+      return id.startsWith(WHOLE);
+    }
+
+    Upload withParts(List<String> etags) {
+      return new Upload(key, id, etag, partBytes, List.copyOf(etags));
+    }
+
+    int partCount(ObjectStatus source) {
+      return Math.toIntExact((source.size() + partBytes - 1) / partBytes);
+    }
+
+    long copiedBytes(ObjectStatus source) {
+      return Math.min(source.size(), parts.size() * partBytes);
+    }
+
+    boolean hasAllParts(ObjectStatus source) {
+      return copiedBytes(source) == source.size();
+    }
+  }
 
   static StepPosition start(Action action, boolean file) {
     return new StepPosition(
-        action, file, RequestStamp.newRenameId(), 0, false, null, CopiedOriginals.NONE, null);
+        action, file, RequestStamp.newRenameId(), 0, false, null, CopiedOriginals.NONE, List.of());
   }
 
   /** Where a step starts: at the first key, if the previous step had another action. */
@@ -77,12 +115,23 @@ record StepPosition(
         same && flags.contains("m"),
         same && flags.contains("a") ? fields.get(2) : null,
         new CopiedOriginals(ids.substring(NO_ID.length())),
-        fields.size() > UPLOAD_FIELD ? upload(fields.subList(UPLOAD_FIELD, fields.size())) : null);
+        uploads(fields.subList(UPLOAD_FIELD, fields.size())));
   }
 
-  private static Upload upload(List<String> fields) {
-    return new Upload(
-        fields.get(0), fields.get(1), fields.get(2), fields.subList(3, fields.size()));
+  private static List<Upload> uploads(List<String> fields) {
+    List<Upload> uploads = new ArrayList<>();
+    for (List<String> rest = fields; !rest.isEmpty(); ) {
+      Matcher layout = LAYOUT.matcher(rest.get(2));
+      if (!layout.matches()) {
+        return List.of(new Upload(rest.get(0), rest.get(1), rest.get(2), 0, List.of()));
+      }
+      int end = 3 + Integer.parseInt(layout.group(1));
+      long partBytes = Long.parseLong(layout.group(2));
+      uploads.add(
+          new Upload(rest.get(0), rest.get(1), layout.group(3), partBytes, rest.subList(3, end)));
+      rest = rest.subList(end, rest.size());
+    }
+    return uploads;
   }
 
   String text() {
@@ -95,8 +144,9 @@ record StepPosition(
                 flags,
                 after == null ? "" : after,
                 ID_PREFIX + renameId + copied.text()));
-    if (upload != null) {
-      fields.addAll(List.of(upload.key(), upload.id(), upload.etag()));
+    for (Upload upload : uploads) {
+      String layout = upload.parts().size() + ":" + upload.partBytes() + ":" + upload.etag();
+      fields.addAll(List.of(upload.key(), upload.id(), layout));
       fields.addAll(upload.parts());
     }
     return fields.stream()
@@ -105,28 +155,27 @@ record StepPosition(
   }
 
   StepPosition withAfter(String key) {
-    return new StepPosition(action, file, renameId, 0, marked, key, copied, upload);
+    return new StepPosition(action, file, renameId, 0, marked, key, copied, uploads);
   }
 
   boolean isOfEarlierRelease() {
     return renameId.equals(NO_ID);
   }
 
-  /** Drops the upload, so that the object is copied again. */
   StepPosition restarted() {
-    return new StepPosition(action, file, renameId, restarts + 1, marked, after, copied, null);
+    return new StepPosition(action, file, renameId, restarts + 1, marked, after, copied, uploads);
   }
 
   StepPosition withMarker() {
-    return new StepPosition(action, file, renameId, restarts, true, after, copied, upload);
+    return new StepPosition(action, file, renameId, restarts, true, after, copied, uploads);
   }
 
-  StepPosition withUpload(Upload next) {
+  StepPosition withUploads(List<Upload> next) {
     return new StepPosition(action, file, renameId, restarts, marked, after, copied, next);
   }
 
   StepPosition withCopied(ObjectStatus original) {
     return new StepPosition(
-        action, file, renameId, restarts, marked, after, copied.with(original), upload);
+        action, file, renameId, restarts, marked, after, copied.with(original), uploads);
   }
 }

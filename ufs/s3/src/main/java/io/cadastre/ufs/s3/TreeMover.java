@@ -31,29 +31,27 @@ final class TreeMover implements AutoCloseable {
 
   private final S3Bucket bucket;
   private final ObjectCopier copier;
-  private final MultipartCopier multipart;
   private final BatchDeleter batches;
   private final RequestThreads threads;
 
-  TreeMover(S3Bucket bucket, ObjectCopier copier, MultipartCopier multipart, BatchDeleter batches) {
+  TreeMover(S3Bucket bucket, ObjectCopier copier, BatchDeleter batches) {
     this.bucket = bucket;
     this.copier = copier;
-    this.multipart = multipart;
     this.batches = batches;
     this.threads = new RequestThreads("s3-copy " + bucket.name(), COPY_THREADS);
   }
 
   UfsStep.Result copy(UfsStep step, StoreDeadline deadline) {
-    return new CopyStep(bucket, copier, multipart, step, deadline).run(threads);
+    return new CopyStep(bucket, copier, step, deadline).run(threads);
   }
 
   /** Deletes the next originals or the next copies, as the step's action says. */
   UfsStep.Result delete(UfsStep step, StoreDeadline deadline) {
     StepPosition at = StepPosition.of(step);
-    if (at.upload() != null) {
-      multipart.abort(at.upload());
-      at = at.withUpload(null);
+    if (!copier.abandon(at.uploads(), at.renameId(), deadline)) {
+      return new UfsStep.Result(false, step.position(), 0, 0, 0);
     }
+    at = at.withUploads(List.of());
     boolean originals = step.action() == UfsStep.Action.DELETE_ORIGINALS;
     ObjectRange doomed = ObjectRange.of(bucket, originals ? step.path() : step.destination(), at);
     ObjectRange other = ObjectRange.of(bucket, originals ? step.destination() : step.path(), at);

@@ -26,6 +26,7 @@ public final class BucketFaults {
   private final Set<List<Object>> expired = new HashSet<>();
   private Predicate<Request> affected = request -> true;
   private Duration completionTime = Duration.ofSeconds(4);
+  private long copyBytesPerSecond = Long.MAX_VALUE;
   private long requests;
   private long lastValidRequest;
   private long lastExpiredRequest;
@@ -75,6 +76,15 @@ public final class BucketFaults {
   /** Sets the duration of a {@link BucketMode#SLOW_COMPLETION}, on the bucket's clock. */
   public synchronized void completionTime(Duration time) {
     completionTime = time;
+  }
+
+  /** Sets the rate of each copy request, on the bucket's clock. It goes on if its client leaves. */
+  public synchronized void copyRate(long bytesPerSecond) {
+    copyBytesPerSecond = bytesPerSecond;
+  }
+
+  synchronized Duration delayOfCopy(long bytes) {
+    return Duration.ofMillis(bytes * 1_000 / copyBytesPerSecond);
   }
 
   synchronized Duration delayOfCompletion(Request request) {

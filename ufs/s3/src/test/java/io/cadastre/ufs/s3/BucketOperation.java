@@ -17,6 +17,8 @@ public enum BucketOperation {
   DELETE_OBJECT,
   GET_TAGS,
   PUT_TAGS,
+  GET_ANNOTATIONS,
+  PUT_ANNOTATION,
   CREATE_UPLOAD,
   UPLOAD_PART,
   COPY_PART,
@@ -27,10 +29,12 @@ public enum BucketOperation {
   /** Query parameters that do not select an operation. */
   private static final Set<String> ARGUMENTS =
       Set.of(
+          "annotationName",
           "continuation-token",
           "delimiter",
           "encoding-type",
           "fetch-owner",
+          "max-annotation-results",
           "max-keys",
           "max-uploads",
           "partNumber",
@@ -56,6 +60,8 @@ public enum BucketOperation {
       case "DELETE /key" -> DELETE_OBJECT;
       case "GET /key?tagging" -> GET_TAGS;
       case "PUT /key?tagging" -> PUT_TAGS;
+      case "GET /key?annotation" -> GET_ANNOTATIONS;
+      case "PUT /key?annotation" -> PUT_ANNOTATION;
       case "POST /key?uploads" -> CREATE_UPLOAD;
       case "PUT /key?uploadId" -> copy ? COPY_PART : UPLOAD_PART;
       case "POST /key?uploadId" -> COMPLETE_UPLOAD;

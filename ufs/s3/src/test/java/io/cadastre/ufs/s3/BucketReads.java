@@ -74,6 +74,21 @@ final class BucketReads {
     return document("Tagging", element("TagSet", tags));
   }
 
+  /** One annotation if the request names it, and otherwise the list of all. */
+  Answer annotations(Request request) {
+    Map<String, String> all = objects.get(request.key(), null).attributes().annotations();
+    String name = request.query().get("annotationName");
+    if (name != null) {
+      return all.containsKey(name)
+          ? Answer.of(200, all.get(name))
+          : Answer.error(404, "NoSuchAnnotation");
+    }
+    StringBuilder entries = new StringBuilder();
+    all.keySet()
+        .forEach(each -> entries.append(element("AnnotationEntry", field("AnnotationName", each))));
+    return document("ListObjectAnnotationsOutput", element("Annotations", entries));
+  }
+
   /** ListObjectsV2. The continuation token is the position after which the next page starts. */
   Answer list(Map<String, String> query) {
     String prefix = query.getOrDefault("prefix", "");

@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
  */
 final class BucketUploads {
   private static final long MIN_PART_BYTES = 5L << 20;
+  private static final long MAX_PART_BYTES = 5L << 30;
+  private static final int MAX_PARTS = 10_000;
 
   private final Map<String, Upload> uploads = new LinkedHashMap<>();
   private final Map<String, Completion> completions = new LinkedHashMap<>();
@@ -71,8 +73,12 @@ final class BucketUploads {
     return BucketWrites.written(addPart(request, StoredBytes.of(request.body())));
   }
 
-  Answer copyPart(Request request) {
-    StoredBytes content = objects.source(request).content();
+  Answer copyPart(Request request, StoredBytes content) {
+    return BucketWrites.copied("CopyPartResult", addPart(request, content));
+  }
+
+  /** The bytes that an UploadPartCopy reads. */
+  static StoredBytes rangeOf(Request request, StoredBytes content) {
     String range = request.header("x-amz-copy-source-range");
     if (range != null) {
       String[] bounds = range.split("[=-]", 3);
@@ -81,15 +87,19 @@ final class BucketUploads {
       if (last < start || last >= content.size()) {
         throw new BucketError(400, "InvalidArgument");
       }
-      content = content.slice(start, last + 1);
+      return content.slice(start, last + 1);
     }
-    return BucketWrites.copied("CopyPartResult", addPart(request, content));
+    return content;
   }
 
   private StoredObject addPart(Request request, StoredBytes content) {
     Upload upload = upload(request);
+    int number = Integer.parseInt(request.query().get("partNumber"));
+    if (number > MAX_PARTS || content.size() > MAX_PART_BYTES) {
+      throw new BucketError(400, "InvalidRequest");
+    }
     StoredObject part = objects.create(content, upload.attributes());
-    upload.parts().put(Integer.parseInt(request.query().get("partNumber")), part);
+    upload.parts().put(number, part);
     return part;
   }
 

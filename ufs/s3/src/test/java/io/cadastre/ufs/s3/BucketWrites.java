@@ -6,6 +6,7 @@ import static io.cadastre.ufs.s3.BucketWire.field;
 
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +49,7 @@ final class BucketWrites {
     return new Answer(200, headers, new byte[0]);
   }
 
-  Answer copy(Request request) {
-    StoredObject source = objects.source(request);
+  Answer copy(Request request, StoredObject source) {
     boolean changesNothing =
         request.sourceKey().equals(request.key())
             && !"REPLACE".equals(request.header("x-amz-metadata-directive"))
@@ -76,8 +76,17 @@ final class BucketWrites {
     Map<String, String> tags = new HashMap<>();
     BucketWire.parse(request.body(), "Tag")
         .forEach(tag -> tags.put(tag.get("Key"), tag.get("Value")));
-    objects.update(request.key(), old -> new StoredAttributes(old.headers(), tags));
+    objects.update(
+        request.key(), old -> new StoredAttributes(old.headers(), tags, old.annotations()));
     return Answer.of(200, "");
+  }
+
+  Answer annotate(Request request) {
+    objects.get(request.key(), request.header("x-amz-object-if-match"));
+    String text = new String(request.body(), StandardCharsets.UTF_8);
+    objects.update(
+        request.key(), old -> old.withAnnotation(request.query().get("annotationName"), text));
+    return document("PutObjectAnnotationOutput");
   }
 
   Answer delete(Request request) {

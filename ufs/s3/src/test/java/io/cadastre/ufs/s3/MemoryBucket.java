@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A bucket in memory that responds as S3 does, with the demanding behaviors of {@link BucketMode}.
@@ -24,10 +25,11 @@ import java.util.concurrent.CompletableFuture;
  * faults.
  */
 public final class MemoryBucket {
-  /** How often a request that waits for a slow completion reads the clock. */
+  /** How often a request that waits for a slow copy or completion reads the clock. */
   private static final long POLL_MILLIS = 10;
 
   private final BucketFaults faults = new BucketFaults();
+  private final BucketCopies copies = new BucketCopies();
   private final BucketObjects objects;
   private final BucketReads reads;
   private final BucketWrites writes;
@@ -156,6 +158,10 @@ public final class MemoryBucket {
     objects.set(key, null, null);
   }
 
+  public synchronized void annotate(String key, String name, String text) {
+    objects.update(key, old -> old.withAnnotation(name, text));
+  }
+
   /** Moves an object to GLACIER, as a lifecycle rule does. Reads and copies then fail. */
   public synchronized void archive(String key) {
     objects.update(
@@ -200,17 +206,25 @@ public final class MemoryBucket {
     return uploads.keys();
   }
 
+  /** The number of copy requests that have not ended; see {@link BucketFaults#copyRate}. */
+  public synchronized int runningCopies() {
+    catchUp();
+    return copies.count();
+  }
+
   /** Finishes the slow completions that are running, without waiting for the clock. */
   public synchronized void finishCompletions() {
     uploads.finishDueBy(Instant.MAX);
   }
 
-  /** Never blocks. A slow completion gets 504, and takes effect when its time has passed. */
+  /**
+   * Never blocks. A slow copy or completion gets 504, and takes effect when its time has passed.
+   */
   public synchronized Answer answer(Request request) {
     return submit(request).getNow(Answer.error(504, "GatewayTimeout"));
   }
 
-  /** As {@link #answer}, but waits for a slow completion. Returns null if interrupted. */
+  /** As {@link #answer}, but waits for a slow request. Returns null if interrupted. */
   synchronized Answer awaitAnswer(Request request) {
     CompletableFuture<Answer> answer = submit(request);
     try {
@@ -225,6 +239,7 @@ public final class MemoryBucket {
   }
 
   private void catchUp() {
+    copies.finishDueBy(objects.now());
     uploads.finishDueBy(objects.now());
   }
 
@@ -232,14 +247,30 @@ public final class MemoryBucket {
     catchUp();
     try {
       faults.admit(request);
-      return request.operation() == BucketOperation.COMPLETE_UPLOAD
-          ? uploads.complete(request, faults.delayOfCompletion(request))
-          : completedFuture(serve(request));
+      return switch (request.operation()) {
+        case COMPLETE_UPLOAD -> uploads.complete(request, faults.delayOfCompletion(request));
+        case COPY_OBJECT -> {
+          StoredObject source = objects.source(request);
+          yield copy(source.size(), () -> writes.copy(request, source));
+        }
+        case COPY_PART -> {
+          StoredBytes part = BucketUploads.rangeOf(request, objects.source(request).content());
+          yield copy(part.size(), () -> uploads.copyPart(request, part));
+        }
+        default -> completedFuture(serve(request));
+      };
     } catch (BucketError e) {
       Answer error = e.answer();
       return completedFuture(
           request.method().equals("HEAD") ? Answer.of(error.status(), "") : error);
     }
+  }
+
+  private CompletableFuture<Answer> copy(long bytes, Supplier<Answer> write) {
+    Duration delay = faults.delayOfCopy(bytes);
+    return delay.isZero()
+        ? completedFuture(write.get())
+        : copies.start(objects.now().plus(delay), write);
   }
 
   private Answer serve(Request request) {
@@ -250,14 +281,14 @@ public final class MemoryBucket {
       case GET_OBJECT -> reads.get(request);
       case GET_TAGS -> reads.tags(request);
       case PUT_OBJECT -> writes.put(request);
-      case COPY_OBJECT -> writes.copy(request);
+      case GET_ANNOTATIONS -> reads.annotations(request);
+      case PUT_ANNOTATION -> writes.annotate(request);
       case PUT_TAGS -> writes.tag(request);
       case DELETE_OBJECT -> writes.delete(request);
       case DELETE_OBJECTS -> writes.deleteBatch(request);
       case LIST_UPLOADS -> uploads.list(request);
       case CREATE_UPLOAD -> uploads.create(request);
       case UPLOAD_PART -> uploads.uploadPart(request);
-      case COPY_PART -> uploads.copyPart(request);
       case ABORT_UPLOAD -> uploads.abort(request);
       default -> throw new BucketError(501, "NotImplemented");
     };

@@ -183,6 +183,15 @@ class StepsTest {
   }
 
   @Test
+  void theLargestObjectHasTheLargestParts() {
+    bucket.writeLarge("from/f", "data", 10_000 * (5L << 30), Map.of());
+
+    step(Action.COPY, 1);
+
+    assertThat(step(Action.COPY, 1).bytes()).isEqualTo(5L << 30);
+  }
+
+  @Test
   void anOverwriteWithTheSizeAndTimeOfTheCopyIsNotDeleted() {
     copyInPartsOfFiveMegabytes();
     bucket.write("from/large", "x".repeat(6_000_000));
@@ -222,6 +231,26 @@ class StepsTest {
     assertThat(bucket.contents("").keySet()).containsExactly("to/a", "to/b", "to/c");
   }
 
+  /** Its parts have another size, so continuing it would assemble wrong bytes. */
+  @Test
+  void anUploadOfAnEarlierReleaseIsAbortedAndBegunAgain() {
+    copyInPartsOfFiveMegabytes();
+    bucket.write("from/large", "x".repeat(6_000_000));
+    step(Action.COPY, 9);
+    StepPosition.Upload upload =
+        StepPosition.of(new UfsStep(Action.COPY, "from", "to", position, false, () -> true))
+            .uploads()
+            .get(0);
+    String etag = upload.etag().replace("\"", "%22");
+    assertThat(position.split(" ", -1)[6]).as("what release 0.2.0 compares").isNotEqualTo(etag);
+    position = "COPY   rename--0123456789abcdef to%2Flarge " + upload.id() + " " + etag + " part1";
+
+    finish(Action.COPY, 9);
+
+    assertThat(below("to").equals(below("from"))).isTrue();
+    assertThat(bucket.openUploads()).isEmpty();
+  }
+
   @Test
   void anUploadThatIsAlwaysLostIsNotRestartedForever() {
     copyInPartsOfFiveMegabytes();
@@ -241,6 +270,7 @@ class StepsTest {
     copyInPartsOfFiveMegabytes();
     bucket.write("from/large", "x".repeat(6_000_000));
     bucket.write("from/small", "x");
+    step(Action.COPY, 9);
     step(Action.COPY, 9);
     String saved = position;
     assertThat(step(Action.COPY, 9).entries()).isEqualTo(1);

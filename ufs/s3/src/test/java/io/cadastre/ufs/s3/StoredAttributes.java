@@ -13,7 +13,8 @@ import java.util.TreeMap;
  *
  * @param headers as HeadObject returns them, with names in lower case
  */
-public record StoredAttributes(Map<String, String> headers, Map<String, String> tags) {
+public record StoredAttributes(
+    Map<String, String> headers, Map<String, String> tags, Map<String, String> annotations) {
   public static final String ENCRYPTION = "x-amz-server-side-encryption";
   public static final String KMS_KEY = ENCRYPTION + "-aws-kms-key-id";
   public static final String STORAGE_CLASS = "x-amz-storage-class";
@@ -55,6 +56,7 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
   public StoredAttributes {
     headers = Collections.unmodifiableMap(new TreeMap<>(headers));
     tags = Collections.unmodifiableMap(new TreeMap<>(tags));
+    annotations = Collections.unmodifiableMap(new TreeMap<>(annotations));
   }
 
   /** The attributes that the headers of a PutObject or CreateMultipartUpload request set. */
@@ -73,7 +75,8 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
     if (headers.get(ENCRYPTION).startsWith("aws:kms")) {
       headers.putIfAbsent(KMS_KEY, DEFAULT_KMS_KEY);
     }
-    return new StoredAttributes(headers, BucketWire.parameters(request.get("x-amz-tagging")));
+    return new StoredAttributes(
+        headers, BucketWire.parameters(request.get("x-amz-tagging")), Map.of());
   }
 
   /** Adds to a CopyObject request's own attributes those that its directives inherit. */
@@ -86,7 +89,9 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
           .forEach(name -> merged.put(name, source.headers.get(name)));
     }
     return new StoredAttributes(
-        merged, "REPLACE".equals(request.header("x-amz-tagging-directive")) ? tags : source.tags);
+        merged,
+        "REPLACE".equals(request.header("x-amz-tagging-directive")) ? tags : source.tags,
+        source.annotations);
   }
 
   private static boolean isMetadata(String header) {
@@ -97,7 +102,13 @@ public record StoredAttributes(Map<String, String> headers, Map<String, String> 
   StoredAttributes with(String name, String value) {
     Map<String, String> changed = new HashMap<>(headers);
     changed.compute(name, (same, old) -> value);
-    return new StoredAttributes(changed, tags);
+    return new StoredAttributes(changed, tags, annotations);
+  }
+
+  StoredAttributes withAnnotation(String name, String text) {
+    Map<String, String> changed = new HashMap<>(annotations);
+    changed.put(name, text);
+    return new StoredAttributes(headers, tags, changed);
   }
 
   String storageClass() {

@@ -291,6 +291,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean needsStepsToRename(long fileBytes, StoreDeadline deadline) {
+    return store.needsStepsToRename(fileBytes, deadline);
+  }
+
+  @Override
   public boolean supportsReplaceInSteps() {
     return store.supportsReplaceInSteps();
   }

@@ -6,8 +6,9 @@ import java.util.function.BooleanSupplier;
 /**
  * One bounded step of a change that can take longer than any deadline; see {@link
  * UnderFileSystem#step}. The caller repeats an action until it is finished, and passes each step
- * the position that the previous step returned. The store keeps no state between steps, so another
- * process can resume from a saved position.
+ * the position that the previous step returned. Another process can resume from a saved position. A
+ * copy may continue between steps if its position lets the later steps wait for it; such a step
+ * reports no entries and no bytes.
  *
  * <p>A recursive delete is the action {@link Action#DELETE}. A rename by copying is {@link
  * Action#PREPARE}, {@link Action#COPY} and {@link Action#DELETE_ORIGINALS}, in that order. To undo

@@ -346,6 +346,14 @@ public interface UnderFileSystem extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Whether the rename of a file of this size could outlast the deadline, in a store that {@link
+   * #supportsRenameInSteps()}. Sends no request. By default, that is a file above 1 GiB.
+   */
+  default boolean needsStepsToRename(long fileBytes, StoreDeadline deadline) {
+    return fileBytes > 1L << 30;
+  }
+
   /** Whether a rename in steps honors {@link UfsStep#replaced()}. */
   default boolean supportsReplaceInSteps() {
     return false;

@@ -4,7 +4,9 @@ import errno
 import re
 import time
 from typing import Any
-from urllib.parse import quote, urlencode
+from urllib.parse import parse_qsl, quote, urlencode, urlsplit
+
+from fsspec.asyn import sync
 
 Arguments = dict[str, Any]
 _ALGORITHMS = {"aes256": "AES256", "sse-s3": "AES256", "sse-kms": "aws:kms", "dsse-kms": "aws:kms:dsse"}
@@ -15,6 +17,9 @@ _RESET_BY_COPY_OBJECT = ("StorageClass", "WebsiteRedirectLocation", "ObjectLockL
 _RETENTION = ("ObjectLockMode", "ObjectLockRetainUntilDate")
 _KEPT_BY_COPY_OBJECT = ("CacheControl", "ContentDisposition", "ContentEncoding", "ContentLanguage", "ContentType", "Expires",
                         "Metadata")
+_MAX_COPY_OBJECT_BYTES = 5 << 30
+_MAX_PARTS = 10_000
+_PART_BYTES = 50 << 20
 
 
 def mount_encryption(options: dict[str, str]) -> Arguments:
@@ -40,6 +45,39 @@ def with_acl(driver: Any, arguments: Arguments, options: dict[str, str]) -> Argu
     return arguments | {"ACL": acl for acl in _ACLS if acl.replace("-", "") == typed}
 
 
+def copy_object(driver: Any, path: str, size: int, uri: str, arguments: Arguments, whole: bool) -> None:
+    """Copies within the store. Unless `whole` asks for one CopyObject, s3fs copies a large object in parts."""
+    if whole:
+        (bucket, key, _), (to_bucket, to_key, _) = driver.split_path(path), driver.split_path(uri)
+        driver.call_s3("copy_object", arguments, Bucket=to_bucket, Key=to_key, CopySource={"Bucket": bucket, "Key": key})
+    else:
+        driver.cp_file(path, uri, **{"block": max(_PART_BYTES, -(-size // _MAX_PARTS))} | arguments)
+
+
+def restore_tags(driver: Any, path: str, tagging: str) -> None:
+    """Ceph drops the tags of a multipart upload."""
+    bucket, _, key = path.partition("/")
+    if not driver.call_s3("get_object_tagging", Bucket=bucket, Key=key).get("TagSet"):
+        tags = [{"Key": name, "Value": value} for name, value in parse_qsl(tagging, keep_blank_values=True)]
+        driver.call_s3("put_object_tagging", Bucket=bucket, Key=key, Tagging={"TagSet": tags})
+
+
+def _limit_download(request: Any, **_: Any) -> None:
+    """MinIO and others take ListObjectAnnotations for GetObject, and would return the whole object."""
+    is_aws = re.search(r"\.(amazonaws\.com(\.cn)?|api\.aws)$", urlsplit(request.url).hostname or "")
+    if not is_aws and "Range" not in request.headers:
+        request.headers["Range"] = "bytes=0-16383"
+
+
+def _discard_download(response_dict: dict[str, Any], **_: Any) -> None:
+    if response_dict["status_code"] == 206 and "etag" in response_dict["headers"]:
+        response_dict["body"] = b"<NoAnnotations/>"
+
+
+class _WouldLose(OSError):
+    """Only CopyObject can keep all attributes of the object."""
+
+
 class Original:
     """The source of a copy, as the bucket describes it now."""
 
@@ -59,24 +97,56 @@ class Original:
             return own
         return of_mount or own
 
-    def properties(self, uploaded: bool) -> Arguments:
-        """What a move must name to keep it. Only CopyObject, which s3fs uses for small objects, keeps headers and tags itself."""
+    def properties(self, uploaded: bool) -> tuple[Arguments, bool]:
+        """What a move must name to keep it, and whether the move must use CopyObject.
+
+        Only CopyObject, which s3fs uses for small objects, keeps headers, tags and annotations itself.
+        """
         from s3fs.core import MANAGED_COPY_THRESHOLD
 
         kept = self._fields(_RESET_BY_COPY_OBJECT)
         if (until := self._head.get("ObjectLockRetainUntilDate")) and until.timestamp() > time.time():  # S3 refuses a past date.
             kept |= self._fields(_RETENTION)
-        if uploaded or self._head["ContentLength"] > MANAGED_COPY_THRESHOLD:
-            kept |= self._fields(_KEPT_BY_COPY_OBJECT) | self._tags()
-        return kept
+        size = self._head["ContentLength"]
+        if not uploaded and size <= MANAGED_COPY_THRESHOLD:
+            return kept, False
+        try:
+            self._check_no_annotations()
+            return kept | self._fields(_KEPT_BY_COPY_OBJECT) | self._tags(), False
+        except _WouldLose as loss:
+            if size > _MAX_COPY_OBJECT_BYTES:
+                raise
+            if uploaded:
+                raise _WouldLose(f"{loss}. A move with overwrite=True keeps them") from loss.__cause__
+            return kept, True
+
+    def _check_no_annotations(self) -> None:
+        client = sync(self._driver.loop, self._driver.get_s3, self._address["Bucket"])
+        if not hasattr(client, "list_object_annotations"):  # This botocore is older than annotations.
+            return
+        for event, handler in (("before-sign", _limit_download), ("before-parse", _discard_download)):
+            client.meta.events.register_first(f"{event}.s3.ListObjectAnnotations", handler, unique_id=f"cadastre-{event}")
+        refusal = f"Cannot move {self._address['Key']} with its annotations"
+        try:
+            found = self._driver.call_s3("list_object_annotations", MaxAnnotationResults=1, **self._address).get("Annotations")
+        except OSError as error:
+            status = getattr(error.__cause__, "response", {}).get("ResponseMetadata", {}).get("HTTPStatusCode")
+            if status in (400, 404, 405, 416, 501):  # The store does not know the request.
+                return
+            if status == 403:
+                raise _WouldLose(f"{refusal}, because s3:ListObjectAnnotations is denied: {error}") from error
+            raise
+        if found:
+            raise _WouldLose(refusal)
 
     def _tags(self) -> Arguments:
         try:
-            tags = self._driver.call_s3("get_object_tagging", **self._address)["TagSet"]
+            tags = self._driver.call_s3("get_object_tagging", **self._address).get("TagSet")
         except OSError as error:
             if error.errno == errno.ENOSYS:  # The store has no tags.
                 return {}
-            raise OSError(f"Cannot move {self._address['Key']} with its tags, because GetObjectTagging failed: {error}") from error
+            kind = _WouldLose if isinstance(error, PermissionError) else OSError
+            raise kind(f"Cannot move {self._address['Key']} with its tags, because GetObjectTagging failed: {error}") from error
         return {"Tagging": urlencode({tag["Key"]: tag["Value"] for tag in tags}, quote_via=quote)} if tags else {}
 
     def _fields(self, names: tuple[str, ...]) -> Arguments:

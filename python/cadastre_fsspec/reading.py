@@ -126,12 +126,6 @@ class Reader:
         options = options | {"start": first, "end": stop}
         return self.in_store(entry, lambda driver, path, file: bytes(driver.cat_file(path, **options)))
 
-    def copy_object(self, entry: Entry, uri: str, options: dict[str, Any]) -> None:
-        def copy(driver: Any, path: str, file: Entry) -> None:
-            driver.cp_file(path, uri, **options)
-
-        self.in_store(entry, copy)
-
     def in_store(self, entry: Entry, attempt: Callable[[Any, str, Entry], T]) -> T:
         """Runs `attempt` with the driver, its path and the entry. Repeats it if the store lacks a file that still exists."""
         for _ in range(_MAX_ATTEMPTS - 1):

@@ -19,7 +19,7 @@ from .errors import code_of
 from .mounts import Mounts
 from .namespace import Entry, Namespace
 from .newfile import NewFile
-from .objects import Original, mount_encryption, with_acl, with_encryption
+from .objects import Arguments, Original, copy_object, mount_encryption, restore_tags, with_acl, with_encryption
 from .plans import LocalPath, Pairs, Plan, same_file
 from .reading import Reader, check_complete, readable
 from .stores import is_object
@@ -63,16 +63,23 @@ class Copier:
             raise same_file(entry["name"], target)
         autocommit = deferred is None
         in_bucket = _are_objects(entry, target, mounts) and autocommit and not exclusive
-        options = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
+        tagged_by_caller = "Tagging" in options
+        options, whole = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
         moved = entry if moving else None
         if in_bucket:
-            self._writer.upload(target, lambda uri: self._reader.copy_object(entry, uri, options), moved)
-            return
-        with self._reader.open(entry, {}, whole=True) as old:
-            with NewFile(*self._writer.open(target, exclusive, autocommit, options, moved), autocommit) as new:
-                if deferred is not None:
-                    deferred.append(new)
-                shutil.copyfileobj(old, new, _BLOCK_BYTES)
+            self._writer.upload(target, lambda uri: self._copy_object(entry, uri, options, whole), moved)
+        else:
+            with self._reader.open(entry, {}, whole=True) as old:
+                with NewFile(*self._writer.open(target, exclusive, autocommit, options, moved), autocommit) as new:
+                    if deferred is not None:
+                        deferred.append(new)
+                    shutil.copyfileobj(old, new, _BLOCK_BYTES)
+        if "Tagging" in options and not tagged_by_caller:
+            copy = self._namespace.status(target)
+            self._reader.in_store(copy, lambda driver, path, file: restore_tags(driver, path, options["Tagging"]))
+
+    def _copy_object(self, entry: Entry, uri: str, options: Arguments, whole: bool) -> None:
+        self._reader.in_store(entry, lambda driver, path, file: copy_object(driver, path, file["size"], uri, options, whole))
 
     def _is_second_name(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any]) -> bool:
         """Detects what no plan can see, such as the alias of an access point.
@@ -85,7 +92,7 @@ class Copier:
             return False
         probe = temporary_beside(target)
         twin = posixpath.join(directory, posixpath.basename(probe))
-        options = self._arguments(entry, target, mounts, options, moving=False, uploaded=True)
+        options, _ = self._arguments(entry, target, mounts, options, moving=False, uploaded=True)
         try:
             NewFile(*self._writer.open(probe, False, True, options), True).commit()
             return bool(self._namespace.refresh(twin))
@@ -95,16 +102,17 @@ class Copier:
             self._namespace.try_refresh(twin)
 
     def _arguments(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any], moving: bool,
-                   uploaded: bool) -> dict[str, Any]:
-        """Adds what one object takes over from another to the caller's options."""
+                   uploaded: bool) -> tuple[Arguments, bool]:
+        """Adds what one object takes over from another to the caller's options, and says whether it needs CopyObject."""
 
-        def describe(driver: Any, path: str, file: Entry) -> dict[str, Any]:
+        def describe(driver: Any, path: str, file: Entry) -> tuple[Arguments, bool]:
             original = Original(driver, path)
             encryption = original.encryption(mounts.uri(target), mount_encryption(mounts.options(target)), moving)
             chosen = with_acl(driver, with_encryption(driver, options, encryption), mounts.options(target))
-            return (original.properties(uploaded) if moving else {}) | chosen
+            kept, whole = original.properties(uploaded) if moving else ({}, False)
+            return kept | chosen, whole
 
-        return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else options
+        return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else (options, False)
 
 
 def _are_objects(entry: Entry, target: str, mounts: Mounts) -> bool:

@@ -184,6 +184,36 @@ def test_a_moved_object_keeps_its_properties(
 
 
 @pytest.mark.s3
+def test_a_move_keeps_annotations_or_is_refused(
+        memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    memory_fs.pipe(memory.path + "/a", b"a")
+    if not hasattr(memory.store.s3, "put_object_annotation"):
+        pytest.skip("Missing tool: a botocore that knows annotations")
+    bucket, _, key = f"{memory.store_path}/a".partition("/")
+    memory.store.call_s3("put_object_annotation", Bucket=bucket, Key=key, AnnotationName="lineage", AnnotationPayload=b"job 7")
+    monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+    moved = memory.path.replace("/memory", "/memory-again") + "/b"
+    with pytest.raises(OSError, match="with its annotations. A move with overwrite=True"):
+        memory_fs.mv(memory.path + "/a", moved, overwrite=False)
+    with monkeypatch.context() as huge, pytest.raises(OSError, match="with its annotations$"):
+        huge.setattr("cadastre_fsspec.objects._MAX_COPY_OBJECT_BYTES", 0)
+        memory_fs.mv(memory.path + "/a", moved)
+    memory_fs.mv(memory.path + "/a", moved)
+    assert describe(memory, "b", "list_object_annotations")["Annotations"] == [{"AnnotationName": "lineage"}]
+
+
+@pytest.mark.s3
+def test_a_copy_stays_within_the_limit_of_parts(
+        memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    memory_fs.pipe(memory.path + "/a", bytes(11 << 20))
+    monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+    monkeypatch.setattr("cadastre_fsspec.objects._PART_BYTES", 5 << 20)
+    monkeypatch.setattr("cadastre_fsspec.objects._MAX_PARTS", 2)
+    memory_fs.copy(memory.path + "/a", memory.path + "/b")
+    assert describe(memory, "b")["ETag"].endswith('-2"')
+
+
+@pytest.mark.s3
 def test_a_copy_in_one_bucket_keeps_the_encryption_key(memory_fs: CadastreFileSystem, memory: Place) -> None:
     memory_fs.pipe_file(memory.path + "/a", b"a", ServerSideEncryption="aws:kms", SSEKMSKeyId="mine")
     memory_fs.copy(memory.path + "/a", memory.path + "/b")

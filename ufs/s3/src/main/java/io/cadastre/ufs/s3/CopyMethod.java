@@ -36,10 +36,10 @@ final class CopyMethod {
   private final AtomicBoolean warned = new AtomicBoolean();
   private volatile boolean lacksParts;
 
-  CopyMethod(S3Bucket bucket) {
+  CopyMethod(S3Bucket bucket, ObjectAttachments attachments) {
     this.bucket = bucket;
     this.options = bucket.options();
-    this.attachments = new ObjectAttachments(bucket);
+    this.attachments = attachments;
   }
 
   /** How long the store may need to copy so many bytes in one request. */

@@ -166,6 +166,7 @@ final class CopyStep {
         || (at.isOfEarlierRelease()
             && object.condition() != null
             && object.hasContentOf(there.status()))) {
+      checkAdopted(copy, there, until);
       return Optional.empty();
     }
     if (step.replaced() != null && from.name(object).isEmpty()) {
@@ -191,7 +192,7 @@ final class CopyStep {
     try {
       ObjectHeaders headers = copier.headers(copy, until);
       copier.copyWhole(copy, headers, until);
-      checkLock(copy, headers, until);
+      checkAttributes(copy, headers, until);
       return headers.hasStamp() && bucket.options().stampsHold();
     } catch (UfsException e) {
       if (!hasArrived(copy, e, until)) {
@@ -201,9 +202,20 @@ final class CopyStep {
     }
   }
 
-  private void checkLock(Copy copy, ObjectHeaders headers, StoreDeadline until) {
-    if (headers.hasLock()) {
-      StampedObject.read(bucket, copy.key(), until).ifPresent(headers::checkLock);
+  private void checkAttributes(Copy copy, ObjectHeaders headers, StoreDeadline until) {
+    if (copier.mayLoseAttributes(headers)) {
+      StampedObject.read(bucket, copy.key(), until)
+          .ifPresent(there -> copier.checkAttributes(copy.source(), headers, there, until));
+    }
+  }
+
+  /** The attempt that made this copy may have ended before it checked it. AWS loses nothing. */
+  private void checkAdopted(Copy copy, StampedObject there, StoreDeadline until) {
+    if (!bucket.options().aws()) {
+      StampedObject.read(bucket, copy.source().key(), until)
+          .filter(original -> original.status().hasContentOf(copy.source()))
+          .map(original -> ObjectHeaders.of(original.head(), copy.stamp()))
+          .ifPresent(headers -> copier.checkAttributes(copy.source(), headers, there, until));
     }
   }
 
@@ -338,7 +350,7 @@ final class CopyStep {
     try {
       ObjectHeaders headers = copier.headers(copy, deadline);
       copier.complete(copy, upload, deadline);
-      checkLock(copy, headers, deadline);
+      checkAttributes(copy, headers, deadline);
       return Optional.empty();
     } catch (UfsException e) {
       return hasArrived(copy, e, deadline) ? Optional.empty() : Optional.of(reasonToRestart(e));

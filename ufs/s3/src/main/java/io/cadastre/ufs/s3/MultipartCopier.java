@@ -10,6 +10,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.UploadPartCopyRequest;
 
 /**
  * The requests of a multipart copy. An upload is invisible until it is completed, so an earlier
@@ -62,27 +63,34 @@ final class MultipartCopier {
     long bytes = Math.min(upload.partBytes(), source.size() - from);
     String range = "bytes=" + from + "-" + (from + bytes - 1);
     try {
-      return bucket.change(
-          "copy",
-          source.key(),
+      return SourceCondition.send(
+          bucket,
+          source,
           deadline,
-          limits ->
-              bucket
-                  .client()
-                  .uploadPartCopy(
-                      request ->
-                          request
-                              .sourceBucket(bucket.name())
-                              .sourceKey(source.key())
-                              .copySourceIfMatch(source.condition())
-                              .copySourceRange(range)
-                              .destinationBucket(bucket.name())
-                              .destinationKey(upload.key())
-                              .uploadId(upload.id())
-                              .partNumber(number)
-                              .overrideConfiguration(method.forCopyOf(bytes, limits)))
-                  .copyPartResult()
-                  .eTag());
+          (ifMatch, ifUnmodifiedSince) -> {
+            UploadPartCopyRequest.Builder request =
+                UploadPartCopyRequest.builder()
+                    .sourceBucket(bucket.name())
+                    .sourceKey(source.key())
+                    .copySourceIfMatch(ifMatch)
+                    .copySourceIfUnmodifiedSince(ifUnmodifiedSince)
+                    .copySourceRange(range)
+                    .destinationBucket(bucket.name())
+                    .destinationKey(upload.key())
+                    .uploadId(upload.id())
+                    .partNumber(number);
+            return bucket.change(
+                "copy",
+                source.key(),
+                deadline,
+                limits ->
+                    bucket
+                        .client()
+                        .uploadPartCopy(
+                            request.overrideConfiguration(method.forCopyOf(bytes, limits)).build())
+                        .copyPartResult()
+                        .eTag());
+          });
     } catch (UfsException e) {
       throw e.beforeChange();
     }

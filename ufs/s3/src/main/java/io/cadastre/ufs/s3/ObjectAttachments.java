@@ -4,17 +4,19 @@ import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.Tag;
 import software.amazon.awssdk.utils.http.SdkHttpUtils;
 
 /**
- * Reads the attributes that HEAD does not show: tags and annotations. An endpoint that lacks the
- * request has none. Thread-safe.
+ * The attributes that HEAD does not show: tags and annotations. An endpoint that lacks the request
+ * has none. Thread-safe.
  */
 final class ObjectAttachments {
   /** Enough for the start of a list's first entry, after the bucket's name and the escaped key. */
@@ -30,31 +32,57 @@ final class ObjectAttachments {
 
   /** The value of the header x-amz-tagging; empty if the object has no tags. */
   Optional<String> tags(ObjectStatus object, StoreDeadline deadline) {
-    return Optional.of(tagging.use(() -> readTags(object.key(), deadline), () -> ""))
-        .filter(tags -> !tags.isEmpty());
+    String header =
+        readTags(object.key(), deadline).stream()
+            .map(
+                tag ->
+                    SdkHttpUtils.urlEncode(tag.key())
+                        + "="
+                        + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
+            .collect(Collectors.joining("&"));
+    return header.isEmpty() ? Optional.empty() : Optional.of(header);
   }
 
-  private String readTags(String key, StoreDeadline deadline) {
-    return bucket
-        .send(
-            "read the tags of",
-            key,
-            false,
-            deadline,
-            limits ->
-                bucket
-                    .client()
-                    .getObjectTagging(
-                        request ->
-                            request.bucket(bucket.name()).key(key).overrideConfiguration(limits)))
-        .tagSet()
-        .stream()
-        .map(
-            tag ->
-                SdkHttpUtils.urlEncode(tag.key())
-                    + "="
-                    + SdkHttpUtils.urlEncode(Objects.toString(tag.value(), "")))
-        .collect(Collectors.joining("&"));
+  private List<Tag> readTags(String key, StoreDeadline deadline) {
+    return tagging.use(
+        () ->
+            bucket
+                .send(
+                    "read the tags of",
+                    key,
+                    false,
+                    deadline,
+                    limits ->
+                        bucket
+                            .client()
+                            .getObjectTagging(
+                                request ->
+                                    request
+                                        .bucket(bucket.name())
+                                        .key(key)
+                                        .overrideConfiguration(limits)))
+                .tagSet(),
+        List::of);
+  }
+
+  void copyTags(ObjectStatus source, ObjectStatus copy, StoreDeadline deadline) {
+    List<Tag> tags = readTags(source.key(), deadline);
+    if (!tags.isEmpty()) {
+      bucket.change(
+          "set the tags of",
+          copy.key(),
+          deadline,
+          limits ->
+              bucket
+                  .client()
+                  .putObjectTagging(
+                      request ->
+                          request
+                              .bucket(bucket.name())
+                              .key(copy.key())
+                              .tagging(set -> set.tagSet(tags))
+                              .overrideConfiguration(limits)));
+    }
   }
 
   boolean hasAnnotations(ObjectStatus object, StoreDeadline deadline) {

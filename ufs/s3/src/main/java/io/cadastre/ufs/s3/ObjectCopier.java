@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.CopyObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
 
@@ -20,6 +21,7 @@ import software.amazon.awssdk.services.s3.model.MetadataDirective;
  */
 final class ObjectCopier implements AutoCloseable {
   private final S3Bucket bucket;
+  private final ObjectAttachments attachments;
   private final CopyMethod method;
   private final MultipartCopier multipart;
   private final BackgroundCopies background;
@@ -27,7 +29,8 @@ final class ObjectCopier implements AutoCloseable {
 
   ObjectCopier(S3Bucket bucket) {
     this.bucket = bucket;
-    this.method = new CopyMethod(bucket);
+    this.attachments = new ObjectAttachments(bucket);
+    this.method = new CopyMethod(bucket, attachments);
     this.multipart = new MultipartCopier(bucket, method);
     this.background = new BackgroundCopies(bucket.name());
     this.condition = new DestinationCondition(bucket.options());
@@ -231,33 +234,63 @@ final class ObjectCopier implements AutoCloseable {
   }
 
   private String copyObject(Copy copy, ObjectHeaders headers, StoreDeadline deadline) {
-    return condition.send(
-        copy,
-        (ifNoneMatch, ifMatch) ->
-            bucket.write(
-                "copy",
-                copy.source().key(),
-                headers.all(),
-                deadline,
-                limits ->
-                    bucket
-                        .client()
-                        .copyObject(
-                            request ->
-                                request
-                                    .sourceBucket(bucket.name())
-                                    .sourceKey(copy.source().key())
-                                    .copySourceIfMatch(copy.source().condition())
-                                    .destinationBucket(bucket.name())
-                                    .destinationKey(copy.key())
-                                    .metadataDirective(
-                                        headers.hasStamp() ? MetadataDirective.REPLACE : null)
-                                    .ifNoneMatch(ifNoneMatch)
-                                    .ifMatch(ifMatch)
-                                    .overrideConfiguration(
-                                        method.forCopyOf(copy.source().size(), limits)))
-                        .copyObjectResult()
-                        .eTag()));
+    CopyObjectRequest.Builder request =
+        CopyObjectRequest.builder()
+            .sourceBucket(bucket.name())
+            .sourceKey(copy.source().key())
+            .destinationBucket(bucket.name())
+            .destinationKey(copy.key())
+            .metadataDirective(headers.hasStamp() ? MetadataDirective.REPLACE : null);
+    return SourceCondition.send(
+        bucket,
+        copy.source(),
+        deadline,
+        (sourceIfMatch, ifUnmodifiedSince) -> {
+          request.copySourceIfMatch(sourceIfMatch).copySourceIfUnmodifiedSince(ifUnmodifiedSince);
+          return condition.send(
+              copy,
+              (ifNoneMatch, ifMatch) ->
+                  send(
+                      request.ifNoneMatch(ifNoneMatch).ifMatch(ifMatch),
+                      copy.source(),
+                      headers,
+                      deadline));
+        });
+  }
+
+  private String send(
+      CopyObjectRequest.Builder request,
+      ObjectStatus source,
+      ObjectHeaders headers,
+      StoreDeadline deadline) {
+    return bucket.write(
+        "copy",
+        source.key(),
+        headers.all(),
+        deadline,
+        limits -> {
+          request.overrideConfiguration(method.forCopyOf(source.size(), limits));
+          return bucket.client().copyObject(request.build()).copyObjectResult().eTag();
+        });
+  }
+
+  /** Whether {@link #checkAttributes} has anything to check. */
+  boolean mayLoseAttributes(ObjectHeaders headers) {
+    return headers.hasLock() || (headers.tags() > 0 && !bucket.options().aws());
+  }
+
+  /**
+   * Checks a copy before its original is deleted, and repairs its tags. Ceph drops them from a copy
+   * with new metadata, and from a multipart upload.
+   *
+   * @throws UfsException REFUSED if the copy lacks a lock; or if the store refuses the tags
+   */
+  void checkAttributes(
+      ObjectStatus source, ObjectHeaders headers, StampedObject copy, StoreDeadline deadline) {
+    headers.checkLock(copy);
+    if (!bucket.options().aws() && headers.hasMoreTagsThan(copy)) {
+      attachments.copyTags(source, copy.status(), deadline);
+    }
   }
 
   @Override

@@ -15,8 +15,9 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
  * @param settings what no copy inherits: encryption, storage class, Object Lock and redirect
  * @param metadata user metadata, content headers and the stamp. Empty if a request cannot restate
  *     them exactly; only CopyObject can then copy them, and the copy has no stamp
+ * @param tags how many the original has; 0 if HEAD does not say
  */
-record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata) {
+record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata, int tags) {
   static final String USER_METADATA = "x-amz-meta-";
 
   /** S3's limit for the names and values of an object's user metadata. */
@@ -72,7 +73,16 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata)
     }
     metadata.put(RequestStamp.HEADER, stamp.value());
     boolean complete = original.missingMeta() == null || original.missingMeta() == 0;
-    return new ObjectHeaders(settings, complete && canBeSent(metadata) ? metadata : Map.of());
+    return new ObjectHeaders(
+        settings, complete && canBeSent(metadata) ? metadata : Map.of(), tagsOf(original));
+  }
+
+  private static int tagsOf(HeadObjectResponse object) {
+    return object.tagCount() == null ? 0 : object.tagCount();
+  }
+
+  boolean hasMoreTagsThan(StampedObject copy) {
+    return tags > tagsOf(copy.head());
   }
 
   private static boolean canBeSent(Map<String, String> metadata) {

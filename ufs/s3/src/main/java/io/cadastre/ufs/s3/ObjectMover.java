@@ -105,7 +105,7 @@ final class ObjectMover {
       if (!ours) {
         throw wrongCopy(copy, "was overwritten by another program");
       }
-      headers.checkLock(there);
+      copier.checkAttributes(file, headers, there, deadline);
       delete(source, file.key(), file, file.condition(), deadline);
     } catch (UfsException e) {
       if (e.kind() == Kind.PRECONDITION) {

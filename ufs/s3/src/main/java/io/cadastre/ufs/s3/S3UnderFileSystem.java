@@ -277,7 +277,12 @@ final class S3UnderFileSystem implements UnderFileSystem {
     if (original.isEmpty() || copy.isEmpty() || !copy.get().isCopyOf(original.get().status())) {
       return false;
     }
-    ObjectHeaders.of(original.get().head(), copy.get().stamp()).checkLock(copy.get());
+    ObjectHeaders headers = ObjectHeaders.of(original.get().head(), copy.get().stamp());
+    headers.checkLock(copy.get());
+    if (headers.hasMoreTagsThan(copy.get())) {
+      throw new UfsException(
+          Kind.REFUSED, "The copy " + uriOf(destination) + " lacks tags; the original was kept");
+    }
     return true;
   }
 

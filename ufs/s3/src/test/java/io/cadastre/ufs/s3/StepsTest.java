@@ -284,6 +284,29 @@ class StepsTest {
   }
 
   @Test
+  void anAdoptedCopyGetsTheTagsThatTheStoreHasDropped() {
+    bucket.write("from/f", new byte[1], Map.of("x-amz-tagging", "a=b"));
+    s3.between(
+        (request, store) -> {
+          if (request.operation() == BucketOperation.COPY_OBJECT) {
+            request.headers().put("x-amz-tagging-directive", "REPLACE");
+          }
+          return request.operation() == BucketOperation.PUT_TAGS && !repeated
+              ? Answer.error(408, "RequestTimeout")
+              : store.get();
+        });
+    store.close();
+    store = s3.open("", Map.of("s3.retries.max", "0"));
+    finish(Action.PREPARE, 1);
+    assertThat(catchThrowableOfType(UfsException.class, () -> step(Action.COPY, 9))).isNotNull();
+
+    repeated = true;
+    finish(Action.COPY, 9);
+
+    assertThat(bucket.object("to/f").orElseThrow().attributes().tags()).containsKey("a");
+  }
+
+  @Test
   void undoingAbortsAnUpload() {
     copyInPartsOfFiveMegabytes();
     bucket.write("from/large", "x".repeat(6_000_000));

@@ -1,0 +1,78 @@
+package io.cadastre.ufs.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsSettings;
+import io.cadastre.ufs.spi.UnderFileSystem;
+import io.cadastre.ufs.spi.UnderFileSystems;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.Tag;
+
+/** Copies on real servers, none of which knows annotations. */
+class RealCopiesTest {
+  @ParameterizedTest
+  @MethodSource(RealS3.SELECTED)
+  void renamesKeepContentsAndAttributes(RealS3 kind, @TempDir Path directory) {
+    try (RealS3Server server = kind.start(directory)) {
+      renameTwice(server, 100, "5MB", "5MB");
+      assertThat(renameTwice(server, 11 << 20, "5MB", "5MB")).endsWith("-3\"");
+      renameTwice(server, 11 << 20, "5MB", "128MB");
+    }
+  }
+
+  /** Renames a file and then its directory, with these values of the option. Returns the ETag. */
+  private static String renameTwice(RealS3Server server, int size, String first, String second) {
+    byte[] bytes = new byte[size];
+    new Random(1).nextBytes(bytes);
+    S3Client s3 = server.client();
+    String bucket = server.newBucket();
+    s3.putObject(
+        put ->
+            put.bucket(bucket)
+                .key("d/f")
+                .contentType("text/csv")
+                .metadata(Map.of("team", "sales"))
+                .tagging("class=pay%20roll"),
+        RequestBody.fromBytes(bytes));
+
+    rename(server, bucket, first, "d/f", "d/g");
+    rename(server, bucket, second, "d", "e");
+
+    ResponseBytes<GetObjectResponse> copy =
+        s3.getObjectAsBytes(get -> get.bucket(bucket).key("e/g"));
+    assertThat(Arrays.equals(copy.asByteArray(), bytes)).isTrue();
+    assertThat(copy.response().contentType()).isEqualTo("text/csv");
+    assertThat(copy.response().sdkHttpResponse().firstMatchingHeader("x-amz-meta-team"))
+        .contains("sales");
+    assertThat(s3.getObjectTagging(get -> get.bucket(bucket).key("e/g")).tagSet())
+        .extracting(Tag::key, Tag::value)
+        .containsExactly(tuple("class", "pay roll"));
+    assertThat(s3.listObjectsV2(list -> list.bucket(bucket)).contents())
+        .extracting(S3Object::key)
+        .containsExactly("e/g");
+    return copy.response().eTag();
+  }
+
+  private static void rename(
+      RealS3Server server, String bucket, String singleCopyMax, String source, String destination) {
+    Map<String, String> options = server.options();
+    options.put("s3.single.copy.max", singleCopyMax);
+    try (UnderFileSystem store =
+        new UnderFileSystems().open("s3://" + bucket, UfsSettings.of(options))) {
+      store.rename(source, destination, null, StoreDeadline.afterMillis(120_000));
+    }
+  }
+}

@@ -11,12 +11,15 @@ import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
+import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UnderFileSystem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +32,7 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   private static final long BEYOND_COPY_OBJECT = (5L << 30) + 1;
 
   /** Each step reads its source once, and waits for a quarter of its deadline. */
-  private static final int STEPS_BEYOND_A_DEADLINE = 6;
+  private static final int STEPS_BEYOND_A_DEADLINE = 5;
 
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   private volatile BucketOperation refused;
@@ -64,8 +67,9 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   }
 
   private void outlastADeadline(CompletableFuture<?> rename) {
-    int before = requests.size();
-    waitUntil(() -> rename.isDone() || requests.size() >= before + STEPS_BEYOND_A_DEADLINE);
+    LongSupplier reads = () -> requests.stream().filter(request -> !request.changes()).count();
+    long before = reads.getAsLong();
+    waitUntil(() -> rename.isDone() || reads.getAsLong() >= before + STEPS_BEYOND_A_DEADLINE);
     assertThat(rename).isNotDone();
   }
 
@@ -74,8 +78,12 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   }
 
   private void startSlowBucket() {
-    master.with("cadastre.master.ufs.deadline", "1s");
-    options.put("s3.request.timeout", "1s");
+    try (UnderFileSystem warmUp = s3.open("", Map.of())) {
+      // Loading the SDK can take longer than the short deadline.
+      warmUp.rootIdentity(StoreDeadline.after(TestMaster.PATIENCE));
+    }
+    master.with("cadastre.master.ufs.deadline", "2s");
+    options.put("s3.request.timeout", "2s");
     bucket.faults().copyRate(1_000);
     start();
   }
@@ -115,13 +123,13 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
     startSlowBucket();
 
     CompletableFuture<?> rename = startRename("/m/f", "/m/g", true);
-    // The master looks at the source while it waits for the deadline, and then at the destination.
+    // Each further attempt begins with a look at the destination.
     int before = requests.size();
     waitUntil(
         () ->
             rename.isDone()
                 || requests.stream().skip(before).filter(sent -> sent.key().equals("g")).count()
-                    > 12);
+                    > 2);
     endCopies(rename);
 
     assertThat(rename).isCompleted();

@@ -3,6 +3,8 @@ package io.cadastre.ufs.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.ufs.spi.CheckRun;
+import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsCaller;
@@ -12,8 +14,11 @@ import io.cadastre.ufs.spi.UnderFileSystems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +54,24 @@ class RootSquashTest {
         .hasMessageContaining("no_root_squash");
     assertThatThrownBy(() -> store.createDirectory("closed/d", UfsAttributes.NONE, soon()))
         .hasMessageContaining("no_root_squash");
+  }
+
+  @Test
+  void aMountCheckDetectsIt() {
+    Duration timeout = Duration.ofMinutes(5);
+    CheckRun run =
+        new CheckRun(
+            new CheckRun.Request(true, true, "root", Optional.empty()),
+            timeout,
+            timeout,
+            InstantSource.system());
+
+    new UnderFileSystems().check("file://" + root, UfsSettings.of(Map.of()), run);
+
+    assertThat(run.findings().get("root_squash").remedy()).contains("no_root_squash");
+    assertThat(run.findings().get("owners").status()).isEqualTo(Finding.Status.WARNING);
+    assertThat(run.findings().get("acl support").status()).isEqualTo(Finding.Status.OK);
+    assertThat(root).isEmptyDirectory();
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -34,6 +35,8 @@ import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
  */
 final class PermissionChecks {
   private static final Finding ALLOWED = Finding.ok("Allowed");
+  private static final Finding NO_SAMPLE =
+      Finding.skipped("The first page of keys has no object to read");
   private static final String NAME = "cadastre-check";
   private static final Set<S3Permission> FOR_CHANGES =
       EnumSet.of(S3Permission.GET, S3Permission.ABORT, S3Permission.GET_TAGS, S3Permission.DECRYPT);
@@ -138,18 +141,14 @@ final class PermissionChecks {
       case PUT, PUT_ACL, DATA_KEY -> firstWrite(permission, deadline);
       case DELETE -> firstDelete(deadline);
       case ABORT -> scratch.obstacle(deadline).orElseGet(() -> abort(deadline));
-      case GET_TAGS ->
-          read(
-              "read the tags of",
-              deadline,
-              (key, limits) ->
-                  s3.getObjectTagging(
-                      get -> get.bucket(name).key(key).overrideConfiguration(limits)));
+      case GET_TAGS -> attachments(object -> new ObjectAttachments(bucket).tags(object, deadline));
+      case LIST_ANNOTATIONS ->
+          attachments(object -> new ObjectAttachments(bucket).hasAnnotations(object, deadline));
       case PUT_TAGS -> onNewObject("tag", "tags", deadline, this::tag);
       case GET_LOCK ->
           Finding.ok(hasLock(deadline) ? "Allowed; the bucket has Object Lock" : "Allowed");
       case GET_RETENTION, GET_HOLD, PUT_RETENTION, PUT_HOLD -> lock(permission, deadline);
-      case LIST_ANNOTATIONS, PUT_ANNOTATION, GET_ANNOTATION -> annotations(permission, deadline);
+      case PUT_ANNOTATION, GET_ANNOTATION -> annotations(permission, deadline);
       case DECRYPT ->
           missing.contains(S3Permission.GET)
               ? needs(S3Permission.GET)
@@ -201,9 +200,24 @@ final class PermissionChecks {
   }
 
   private Finding read(String action, StoreDeadline deadline, Request request) {
-    return sample == null
-        ? Finding.skipped("The first page of keys has no object to read")
-        : send(action, sample, deadline, request);
+    return sample == null ? NO_SAMPLE : send(action, sample, deadline, request);
+  }
+
+  /** Sends a rename's own request, which must not be refused for any reason. */
+  private Finding attachments(Consumer<ObjectStatus> request) {
+    if (sample == null) {
+      return NO_SAMPLE;
+    }
+    try {
+      request.accept(new ObjectStatus(sample, 0, "", null, ""));
+      return ALLOWED;
+    } catch (UfsException e) {
+      if (e.kind() != Kind.REFUSED) {
+        throw e;
+      }
+      return Finding.failed(
+          e.getMessage(), "Move objects above 5 GiB with another tool, and report the fault");
+    }
   }
 
   private Finding onNewObject(String action, String name, StoreDeadline deadline, Request request) {
@@ -356,14 +370,6 @@ final class PermissionChecks {
 
   private Finding annotations(S3Permission permission, StoreDeadline deadline) {
     String name = bucket.name();
-    if (permission == S3Permission.LIST_ANNOTATIONS) {
-      return read(
-          "list the annotations of",
-          deadline,
-          (key, limits) ->
-              s3.listObjectAnnotations(
-                  list -> list.bucket(name).key(key).overrideConfiguration(limits)));
-    }
     if (permission == S3Permission.PUT_ANNOTATION) {
       Finding put =
           onNewObject(

@@ -49,7 +49,9 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * listing, which has no start position and follows the store's own tokens.
  */
 class RealListingsTest {
-  private static final long FIRST_SEED = Long.getLong("cadastre.listings.first", 1);
+  /** On MinIO, this bucket has false ends, and a page with a gap. */
+  private static final long FIRST_SEED = Long.getLong("cadastre.listings.first", 21);
+
   private static final int BUCKETS = Integer.getInteger("cadastre.listings.buckets", 1);
 
   /** A rename sends two requests for each key, and takes as long as all the rest. */
@@ -91,10 +93,9 @@ class RealListingsTest {
         assertThat(keys).as("seed %d", seed).isEqualTo(List.copyOf(generated.keys));
         checkStore(store.server().options());
         checkCluster(store.options());
-        System.out.printf(
-            "PROGRESS %s: seed %d, %d differences%n", kind, seed, softly.errorsCollected().size());
+        softly.assertAll();
+        System.out.printf("PROGRESS %s: seed %d%n", kind, seed);
       }
-      softly.assertAll();
       System.out.printf("FIGURE %s: all listings of %d buckets are equal%n", kind, BUCKETS);
     }
   }

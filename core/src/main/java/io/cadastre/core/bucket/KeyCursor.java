@@ -135,7 +135,7 @@ public final class KeyCursor<T> {
 
   private void startRange() {
     String start = compareNames(position, prefix) < 0 ? "" : position;
-    listings.push(Pages.range(prefix, delimiter, start, maxKeys));
+    listings.push(Pages.range(order, new ListQuery(prefix, delimiter, start, "", maxKeys)));
   }
 
   /** A probe with this key may still replace the walk by a range. */
@@ -203,7 +203,7 @@ public final class KeyCursor<T> {
         take(listing, entry, entries);
       } else if (listing.ended()) {
         listings.pop();
-        if (listing.mayHaveEndedEarly() && !order.trustsEnds()) {
+        if (listing.mayBeIncomplete()) {
           walk(listing.prefix());
         }
       } else {
@@ -231,7 +231,9 @@ public final class KeyCursor<T> {
       resumedAt = position;
       listings.pop();
       String start = KeyOrder.justBefore(directory);
-      listings.push(Pages.range(parent.prefix(), delimiter, start, ListQuery.PAGE_KEYS));
+      listings.push(
+          Pages.range(
+              order, new ListQuery(parent.prefix(), delimiter, start, "", ListQuery.PAGE_KEYS)));
     } else {
       listings.push(Pages.directory(directory, ""));
       probe = order.probe(directory).orElse(null);

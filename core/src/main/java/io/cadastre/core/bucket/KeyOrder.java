@@ -61,7 +61,7 @@ public final class KeyOrder {
     return byKey;
   }
 
-  boolean trustsEnds() {
+  boolean trustsRanges() {
     return trust == Trust.FULL;
   }
 

@@ -18,6 +18,7 @@ import java.util.Set;
  */
 final class Pages<T> {
   private final boolean directory;
+  private final boolean trusted;
   private final Deque<Entry<T>> pending = new ArrayDeque<>();
   private final Set<String> guesses = new HashSet<>();
   private ListQuery query;
@@ -31,15 +32,16 @@ final class Pages<T> {
   /** No later page has a smaller key than this, whether the store lists by key or by name. */
   private String greatestName = "";
 
-  private Pages(ListQuery query, boolean directory) {
+  private Pages(ListQuery query, boolean directory, boolean trusted) {
     this.query = query;
     this.directory = directory;
+    this.trusted = trusted;
     this.start = query.startAfter();
   }
 
   /** A listing that the store must return in key order, unless it fits one page. */
-  static <T> Pages<T> range(String prefix, String delimiter, String startAfter, int maxKeys) {
-    return new Pages<>(new ListQuery(prefix, delimiter, startAfter, "", maxKeys), false);
+  static <T> Pages<T> range(KeyOrder order, ListQuery first) {
+    return new Pages<>(first, false, order.trustsRanges());
   }
 
   /**
@@ -50,7 +52,7 @@ final class Pages<T> {
   static <T> Pages<T> directory(String prefix, String startAfter) {
     // SeaweedFS lists the parent if start-after equals the prefix.
     String after = startAfter.equals(prefix) ? "" : startAfter;
-    return new Pages<>(new ListQuery(prefix, "/", after, "", ListQuery.PAGE_KEYS), true);
+    return new Pages<>(new ListQuery(prefix, "/", after, "", ListQuery.PAGE_KEYS), true, true);
   }
 
   boolean isDirectory() {
@@ -79,19 +81,19 @@ final class Pages<T> {
   void accept(ListedPage<T> page) {
     merge(page.entries());
     ended = !page.truncated();
+    boolean positioned = !query.startAfter().isEmpty();
+    boolean dropped = mayBeIncomplete() && (ended || positioned) && dropStrays();
+    Entry<T> last = pending.peekLast();
+    boolean resumable =
+        last != null && last.object() != null && compareNames(last.key(), start) > 0;
+    ended |= dropped && !resumable;
     if (ended) {
       return;
     }
-    Entry<T> last = pending.peekLast();
     start = last == null ? start : last.key();
-    if (!directory
-        && !restarted
-        && !query.startAfter().isEmpty()
-        && last != null
-        && last.object() != null
-        && compareNames(last.key(), query.startAfter()) > 0) {
-      // Some MinIO releases return a token that skips a key, unless start-after names an existing
-      // key (minio/minio#21463).
+    // Some MinIO releases return a token that skips a key, unless start-after names an existing
+    // key (minio/minio#21463).
+    if (dropped || (!trusted && positioned && resumable && !restarted)) {
       restarted = true;
       query = new ListQuery(prefix(), query.delimiter(), last.key(), "", query.maxKeys());
     } else if (page.token().isEmpty()) {
@@ -100,6 +102,38 @@ final class Pages<T> {
     } else {
       query = new ListQuery(prefix(), query.delimiter(), "", page.token(), query.maxKeys());
     }
+  }
+
+  /**
+   * Removes the last entries if there may be a gap before them. When MinIO stops early, it still
+   * returns one key from each directory to which it goes back up.
+   */
+  private boolean dropStrays() {
+    boolean dropped = false;
+    while (!pending.isEmpty() && !query.delimiter().equals("/")) {
+      Entry<T> last = pending.removeLast();
+      if (!goesUp(pending.peekLast(), last.key())) {
+        pending.add(last);
+        break;
+      }
+      dropped = true;
+    }
+    return dropped;
+  }
+
+  /**
+   * Whether a key is directly in a directory above that of the previous entry.
+   *
+   * @param previous null for the first entry of a page
+   */
+  private boolean goesUp(Entry<T> previous, String key) {
+    boolean first = previous == null || compareNames(previous.key(), start) <= 0;
+    String from = first ? start : previous.key();
+    String parent = key.substring(0, key.lastIndexOf('/', key.length() - 2) + 1);
+    int slash = from.indexOf('/', parent.length());
+    boolean deeper = slash >= 0 && (first || slash < from.length() - 1);
+    // A common prefix hides the depth of its keys.
+    return from.startsWith(parent) && (deeper || (!first && previous.object() == null));
   }
 
   private void merge(List<Entry<T>> page) {
@@ -144,20 +178,20 @@ final class Pages<T> {
     return pending.remove();
   }
 
-  /** Whether the store has reported the end. */
+  /** Whether there is no next page. */
   boolean ended() {
     return ended;
   }
 
   /**
-   * Whether the reported end of a range may be false. MinIO reads a little more than a page from
-   * its disks, beginning at each name in the start position, and then drops the keys before that
-   * position. For {@code logs/x}, those are all keys of {@code logs-old/}. For a single name they
-   * are few, and the margin of a full page covers them. It treats a token in the same way once it
-   * has lost the cache that the token refers to.
+   * Whether the store may have stopped before the end of the latest page. MinIO reads a little more
+   * than a page from its disks, beginning at each name in the start position, and then drops the
+   * keys before that position. For {@code logs/x}, those are all keys of {@code logs-old/}. For a
+   * single name they are few, and the margin of a full page covers them. It treats a token in the
+   * same way once it has lost the cache that the token refers to.
    */
-  boolean mayHaveEndedEarly() {
-    return !directory
+  boolean mayBeIncomplete() {
+    return !trusted
         && !start.isEmpty()
         && start.startsWith(prefix())
         && (start.indexOf('/', prefix().length()) >= 0 || query.maxKeys() < ListQuery.PAGE_KEYS);

@@ -64,7 +64,11 @@ final class ModelStore {
       boolean lost = kind == Kind.EARLY_END_AFTER_TOKEN && query.delimiter().isEmpty();
       String from = lost && start.isEmpty() ? query.token() : start;
       long wasted = all.stream().filter(key -> isEarlierSibling(key, query, from)).count();
-      rest = wasted == 0 ? rest : rest.stream().limit(Math.max(0, limit + 2 - wasted)).toList();
+      if (wasted > 0) {
+        List<String> cut = cutShort(rest, (int) Math.max(0, limit + 2 - wasted), from);
+        // No client can notice a gap in a truncated page that it requested by token.
+        rest = start.isEmpty() && cut.size() > limit ? rest : cut;
+      }
     }
     List<Entry<String>> entries = new ArrayList<>();
     for (String key : rest.subList(0, Math.min(limit, rest.size()))) {
@@ -82,6 +86,24 @@ final class ModelStore {
             && !start.isEmpty()
             && !keys.contains(start);
     return new ListedPage<>(entries, true, rest.get(skips ? limit : limit - 1));
+  }
+
+  /** MinIO stops at its limit, but returns one more key from each directory that it then leaves. */
+  private static List<String> cutShort(List<String> keys, int limit, String start) {
+    List<String> page = new ArrayList<>(keys.subList(0, Math.min(limit, keys.size())));
+    String directory =
+        page.isEmpty() ? start.replaceAll("[^/]*$", "") : parent(page.get(page.size() - 1));
+    for (String key : keys.subList(page.size(), keys.size())) {
+      if (directory.startsWith(parent(key)) && !directory.equals(parent(key))) {
+        page.add(key);
+        directory = parent(key);
+      }
+    }
+    return page;
+  }
+
+  private static String parent(String key) {
+    return key.replaceAll("[^/]*/?$", "");
   }
 
   private boolean follows(String key, String start) {

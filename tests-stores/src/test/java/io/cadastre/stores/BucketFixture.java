@@ -80,7 +80,8 @@ abstract class BucketFixture implements ReadableStore {
     put(PREFIX + path, size);
   }
 
-  private void put(String key, int size) {
+  /** Writes an object at a whole key, which may be outside the prefix. */
+  final void put(String key, int size) {
     client.putObject(
         request -> request.bucket(bucket).key(key).serverSideEncryption(encryption()),
         RequestBody.fromBytes(new byte[size]));

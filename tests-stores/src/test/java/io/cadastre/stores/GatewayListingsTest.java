@@ -4,6 +4,9 @@ import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.s3.RealS3;
+import io.cadastre.ufs.s3.RealS3.Limit;
+import io.cadastre.ufs.s3.S3Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,15 +15,22 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.ListObjectsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -31,6 +41,7 @@ class GatewayListingsTest {
   private static final int REQUESTS = Integer.getInteger("cadastre.gateway.requests", 400);
   private static final long SEED = Long.getLong("cadastre.gateway.seed", 1);
   private static final int MAX_PAGES = 5;
+  private static final int SHORT_PAGE_KEYS = 100;
 
   /** They sort around the slash, need escaping, or sort differently in UTF-8 and UTF-16. */
   private static final List<String> NAMES =
@@ -51,49 +62,76 @@ class GatewayListingsTest {
           "\uD83D\uDE00",
           "~?#");
 
-  private static final List<String> ODD_KEYS =
-      List.of(
-          "odd/a//b",
-          "odd/b",
-          "odd/b/c",
-          "odd/c/../d",
-          "odd/d/./e",
-          "odd/e/" + "n".repeat(300),
-          "odd/f/\t\nx",
-          "odd/g_$folder$");
+  private static final List<String> NO_PATHS =
+      List.of("odd/a//b", "odd/c/../d", "odd/d/./e", "odd/e/" + "n".repeat(300));
 
   private record Query(boolean v2, String prefix, String delimiter, String after, int limit) {}
 
   private record Listed(List<String> entries, String next) {}
 
   private final Random random = new Random(SEED);
-  private final List<String> keys = new ArrayList<>(ODD_KEYS);
+  private final List<String> oddKeys =
+      new ArrayList<>(List.of("odd/b/c", "odd/f/\t\nx", "odd/g_$folder$"));
+  private final List<String> keys = new ArrayList<>();
   private final Map<String, String> objects = new TreeMap<>(NamespacePath::compareNames);
+  private Predicate<Limit> limits = limit -> false;
   private GatewayFixture lake;
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void everyPageEqualsTheBuckets(@TempDir Path directory) throws IOException {
-    try (S3StoreFixture store = new S3StoreFixture(directory.resolve("store"));
-        GatewayFixture started = new GatewayFixture(directory, store, store.options())) {
+    try (S3StoreFixture store = new S3StoreFixture(directory.resolve("store"))) {
+      fill(store.server()::write);
+      compareListings(directory, store);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(RealS3.SELECTED)
+  @EnabledIfSystemProperty(
+      named = "cadastre.stores",
+      matches = ".+",
+      disabledReason = "scripts/test --stores runs it")
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void everyPageEqualsThatOfARealServer(RealS3 kind, @TempDir Path directory) throws IOException {
+    try (RealStoreFixture store = new RealStoreFixture(directory.resolve("store"), kind)) {
+      limits = kind::has;
+      fill(store::put);
+      compareListings(directory, store);
+    }
+  }
+
+  /** Writes the keys that the store can hold. */
+  private void fill(ObjIntConsumer<String> write) {
+    if (!limits.test(Limit.ONLY_PATHS_AS_KEYS)) {
+      oddKeys.addAll(NO_PATHS);
+    }
+    // A listing above the mounted prefix would show these.
+    Stream.of("some/root-", "some/root0").forEach(key -> write.accept(key, 1));
+    if (!limits.test(Limit.ONE_ENTRY_PER_NAME)) {
+      write.accept("some/root", 1);
+      oddKeys.add("odd/b");
+    }
+    keys.addAll(oddKeys);
+    Stream.generate(this::newKey).limit(400).forEach(keys::add);
+    IntStream.range(0, 1_100).forEach(i -> write.accept(ROOT + "wide/" + i, 1));
+    keys.addAll(List.of("", "wide/1"));
+    keys.forEach(
+        key ->
+            write.accept(ROOT + key, key.isEmpty() || key.endsWith("/") ? 0 : random.nextInt(9)));
+  }
+
+  private void compareListings(Path directory, BucketFixture store) throws IOException {
+    try (GatewayFixture started = new GatewayFixture(directory, store, store.options());
+        S3Client writer =
+            S3Server.client(started.gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
       lake = started;
-      Stream.generate(this::newKey).limit(400).forEach(keys::add);
-      IntStream.range(0, 1_100).forEach(i -> store.server().write(ROOT + "wide/" + i, 1));
-      keys.addAll(List.of("", "wide/1"));
-      keys.forEach(
-          key ->
-              store
-                  .server()
-                  .write(ROOT + key, key.isEmpty() || key.endsWith("/") ? 0 : random.nextInt(9)));
-      // A listing above the mounted prefix would show these.
-      Stream.of("some/root", "some/root-", "some/root0")
-          .forEach(key -> store.server().write(key, 1));
       int requests = compare(new Query(true, ROOT, "", null, 1_000));
       lake.load();
       requests += compare(new Query(true, ROOT + "wide/", "", null, 5_000));
       while (requests < REQUESTS) {
         if (random.nextInt(100) == 0) {
-          change();
+          change(writer);
         }
         requests += compare(newQuery());
       }
@@ -117,15 +155,15 @@ class GatewayListingsTest {
     return random.nextInt(8) == 0 ? parent : parent + any(NAMES) + any(List.of("!", ".f", "1"));
   }
 
-  private void change() {
+  private void change(S3Client writer) {
     objects.clear();
-    int index = random.nextInt(ODD_KEYS.size(), keys.size());
+    int index = random.nextInt(oddKeys.size(), keys.size());
     if (random.nextBoolean()) {
-      lake.deleteAll(lake.s3, keys.get(index));
+      lake.deleteAll(writer, keys.get(index));
       keys.set(index, newKey());
     }
     String key = keys.get(index);
-    lake.put(lake.s3, key, (ROOT + key).endsWith("/") ? "" : "" + random.nextInt());
+    lake.put(writer, key, (ROOT + key).endsWith("/") ? "" : "" + random.nextInt());
   }
 
   private String startOf(String key) {
@@ -134,7 +172,7 @@ class GatewayListingsTest {
   }
 
   private Query newQuery() {
-    String key = any(random.nextInt(20) == 0 ? ODD_KEYS : keys);
+    String key = any(random.nextInt(20) == 0 ? oddKeys : keys);
     // The gateway refuses a prefix with a dot component.
     String start = startOf(key).replaceAll("(?s)(/\\.\\.?)/.*", "$1");
     String prefix = random.nextBoolean() ? start : start.substring(0, start.lastIndexOf('/') + 1);
@@ -156,8 +194,20 @@ class GatewayListingsTest {
     String token = null;
     int pages = 0;
     do {
-      Listed actual = page(query, token);
-      List<String> names = rest.subList(0, Math.min(limit, rest.size()));
+      Listed actual;
+      try {
+        actual = page(query, token);
+      } catch (S3Exception e) {
+        throw new AssertionError("seed %d, page %d of %s".formatted(SEED, pages + 1, query), e);
+      }
+      // The gateway sends a limited number of requests for a page, and there each directory is one.
+      boolean mayBeShort =
+          limits.test(Limit.LISTS_BY_NAME) && actual.next() != null && limit > SHORT_PAGE_KEYS;
+      int size =
+          mayBeShort
+              ? Math.min(limit, Math.max(SHORT_PAGE_KEYS, actual.entries().size() - 1))
+              : limit;
+      List<String> names = rest.subList(0, Math.min(size, rest.size()));
       rest = rest.subList(names.size(), rest.size());
       Map<Boolean, List<String>> folded =
           names.stream().collect(Collectors.partitioningBy(name -> isCommonPrefix(name, query)));

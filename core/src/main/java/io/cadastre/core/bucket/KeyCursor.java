@@ -61,7 +61,8 @@ public final class KeyCursor<T> {
     this.prefix = prefix;
     this.delimiter = delimiter;
     this.position = after;
-    this.maxKeys = maxKeys;
+    // Asked for one key, MinIO reports the end after a key that equals the prefix.
+    this.maxKeys = maxKeys == 1 ? 2 : maxKeys;
   }
 
   /**
@@ -116,6 +117,9 @@ public final class KeyCursor<T> {
         listings.clear();
         startRange();
       }
+    } else if (isPassed(prefix) && !position.startsWith(prefix)) {
+      // The start is after all keys with the prefix. SeaweedFS then invents entries.
+      listings.clear();
     } else if (page.truncated() && !listings.element().isDirectory() && !order.isByKey()) {
       listings.clear();
       startWalk(page.entries().isEmpty() ? "" : last(page.entries()).key());

@@ -143,7 +143,10 @@ final class Pages<T> {
       if (!key.startsWith(prefix())) {
         throw disorder("lists '" + key + "', which is outside the requested range");
       }
-      if (guesses.isEmpty() || !guesses.remove(key)) {
+      // With a delimiter other than a slash, MinIO repeats a common prefix that spans pages.
+      boolean repeated =
+          entry.object() == null && key.equals(taken) && !query.delimiter().equals("/");
+      if (!repeated && (guesses.isEmpty() || !guesses.remove(key))) {
         merged.add(entry);
       }
       if (directory) {

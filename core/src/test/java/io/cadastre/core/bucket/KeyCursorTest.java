@@ -113,6 +113,29 @@ class KeyCursorTest {
         .hasMessageStartingWith("lists 'r/a' after 'r/b'");
   }
 
+  @Test
+  void aStartAfterThePrefixYieldsNothingWhateverTheStoreReturns() {
+    KeyCursor<String> cursor = KeyCursor.of(verified(), "r/a", "/", "r/b/c", 20);
+    Entry<String> invented = new Entry<>("r/ar/", null);
+
+    assertThat(cursor.accept(new ListedPage<>(List.of(invented, invented), false, ""))).isEmpty();
+    assertThat(cursor.ended()).isTrue();
+  }
+
+  @Test
+  void aCommonPrefixThatTheNextPageRepeatsIsReturnedOnce() {
+    KeyCursor<String> cursor = KeyCursor.of(new KeyOrder(ROOT, Trust.FULL), ROOT, "-", "", 2);
+    List<Entry<String>> common = List.of(new Entry<>("r/a-", null));
+
+    assertThat(cursor.accept(new ListedPage<>(common, true, "token"))).isEqualTo(common);
+    assertThat(cursor.accept(new ListedPage<>(common, false, ""))).isEmpty();
+  }
+
+  @Test
+  void theStoreIsNeverAskedForOnlyOneKey() {
+    assertThat(KeyCursor.of(verified(), ROOT, "", "", 1).query().maxKeys()).isEqualTo(2);
+  }
+
   private static ListedPage<String> page(String key, String token) {
     return new ListedPage<>(List.of(new Entry<>(key, key)), true, token);
   }

@@ -109,7 +109,7 @@ class DifferentialTest {
 
   /** Both sides use the store's client, so with wrong settings they would agree by failing. */
   private static void checkBareClientWorks(Testbed testbed) throws IOException {
-    Client bare = testbed.bare(testbed.store().create(new Tree(new TreeMap<>())));
+    Client bare = testbed.bare(testbed.store().reference().create(new Tree(new TreeMap<>())));
     new Call.Create("a", "text", false, true).run(bare);
     new Call.FileContextRename("a", "b", true).run(bare);
     assertThat(new Call.Open("b").run(bare)).isEqualTo("\"text\"");

@@ -1,6 +1,7 @@
 package io.cadastre.stores.differential;
 
 import io.cadastre.ufs.s3.RealS3;
+import io.cadastre.ufs.s3.RealS3.Limit;
 import io.cadastre.ufs.s3.RealS3Server;
 import io.cadastre.ufs.s3.S3Server;
 import java.io.IOException;
@@ -20,6 +21,7 @@ final class RealBucketStore extends BucketStore {
   private final Path secret;
   private final RealS3Server server;
   private final String bucket;
+  private final BucketStore reference;
   private final Map<String, String> contentsByEtag = new HashMap<>();
 
   RealBucketStore(Path directory, RealS3 kind) throws IOException {
@@ -28,6 +30,21 @@ final class RealBucketStore extends BucketStore {
     secret = Files.writeString(directory.resolve("secret"), S3Server.SECRET);
     server = kind.start(directory.resolve("server"));
     bucket = server.newBucket();
+    reference = kind.has(Limit.NO_MARKER_COPIES) ? new MemoryBucketStore(directory) : this;
+  }
+
+  /** S3A cannot rename a directory without copying its markers. */
+  @Override
+  public Store reference() {
+    return reference;
+  }
+
+  @Override
+  public Map<String, String> clientSettings() {
+    Map<String, String> settings = super.clientSettings();
+    settings.put(
+        "fs.s3a.bucket." + reference.bucket() + ".endpoint", reference.endpoint().toString());
+    return settings;
   }
 
   @Override
@@ -87,5 +104,8 @@ final class RealBucketStore extends BucketStore {
   @Override
   public void close() {
     server.close();
+    if (reference != this) {
+      reference.close();
+    }
   }
 }

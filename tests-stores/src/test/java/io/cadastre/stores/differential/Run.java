@@ -12,6 +12,7 @@ final class Run implements AutoCloseable {
 
   private final Testbed testbed;
   private final Store store;
+  private final Store reference;
   private final URI mountedRoot;
   private final Client cadastre;
   private final Tree initial;
@@ -24,7 +25,8 @@ final class Run implements AutoCloseable {
   Run(Testbed testbed, Tree contents) throws IOException {
     this.testbed = testbed;
     store = testbed.store();
-    bareRoot = store.create(contents);
+    reference = store.reference();
+    bareRoot = reference.create(contents);
     mountedRoot = store.create(contents);
     cadastre = testbed.mount(mountedRoot);
     initial = store.read(mountedRoot);
@@ -73,8 +75,10 @@ final class Run implements AutoCloseable {
   private Optional<Failure> check(Call call) throws IOException {
     calls.add(call);
     store.beforeCall(call);
-    Step.Outcome bare = outcome(call, testbed.bare(bareRoot), bareRoot);
-    Step step = new Step(store.kind(), tree, call, bare, outcome(call, cadastre, mountedRoot));
+    Step.Outcome bare =
+        new Step.Outcome(Result.of(call, testbed.bare(bareRoot)), reference.read(bareRoot));
+    Step.Outcome mounted = new Step.Outcome(Result.of(call, cadastre), store.read(mountedRoot));
+    Step step = new Step(store.kind(), tree, call, bare, mounted);
 
     if (!step.isAcceptable()) {
       return Optional.of(new Failure(initial, List.copyOf(calls), step));
@@ -85,20 +89,16 @@ final class Run implements AutoCloseable {
 
     tree = step.cadastre().tree();
     if (!step.treesAgree()) {
-      store.delete(bareRoot);
-      bareRoot = store.create(tree);
+      reference.delete(bareRoot);
+      bareRoot = reference.create(tree);
     }
     return Optional.empty();
-  }
-
-  private Step.Outcome outcome(Call call, Client client, URI root) throws IOException {
-    return new Step.Outcome(Result.of(call, client), store.read(root));
   }
 
   @Override
   public void close() throws IOException {
     testbed.unmount(cadastre);
-    store.delete(bareRoot);
+    reference.delete(bareRoot);
     store.delete(mountedRoot);
   }
 }

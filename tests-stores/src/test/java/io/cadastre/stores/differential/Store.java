@@ -24,6 +24,11 @@ interface Store extends AutoCloseable {
 
   Kind kind();
 
+  /** Where the bare calls run. It is another store only if the bare client fails on this one. */
+  default Store reference() {
+    return this;
+  }
+
   /** Hadoop's settings for the store's own client. */
   Map<String, String> clientSettings();
 

@@ -64,7 +64,7 @@ final class Testbed implements AutoCloseable {
     configuration.set("fs.cadastre.masters", master.httpAddress().toString());
     configuration.set("fs.cadastre.timeout", "2m");
     configuration.set("fs.AbstractFileSystem.cadastre.impl", CadastreFs.class.getName());
-    URI bare = store.create(new Tree(new TreeMap<>())).resolve("/");
+    URI bare = store.reference().create(new Tree(new TreeMap<>())).resolve("/");
     bareFiles = asUser(() -> FileSystem.get(bare, configuration));
     bareContext = asUser(() -> FileContext.getFileContext(bare, configuration));
     cadastreFiles = asUser(() -> FileSystem.get(CADASTRE, configuration));

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * that {@code scripts/test --stores} has installed. Without a program, the test is skipped.
  */
 public enum RealS3 {
-  MINIO("bin/minio") {
+  MINIO("bin/minio", Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS) {
     @Override
     String launch(Path program, int port, ServerProcesses processes) throws IOException {
       processes.setVariables(
@@ -40,7 +40,13 @@ public enum RealS3 {
     }
   },
 
-  SEAWEEDFS("bin/weed") {
+  SEAWEEDFS(
+      "bin/weed",
+      Limit.ONE_ENTRY_PER_NAME,
+      Limit.ONLY_PATHS_AS_KEYS,
+      Limit.BACKSLASH_IS_SLASH,
+      Limit.NO_MARKER_COPIES,
+      Limit.LISTS_BY_NAME) {
     @Override
     String launch(Path program, int port, ServerProcesses processes) throws IOException {
       processes.setVariables(
@@ -76,12 +82,28 @@ public enum RealS3 {
     }
   },
 
-  CEPH("usr/bin/radosgw") {
+  CEPH("usr/bin/radosgw", Limit.NO_CONDITIONAL_COPIES) {
     @Override
     String launch(Path program, int port, ServerProcesses processes) throws IOException {
       return CephCluster.launch(program, port, processes);
     }
   };
+
+  /** A difference from AWS that Cadastre cannot hide, and for which a test must allow. */
+  public enum Limit {
+    /** The keys {@code a} and {@code a/b} cannot both be listed. */
+    ONE_ENTRY_PER_NAME,
+    /** A key with an empty, dot or very long component is refused or rewritten. */
+    ONLY_PATHS_AS_KEYS,
+    /** A backslash in a key is stored as a slash. */
+    BACKSLASH_IS_SLASH,
+    /** CopyObject refuses a directory marker. */
+    NO_MARKER_COPIES,
+    /** A listing has {@code a/x} before {@code a-b}, so Cadastre lists directory by directory. */
+    LISTS_BY_NAME,
+    /** CopyObject and CompleteMultipartUpload both ignore If-None-Match. */
+    NO_CONDITIONAL_COPIES
+  }
 
   /** The name of {@link #selected} for JUnit's {@code MethodSource}. */
   public static final String SELECTED = "io.cadastre.ufs.s3.RealS3#selected";
@@ -89,8 +111,16 @@ public enum RealS3 {
   /** Where the program is below its installation directory. */
   private final Path installed;
 
-  RealS3(String installed) {
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final List<Limit> limits;
+
+  RealS3(String installed, Limit... limits) {
     this.installed = Path.of(installed);
+    this.limits = List.of(limits);
+  }
+
+  public boolean has(Limit limit) {
+    return limits.contains(limit);
   }
 
   /** The servers that the property {@code cadastre.stores} names, separated by commas. */

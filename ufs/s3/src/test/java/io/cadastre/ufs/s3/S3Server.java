@@ -114,6 +114,10 @@ public final class S3Server implements AutoCloseable {
    * A client for an endpoint that accepts the key. Its user agent distinguishes it from a master.
    */
   public static S3Client client(URI endpoint) {
+    return client(endpoint, KEY_ID, SECRET);
+  }
+
+  public static S3Client client(URI endpoint, String keyId, String secret) {
     return S3Client.builder()
         .endpointOverride(endpoint)
         .forcePathStyle(true)
@@ -126,7 +130,7 @@ public final class S3Server implements AutoCloseable {
         .region(Region.US_EAST_1)
         .httpClientBuilder(Apache5HttpClient.builder())
         .credentialsProvider(
-            StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY_ID, SECRET)))
+            StaticCredentialsProvider.create(AwsBasicCredentials.create(keyId, secret)))
         .build();
   }
 

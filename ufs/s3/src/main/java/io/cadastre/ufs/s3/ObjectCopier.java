@@ -218,6 +218,10 @@ final class ObjectCopier implements AutoCloseable {
     try {
       return copyObject(copy, headers, deadline);
     } catch (UfsException e) {
+      if (S3Errors.isInvalidArgument(e) && copy.source().isMarker() && copy.source().size() == 0) {
+        // A store that has directories may refuse to copy one.
+        return bucket.directories().createMarker(copy.key(), headers.all(), deadline);
+      }
       throw withPermissions(e);
     }
   }

@@ -80,6 +80,10 @@ final class S3Bucket implements AutoCloseable {
     return order;
   }
 
+  DirectoryEntries directories() {
+    return new DirectoryEntries(this);
+  }
+
   String type() {
     return location.scheme();
   }
@@ -264,7 +268,10 @@ final class S3Bucket implements AutoCloseable {
 
   /** Creates an empty object; see {@link #create(String, byte[], Map, StoreDeadline)}. */
   String create(String key, RequestStamp stamp, StoreDeadline deadline) {
-    return create(key, new byte[0], Map.of(RequestStamp.HEADER, stamp.value()), deadline);
+    Map<String, String> headers = Map.of(RequestStamp.HEADER, stamp.value());
+    return key.endsWith("/")
+        ? directories().createMarker(key, headers, deadline)
+        : create(key, new byte[0], headers, deadline);
   }
 
   /**
@@ -279,7 +286,12 @@ final class S3Bucket implements AutoCloseable {
         () -> put(key, bytes, headers, null, deadline));
   }
 
-  private String put(
+  /**
+   * Writes an object, and returns its ETag.
+   *
+   * @param ifNoneMatch null to replace any object
+   */
+  String put(
       String key,
       byte[] bytes,
       Map<String, String> headers,

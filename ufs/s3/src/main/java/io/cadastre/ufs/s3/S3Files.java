@@ -30,6 +30,10 @@ final class S3Files extends FilesOfStore {
     if (bytes.length > mostBytes) {
       throw tooLong(file, mostBytes);
     }
+    // A store that has directories can return one as an empty object.
+    if (bytes.length == 0 && new S3Lookup(bucket).object(bucket.keyOf(file), deadline).isEmpty()) {
+      throw new UfsException(Kind.ABSENT, "No such object: " + uriOf(file));
+    }
     return bytes;
   }
 

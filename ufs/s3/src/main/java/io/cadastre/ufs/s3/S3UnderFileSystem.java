@@ -148,6 +148,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   private void checkFree(String path, StoreDeadline deadline) {
     refuseRoot(path, "create");
+    bucket.directories().checkName(path, deadline);
     if (!lookup.findForChange(path, deadline).absent()) {
       throw exists(path);
     }
@@ -300,6 +301,7 @@ final class S3UnderFileSystem implements UnderFileSystem {
   /** Returns the file that the rename replaces; null if there is none. */
   private ObjectStatus checkDestination(
       Found source, String destination, String replaced, StoreDeadline deadline) {
+    bucket.directories().checkName(destination, deadline);
     Found old = lookup.findForChange(destination, deadline);
     if (old.absent()) {
       String parent = UfsPath.parent(destination);

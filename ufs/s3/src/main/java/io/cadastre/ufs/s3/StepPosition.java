@@ -170,6 +170,10 @@ record StepPosition(
     return new StepPosition(action, file, renameId, restarts, true, after, copied, uploads);
   }
 
+  StepPosition withoutMarker() {
+    return new StepPosition(action, file, renameId, restarts, false, after, copied, uploads);
+  }
+
   StepPosition withUploads(List<Upload> next) {
     return new StepPosition(action, file, renameId, restarts, marked, after, copied, next);
   }

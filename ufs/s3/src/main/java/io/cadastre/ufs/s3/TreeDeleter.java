@@ -114,12 +114,14 @@ final class TreeDeleter {
       return new UfsStep.Result(false, range.at().text(), deleted, 0, kept);
     }
     kept += Collections.frequency(verdicts, Verdict.KEEP);
-    boolean finished =
-        page.last()
-            && verdicts.size() == objects.size()
-            && (!at.marked()
-                || at.file()
-                || delete(List.of(new ObjectStatus(range.prefix(), 0, "", null, ""))));
+    boolean finished = page.last() && verdicts.size() == objects.size();
+    if (finished && !at.file()) {
+      finished = !at.marked() || delete(List.of(new ObjectStatus(range.prefix(), 0, "", null, "")));
+      if (finished && !bucket.directories().removeEmpty(range.prefix(), step.proceed(), deadline)) {
+        finished = false;
+        at = at.withoutMarker();
+      }
+    }
     return new UfsStep.Result(finished, at.text(), deleted, 0, kept);
   }
 

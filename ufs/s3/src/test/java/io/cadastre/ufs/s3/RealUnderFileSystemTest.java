@@ -1,11 +1,15 @@
 package io.cadastre.ufs.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.ufs.s3.RealS3.Limit;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
 import io.cadastre.ufs.testing.AbstractUnderFileSystemTest;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -57,6 +61,44 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
     server
         .client()
         .putObject(r -> r.bucket(bucket).key(key), RequestBody.fromBytes(new byte[size]));
+  }
+
+  @Override
+  protected boolean keepsBackslashes() {
+    return !kind.has(Limit.BACKSLASH_IS_SLASH);
+  }
+
+  @Override
+  protected boolean renamesExclusively() {
+    return !kind.has(Limit.NO_CONDITIONAL_COPIES);
+  }
+
+  @Test
+  void aDirectoryWithoutAMarkerOutlivesItsLastFile() {
+    writeOutside("deleted/f", 1);
+    writeOutside("renamed/f", 1);
+    store().delete("deleted/f", null, soon());
+    store().rename("renamed/f", "f", null, soon());
+    assertThat(present("deleted").isDirectory()).isTrue();
+    assertThat(present("renamed").isDirectory()).isTrue();
+  }
+
+  @Test
+  void aTreeWithoutMarkersLeavesNoDirectoryAndFreesItsName() {
+    List.of("deleted/a/b/f", "deleted/c/f", "renamed/a/f").forEach(path -> writeOutside(path, 1));
+    store().deleteRecursive("deleted", soon());
+    store().rename("renamed", "new", null, soon());
+    assertThat(names("")).containsExactly("new");
+    assertThat(file("deleted").isFile()).isTrue();
+    assertThat(file("renamed").isFile()).isTrue();
+  }
+
+  @Test
+  void aDirectoryCanBeCreatedWhereAnotherProgramHasDeletedOne() {
+    writeOutside("d/f", 1);
+    server.client().deleteObject(r -> r.bucket(bucket).key("some/root/d/f"));
+    directory("d");
+    assertThat(present("d").isDirectory()).isTrue();
   }
 
   @Override

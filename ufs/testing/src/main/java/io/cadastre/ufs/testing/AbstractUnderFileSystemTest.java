@@ -308,15 +308,38 @@ public abstract class AbstractUnderFileSystemTest {
     return 100;
   }
 
+  /** False for a store that reads a backslash as a slash. Such a name must then be refused. */
+  protected boolean keepsBackslashes() {
+    return true;
+  }
+
+  @Test
+  void aBackslashIsKeptOrRefusedButIsNeverASlash() throws Exception {
+    directory("a");
+    directory("a/b");
+    writeOutside("a/b/f", 1);
+    directory("d");
+    writeOutside("d/f", 2);
+    if (keepsBackslashes()) {
+      store.rename("d", "a\\b", null, soon());
+      assertThat(present("a\\b/f").size()).isEqualTo(2);
+      assertNamesAreKept(List.of("\\", "\\x41"));
+    } else {
+      assertFails(Kind.REFUSED, () -> store.rename("d", "a\\b", null, soon()));
+      assertFails(Kind.REFUSED, () -> file("a\\g"));
+      assertFails(Kind.REFUSED, () -> directory("a\\g"));
+    }
+    assertThat(names("a")).containsExactly("b");
+    assertThat(present("a/b/f").size()).isEqualTo(1);
+  }
+
   @Test
   void oddNamesAreKeptAsTheyAre() {
-    List<String> odd =
+    assertNamesAreKept(
         List.of(
             "%20",
             "*",
             "-rf",
-            "\\",
-            "\\x41",
             "a\nb",
             "a\tb",
             "e\u0301",
@@ -324,16 +347,18 @@ public abstract class AbstractUnderFileSystemTest {
             "q?x=1#y",
             "{}",
             "\ufffd",
-            "x".repeat(255));
+            "x".repeat(255)));
+  }
+
+  private void assertNamesAreKept(List<String> odd) {
+    directory("odd");
+    odd.forEach(name -> file("odd/" + name));
+    assertThat(names("odd")).containsExactlyInAnyOrderElementsOf(odd);
     for (String name : odd) {
-      file(name);
+      assertThat(present("odd/" + name).name()).isEqualTo(name);
+      store.delete("odd/" + name, null, soon());
     }
-    assertThat(names("")).containsExactlyInAnyOrderElementsOf(odd);
-    for (String name : odd) {
-      assertThat(present(name).name()).isEqualTo(name);
-      store.delete(name, null, soon());
-    }
-    assertThat(names("")).isEmpty();
+    assertThat(names("odd")).isEmpty();
   }
 
   @Test
@@ -717,8 +742,14 @@ public abstract class AbstractUnderFileSystemTest {
     assertThat(names("")).containsExactly("g");
   }
 
+  /** False for a bucket that ignores If-None-Match on every kind of copy. */
+  protected boolean renamesExclusively() {
+    return true;
+  }
+
   @Test
   void onlyOneOfTwoFilesGetsAName() throws Exception {
+    assumeTrue(renamesExclusively(), "the store cannot make a copy conditional");
     // A check followed by a rename passes most rounds; the window is two calls wide.
     for (int round = 0; round < 80; round++) {
       String won = "won-" + round;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cadastre.server.testing.Trees;
 import io.cadastre.ufs.testing.Setfacl;
+import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.local.RawLocalFs;
 
 /** A local directory. Its bare client is the raw one, which writes no checksum files. */
@@ -28,9 +28,9 @@ record LocalStore(Path directory) implements Store {
   public Map<String, String> clientSettings() {
     return Map.of(
         "fs.file.impl",
-        RawLocalFileSystem.class.getName(),
+        ForklessFileSystem.class.getName(),
         "fs.AbstractFileSystem.file.impl",
-        RawLocalFs.class.getName());
+        (StoreDirectory.isOnNfs() ? ForklessFileSystem.Context.class : RawLocalFs.class).getName());
   }
 
   @Override

@@ -12,7 +12,6 @@ import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
 import org.apache.hadoop.fs.FSInputStream;
 import org.apache.hadoop.fs.LocalFileSystem;
 import org.apache.hadoop.fs.Path;
-import org.apache.hadoop.fs.RawLocalFileSystem;
 import org.apache.hadoop.fs.impl.OpenFileParameters;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.fs.s3a.S3AFileSystem;
@@ -44,7 +43,7 @@ interface StoreHook {
   final class Local extends LocalFileSystem {
     public Local() {
       super(
-          new RawLocalFileSystem() {
+          new ForklessFileSystem() {
             @Override
             public FSDataInputStream open(Path file, int bufferSize) throws IOException {
               return hooked(file, super.open(file, bufferSize));

@@ -31,6 +31,8 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   private static final long MIB = 1 << 20;
   private static final long BEYOND_COPY_OBJECT = (5L << 30) + 1;
 
+  private static final Duration SHORT_DEADLINE = Duration.ofSeconds(2);
+
   /** Each step reads its source once, and waits for a quarter of its deadline. */
   private static final int STEPS_BEYOND_A_DEADLINE = 5;
 
@@ -82,8 +84,8 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
       // Loading the SDK can take longer than the short deadline.
       warmUp.rootIdentity(StoreDeadline.after(TestMaster.PATIENCE));
     }
-    master.with("cadastre.master.ufs.deadline", "2s");
-    options.put("s3.request.timeout", "2s");
+    master.with("cadastre.master.ufs.deadline", SHORT_DEADLINE.toSeconds() + "s");
+    options.put("s3.request.timeout", SHORT_DEADLINE.toSeconds() + "s");
     bucket.faults().copyRate(1_000);
     start();
   }
@@ -123,6 +125,8 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
     startSlowBucket();
 
     CompletableFuture<?> rename = startRename("/m/f", "/m/g", true);
+    StoreDeadline ofTheCall = StoreDeadline.after(SHORT_DEADLINE);
+    waitUntil(ofTheCall::expired);
     // Each further attempt begins with a look at the destination.
     int before = requests.size();
     waitUntil(

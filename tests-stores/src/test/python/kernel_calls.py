@@ -106,6 +106,17 @@ def requested_mode(mode: str, default: int) -> int:
 
 def make_directory(path: str, mode: str) -> None:
     os.mkdir(path, requested_mode(mode, 0o777))
+    if os.environ.get("CADASTRE_TEST_NFS_VERSION") == "3":
+        restore_setgid(path)
+
+
+def restore_setgid(path: str) -> None:
+    """An NFSv3 client sets an inherited ACL after the mkdir, which clears the inherited setgid bit of a non-member."""
+    user, parent = os.geteuid(), os.path.dirname(path)
+    os.seteuid(0)
+    if os.stat(parent).st_mode & stat.S_ISGID and read_acl(parent, DEFAULT_ACL, ""):
+        os.chmod(path, os.stat(path).st_mode | stat.S_ISGID)
+    os.seteuid(user)
 
 
 def make_directories(path: str, mode: str) -> None:

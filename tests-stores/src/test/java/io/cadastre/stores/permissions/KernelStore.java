@@ -100,12 +100,19 @@ final class KernelStore implements Store {
     return new Tree(entries);
   }
 
-  /** NFSv4 has no masks. The server applies them to the entries, and keeps only the mode. */
   @Override
   public Entry shown(Entry entry) {
-    if (!StoreDirectory.isOnNfs4()) {
-      return entry;
+    if (StoreDirectory.isOnNfs3()) {
+      // Without named entries, the client drops a mask that equals the owning group's entry.
+      String redundant =
+          "((?:default:)?user::...,(?:default:)?group::(...)),(?:default:)?mask::\\2";
+      return entry.withAcl(entry.mode(), entry.acl().replaceAll(redundant, "$1"));
     }
+    return StoreDirectory.isOnNfs4() ? withMasksApplied(entry) : entry;
+  }
+
+  /** NFSv4 has no masks. The server applies them to the entries, and keeps only the mode. */
+  private static Entry withMasksApplied(Entry entry) {
     Acl acl = Acl.parse(entry.acl());
     int mask = (entry.mode() >> 3) & 7;
     List<AclEntry> entries = masked(acl.access(), mask);

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +24,37 @@ class S3MountMistakesTest {
           .isInstanceOfSatisfying(
               MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND))
           .hasMessageContaining("NoSuchBucket");
+    }
+  }
+
+  @Test
+  void anUpdateWithAWrongOptionLeavesTheMountUsable(@TempDir Path directory) {
+    try (S3StoreFixture bucket = new S3StoreFixture(directory.resolve("secrets"));
+        TestMaster master = TestMaster.in(directory.resolve("master")).start()) {
+      bucket.write("f", 1);
+      MetadataClient client = master.client();
+      client.mount("/m", bucket.uri(), MountOptions.DEFAULT.withProperties(bucket.options()));
+
+      Map.of(
+              "s3.acl",
+              "owner",
+              "s3.ranges",
+              "always",
+              "s3.rnages",
+              "off",
+              "requests.per.second",
+              "x")
+          .forEach(
+              (name, value) ->
+                  assertThatThrownBy(
+                          () ->
+                              client.updateMount(
+                                  "/m", MountChanges.NONE.withSet(Map.of(name, value))))
+                      .isInstanceOf(MetadataException.class)
+                      .hasMessageContaining(name));
+
+      client.updateMount("/m", MountChanges.NONE.withSet(Map.of("s3.ranges", "off")));
+      assertThat(client.getStatus("/m/f").value().getSize()).isOne();
     }
   }
 

@@ -129,16 +129,16 @@ public final class UpdateMountOperation implements Operation {
       JournalRecord invalidation =
           Invalidations.ofDirectory(context.view(), context.resolve(path).id());
       return new Plan.ThroughStore(
-          new RootLook(context.view().mounts(), mount.mountId(), row, List.of(invalidation)));
+          new RootLook(context.view().mounts(), mount.mountId(), row, true, List.of(invalidation)));
     }
     boolean asks =
         elsewhere
             || asksForEvents()
             || setsInheritance()
             || (row.getWritable() && !mount.writable());
-    if (asks && !mount.inactive()) {
+    if ((asks || request.getSetOptionsCount() > 0) && !mount.inactive()) {
       return new Plan.ThroughStore(
-          new RootLook(context.view().mounts(), mount.mountId(), row, List.of()));
+          new RootLook(context.view().mounts(), mount.mountId(), row, asks, List.of()));
     }
     StoreChange.Effect effect = effect(row, List.of());
     return new Plan.Commit(effect.records(), effect.done());
@@ -177,15 +177,23 @@ public final class UpdateMountOperation implements Operation {
     private final MountTable mounts;
     private final long mountId;
     private final PutMount.Builder row;
+    private final boolean asks;
     private final List<JournalRecord> others;
 
     /**
+     * @param asks false to only open the store, which validates the options
      * @param others records that go with the mount's
      */
-    RootLook(MountTable mounts, long mountId, PutMount.Builder row, List<JournalRecord> others) {
+    RootLook(
+        MountTable mounts,
+        long mountId,
+        PutMount.Builder row,
+        boolean asks,
+        List<JournalRecord> others) {
       this.mounts = mounts;
       this.mountId = mountId;
       this.row = row;
+      this.asks = asks;
       this.others = others;
     }
 
@@ -218,6 +226,9 @@ public final class UpdateMountOperation implements Operation {
       }
       String notice = "";
       try (UnderFileSystem store = stores.openUnmounted(row.getStoreUri(), options)) {
+        if (!asks) {
+          return effect(row, others);
+        }
         if (setsInheritance()) {
           MountOwnership.requireNoOwners(store);
         }

@@ -44,6 +44,10 @@ final class RealBucketStore extends BucketStore {
     Map<String, String> settings = super.clientSettings();
     settings.put(
         "fs.s3a.bucket." + reference.bucket() + ".endpoint", reference.endpoint().toString());
+    if (server.kind().has(Limit.NO_EMPTY_CHUNKED_UPLOADS)) {
+      settings.put("fs.s3a.http.signer.enabled", "true");
+      settings.put("fs.s3a.http.signer.class", UnchunkedSigner.class.getName());
+    }
     return settings;
   }
 

@@ -30,6 +30,8 @@ final class Search {
         String symptom = failure.get().step().symptom();
         report(setup + ", seed " + seed + ": " + symptom);
         if (symptoms.add(symptom)) {
+          // Shrinking takes minutes on a real server, and cannot repeat a race.
+          report(failure.get().step().toString());
           report("Repeat with: " + repeat + "\n" + failure.get().shrink(this::replay));
         }
       }

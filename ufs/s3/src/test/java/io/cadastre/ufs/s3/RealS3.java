@@ -6,6 +6,8 @@ import io.cadastre.core.net.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +29,8 @@ import java.util.stream.Stream;
 public enum RealS3 {
   MINIO("bin/minio", Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS) {
     @Override
-    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+    String launch(Path program, int port, int adminPort, ServerProcesses processes)
+        throws IOException {
       processes.setVariables(
           Map.of(
               "MINIO_ROOT_USER", S3Server.KEY_ID,
@@ -48,7 +51,8 @@ public enum RealS3 {
       Limit.NO_MARKER_COPIES,
       Limit.LISTS_BY_NAME) {
     @Override
-    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+    String launch(Path program, int port, int adminPort, ServerProcesses processes)
+        throws IOException {
       processes.setVariables(
           Map.of(
               "AWS_ACCESS_KEY_ID", S3Server.KEY_ID,
@@ -72,7 +76,9 @@ public enum RealS3 {
                   "-s3.port.iceberg=0",
                   "-s3.port=" + port,
                   "-s3.port.grpc=" + FreePorts.find(1).get(0)));
-      for (String part : List.of("master", "volume", "filer")) {
+      arguments.add("-filer.port=" + adminPort);
+      arguments.add("-filer.port.grpc=" + FreePorts.find(1).get(0));
+      for (String part : List.of("master", "volume")) {
         List<Integer> ports = FreePorts.find(2);
         arguments.add("-" + part + ".port=" + ports.get(0));
         arguments.add("-" + part + ".port.grpc=" + ports.get(1));
@@ -80,11 +86,22 @@ public enum RealS3 {
       processes.start(program, arguments.toArray(String[]::new));
       return processes.run(program, "version").split(" ")[2];
     }
+
+    /** Turns off the cleaner of empty folders, which also deletes a file of a folder's name. */
+    @Override
+    void configureBucket(String bucket, int adminPort) throws IOException {
+      URI uri = URI.create("http://127.0.0.1:" + adminPort + "/buckets/" + bucket + "?tagging");
+      HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection();
+      request.setRequestMethod("PUT");
+      request.setRequestProperty("Seaweed-X-Amz-Allow-Empty-Folders", "true");
+      request.getInputStream().close();
+    }
   },
 
-  CEPH("usr/bin/radosgw", Limit.NO_CONDITIONAL_COPIES) {
+  CEPH("usr/bin/radosgw", Limit.NO_CONDITIONAL_COPIES, Limit.NO_EMPTY_CHUNKED_UPLOADS) {
     @Override
-    String launch(Path program, int port, ServerProcesses processes) throws IOException {
+    String launch(Path program, int port, int adminPort, ServerProcesses processes)
+        throws IOException {
       return CephCluster.launch(program, port, processes);
     }
   };
@@ -101,6 +118,8 @@ public enum RealS3 {
     NO_MARKER_COPIES,
     /** A listing has {@code a/x} before {@code a-b}, so Cadastre lists directory by directory. */
     LISTS_BY_NAME,
+    /** An empty upload in signed chunks gets XAmzContentSHA256Mismatch. */
+    NO_EMPTY_CHUNKED_UPLOADS,
     /** CopyObject and CompleteMultipartUpload both ignore If-None-Match. */
     NO_CONDITIONAL_COPIES
   }
@@ -154,21 +173,30 @@ public enum RealS3 {
   public RealS3Server start(Path directory, Map<String, String> variables) {
     Path program = program();
     int port = FreePorts.find(1).get(0);
+    int adminPort = FreePorts.find(1).get(0);
     ServerProcesses processes = new ServerProcesses(directory);
     try {
       processes.setVariables(variables);
-      String version = launch(program, port, processes);
+      String version = launch(program, port, adminPort, processes);
       // For the table of scripts/test-stores.
       System.out.println("STARTED " + this + " " + version);
-      return new RealS3Server(this, version, port, processes);
+      return new RealS3Server(this, version, port, adminPort, processes);
     } catch (IOException e) {
       processes.close();
       throw new UncheckedIOException(this + " did not start: " + e.getMessage(), e);
     }
   }
 
-  /** Starts the processes of a server, and returns its version. */
-  abstract String launch(Path program, int port, ServerProcesses processes) throws IOException;
+  /**
+   * Starts the processes of a server, and returns its version.
+   *
+   * @param adminPort for the interface that {@link #configureBucket} uses, if any
+   */
+  abstract String launch(Path program, int port, int adminPort, ServerProcesses processes)
+      throws IOException;
+
+  /** Applies the settings that the manual requires of a new bucket. */
+  void configureBucket(String bucket, int adminPort) throws IOException {}
 
   private Path program() {
     String named = System.getenv("CADASTRE_TEST_" + name());

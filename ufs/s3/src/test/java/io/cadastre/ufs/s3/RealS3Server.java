@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
@@ -14,16 +15,18 @@ public final class RealS3Server implements AutoCloseable {
   private final RealS3 kind;
   private final String version;
   private final int port;
+  private final int adminPort;
   private final ServerProcesses processes;
   private final S3Client client;
   private final AtomicInteger buckets = new AtomicInteger();
 
   /** Waits until the server is ready. */
-  RealS3Server(RealS3 kind, String version, int port, ServerProcesses processes)
+  RealS3Server(RealS3 kind, String version, int port, int adminPort, ServerProcesses processes)
       throws IOException {
     this.kind = kind;
     this.version = version;
     this.port = port;
+    this.adminPort = adminPort;
     this.processes = processes;
     client = S3Server.client(endpoint());
     awaitWrite();
@@ -81,7 +84,17 @@ public final class RealS3Server implements AutoCloseable {
   public String newBucket() {
     String bucket = "bucket-" + buckets.incrementAndGet();
     client.createBucket(request -> request.bucket(bucket));
+    configure(bucket);
     return bucket;
+  }
+
+  /** Applies the settings that the manual requires to a bucket that the caller has created. */
+  public void configure(String bucket) {
+    try {
+      kind.configureBucket(bucket, adminPort);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

@@ -121,7 +121,7 @@ public final class S3Server implements AutoCloseable {
     return S3Client.builder()
         .endpointOverride(endpoint)
         .forcePathStyle(true)
-        // Ceph 16 refuses the SDK's checksum trailers, and sometimes its empty chunked bodies.
+        // Ceph 16 refuses the SDK's checksum trailers, and its empty chunked bodies.
         .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .overrideConfiguration(

@@ -3,6 +3,8 @@ package io.cadastre.ufs.s3;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -100,6 +102,9 @@ final class CopyMethod {
     if (!headers.hasStamp()) {
       return lossless(source, "its metadata, which is too large or not ASCII");
     }
+    if (mayDecodeTwice(source) && hasDecodedTwin(source, deadline)) {
+      return lossless(source, "its contents if the store confuses its name with the decoded one");
+    }
     Map<String, String> all = headers.all();
     String attribute = "tags; grant s3:GetObjectTagging";
     try {
@@ -115,6 +120,21 @@ final class CopyMethod {
       return lossless(source, "any " + attribute + ". " + e.getMessage());
     }
     return lossless(source, "its annotations; delete them, or move it with another tool");
+  }
+
+  /** Ceph's UploadPartCopy decodes its source twice, so it reads {@code xA} for {@code x%41}. */
+  private boolean mayDecodeTwice(ObjectStatus source) {
+    return !options.aws() && source.key().indexOf('%') >= 0;
+  }
+
+  /** Also true if the key cannot be decoded, or the store refuses the decoded key. */
+  private boolean hasDecodedTwin(ObjectStatus source, StoreDeadline deadline) {
+    try {
+      String decoded = URLDecoder.decode(source.key().replace("+", "%2B"), StandardCharsets.UTF_8);
+      return StampedObject.read(bucket, decoded, deadline).isPresent();
+    } catch (IllegalArgumentException | UfsException e) {
+      return true;
+    }
   }
 
   /** More endpoints enforce If-None-Match on an upload than on CopyObject. */
@@ -154,7 +174,10 @@ final class CopyMethod {
 
   /** Whether CopyObject may succeed after the store has refused an upload or its first part. */
   boolean fallsBack(ObjectStatus source, UfsException refusal) {
-    boolean unsupported = refusal.kind() == Kind.UNSUPPORTED || S3Errors.isInvalidArgument(refusal);
+    boolean unsupported =
+        refusal.kind() == Kind.UNSUPPORTED
+            || S3Errors.isInvalidArgument(refusal)
+            || (refusal.kind() == Kind.ABSENT && mayDecodeTwice(source));
     boolean denied = refusal.kind() == Kind.DENIED && !refusal.retryable();
     if (refusal.kind() == Kind.UNSUPPORTED) {
       lacksParts = true;

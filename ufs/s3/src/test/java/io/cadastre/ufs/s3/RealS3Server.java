@@ -80,21 +80,16 @@ public final class RealS3Server implements AutoCloseable {
     return client;
   }
 
-  /** Creates an empty bucket, and returns its name. */
+  /** Creates an empty bucket with the settings that the manual requires, and returns its name. */
   public String newBucket() {
     String bucket = "bucket-" + buckets.incrementAndGet();
     client.createBucket(request -> request.bucket(bucket));
-    configure(bucket);
-    return bucket;
-  }
-
-  /** Applies the settings that the manual requires to a bucket that the caller has created. */
-  public void configure(String bucket) {
     try {
       kind.configureBucket(bucket, adminPort);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    return bucket;
   }
 
   @Override

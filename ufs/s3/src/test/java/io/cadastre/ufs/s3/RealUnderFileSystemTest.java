@@ -84,6 +84,27 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
   }
 
   @Test
+  void aRenameDoesNotDecodeAPercentSign() {
+    List.of("xA", "x%41", "y%3A", "100%")
+        .forEach(
+            name ->
+                server
+                    .client()
+                    .putObject(
+                        r -> r.bucket(bucket).key("some/root/" + name),
+                        RequestBody.fromString("%-4s".formatted(name))));
+    for (String name : List.of("x%41", "y%3A", "100%")) {
+      store().rename(name, "new-" + name, null, soon());
+      assertThat(
+              server
+                  .client()
+                  .getObjectAsBytes(r -> r.bucket(bucket).key("some/root/new-" + name))
+                  .asUtf8String())
+          .isEqualTo(name);
+    }
+  }
+
+  @Test
   void aTreeWithoutMarkersLeavesNoDirectoryAndFreesItsName() {
     List.of("deleted/a/b/f", "deleted/c/f", "renamed/a/f").forEach(path -> writeOutside(path, 1));
     store().deleteRecursive("deleted", soon());

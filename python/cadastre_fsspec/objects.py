@@ -4,7 +4,7 @@ import errno
 import re
 import time
 from typing import Any
-from urllib.parse import parse_qsl, quote, urlencode, urlsplit
+from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
 
 from fsspec.asyn import sync
 
@@ -47,11 +47,28 @@ def with_acl(driver: Any, arguments: Arguments, options: dict[str, str]) -> Argu
 
 def copy_object(driver: Any, path: str, size: int, uri: str, arguments: Arguments, whole: bool) -> None:
     """Copies within the store. Unless `whole` asks for one CopyObject, s3fs copies a large object in parts."""
-    if whole:
+    if whole or _parts_may_misread(driver, path, size):
         (bucket, key, _), (to_bucket, to_key, _) = driver.split_path(path), driver.split_path(uri)
         driver.call_s3("copy_object", arguments, Bucket=to_bucket, Key=to_key, CopySource={"Bucket": bucket, "Key": key})
     else:
         driver.cp_file(path, uri, **{"block": max(_PART_BYTES, -(-size // _MAX_PARTS))} | arguments)
+
+
+def _parts_may_misread(driver: Any, path: str, size: int) -> bool:
+    """Ceph's UploadPartCopy decodes its source twice, so it reads `xA` for `x%41`."""
+    from s3fs.core import MANAGED_COPY_THRESHOLD
+
+    if "%" not in path or size <= MANAGED_COPY_THRESHOLD:
+        return False
+    if _is_aws(sync(driver.loop, driver.get_s3, driver.split_path(path)[0]).meta.endpoint_url):
+        return False
+    if size > _MAX_COPY_OBJECT_BYTES and unquote(path) != path and driver.isfile(unquote(path)):
+        raise OSError(f"Cannot copy {path} in parts, because the store may read {unquote(path)} instead. Rename that object first")
+    return size <= _MAX_COPY_OBJECT_BYTES
+
+
+def _is_aws(url: str) -> bool:
+    return bool(re.search(r"\.(amazonaws\.com(\.cn)?|api\.aws)$", urlsplit(url).hostname or ""))
 
 
 def restore_tags(driver: Any, path: str, tagging: str) -> None:
@@ -64,8 +81,7 @@ def restore_tags(driver: Any, path: str, tagging: str) -> None:
 
 def _limit_download(request: Any, **_: Any) -> None:
     """MinIO and others take ListObjectAnnotations for GetObject, and would return the whole object."""
-    is_aws = re.search(r"\.(amazonaws\.com(\.cn)?|api\.aws)$", urlsplit(request.url).hostname or "")
-    if not is_aws and "Range" not in request.headers:
+    if not _is_aws(request.url) and "Range" not in request.headers:
         request.headers["Range"] = "bytes=0-16383"
 
 

@@ -203,6 +203,19 @@ def test_a_move_keeps_annotations_or_is_refused(
 
 
 @pytest.mark.s3
+def test_a_name_with_a_percent_sign_is_not_copied_in_parts(
+        memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    memory_fs.pipe({memory.path + "/x%41": b"percent", memory.path + "/xA": b"decoded"})
+    monkeypatch.setattr("s3fs.core.MANAGED_COPY_THRESHOLD", 0)
+    memory_fs.copy(memory.path + "/x%41", memory.path + "/whole")
+    memory_fs.copy(memory.path + "/xA", memory.path + "/parts")
+    assert ["-" in describe(memory, name)["ETag"] for name in ("whole", "parts")] == [False, True]
+    monkeypatch.setattr("cadastre_fsspec.objects._MAX_COPY_OBJECT_BYTES", 0)
+    with pytest.raises(OSError, match="the store may read .*/xA instead"):
+        memory_fs.copy(memory.path + "/x%41", memory.path + "/huge")
+
+
+@pytest.mark.s3
 def test_a_copy_stays_within_the_limit_of_parts(
         memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     memory_fs.pipe(memory.path + "/a", bytes(11 << 20))

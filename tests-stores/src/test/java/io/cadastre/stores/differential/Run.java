@@ -88,7 +88,10 @@ final class Run implements AutoCloseable {
     }
 
     tree = step.cadastre().tree();
-    if (!step.treesAgree()) {
+    // S3A may have written below a file, which MinIO does not list until that file is gone.
+    boolean belowFile =
+        !step.agrees() && Difference.of(step).orElseThrow() == Difference.BELOW_FILE;
+    if (!step.treesAgree() || belowFile) {
       reference.delete(bareRoot);
       bareRoot = reference.create(tree);
     }

@@ -1,17 +1,14 @@
 package io.cadastre.server.crosscluster;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.ClusterEntry;
 import io.cadastre.core.config.NearestName;
-import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.transaction.SharedPlaces;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,15 +35,7 @@ record ClusterRegistry(String ownId, List<Peer> peers) {
   }
 
   static ClusterRegistry of(AppliedView view) {
-    List<Peer> peers = new ArrayList<>();
-    try (RowCursor rows = view.scan(Family.PEERS, new byte[0], null)) {
-      for (; rows.valid(); rows.next()) {
-        peers.add(Peer.parseFrom(rows.value()));
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw new MetadataException(ErrorCode.CORRUPT, "A stored peer cluster cannot be parsed", e);
-    }
-    return new ClusterRegistry(view.clusterId(), peers);
+    return new ClusterRegistry(view.clusterId(), SharedPlaces.clusters(view));
   }
 
   /** This cluster's own entry; empty if it has not joined, or has left. */

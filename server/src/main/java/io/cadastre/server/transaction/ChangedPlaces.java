@@ -5,7 +5,6 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
-import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.List;
@@ -43,13 +42,10 @@ public final class ChangedPlaces {
     if (view.formatLevel() < FormatVersion.STORE_CHANGES) {
       return List.of();
     }
-    PutMount mount = view.storedMount(mountId);
-    if (mount.getPlaceRealm().isEmpty()) {
-      // Nobody else can know its store yet.
-      return List.of();
-    }
-    StorePlace root = new StorePlace(mount.getPlaceRealm(), mount.getPlacePath());
-    return storePaths.stream().map(path -> record(mountId, root.resolve(path), below)).toList();
+    return SharedPlaces.rootOf(view, mountId).stream()
+        .flatMap(
+            root -> storePaths.stream().map(path -> record(mountId, root.resolve(path), below)))
+        .toList();
   }
 
   private static JournalRecord record(long mountId, StorePlace place, boolean below) {

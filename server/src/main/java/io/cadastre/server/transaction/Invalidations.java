@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -156,9 +158,11 @@ public final class Invalidations {
 
   /**
    * Follows the rename of a directory, which stays invalid or outdated if a subtree above it was.
-   * What the directory and its subtree record themselves moves with them. Write leases stay at
-   * their paths, although the rename may take an uploaded object along, so they invalidate the
-   * directory.
+   * What the directory and its subtree record themselves moves with them.
+   *
+   * <p>Write leases stay at their paths, and a notification from another mount or a peer cluster
+   * may still arrive for the old path. The rename takes such changes along, so in both cases it
+   * invalidates the directory.
    */
   public static List<JournalRecord> ofMoved(AppliedView view, Resolution moved) {
     SyncRow own = SyncRow.of(view, moved.id());
@@ -170,17 +174,50 @@ public final class Invalidations {
       outdated = Math.max(outdated, above.evidence().subtreeIndex());
     }
     List<JournalRecord> records = new ArrayList<>();
-    boolean leased = WriteLeases.isHeldBelow(view, moved.path());
-    if (leased || invalidated > own.invalidatedIndex()) {
+    boolean contended =
+        WriteLeases.isHeldBelow(view, moved.path())
+            || SharedPlaces.isShared(view, view.mounts().resolve(moved.path()).orElseThrow());
+    if (contended || invalidated > own.invalidatedIndex()) {
       records.add(subtree(view, moved.id()));
     }
-    if (leased) {
+    if (contended) {
       // Without an index, this also overrides the syncs that run during the rename.
-      records.add(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, moved.id(), 0, 0));
+      records.addAll(EvidenceRule.outdatedSubtree(view, moved.id(), 0));
     } else if (outdated > own.evidence().subtreeIndex()) {
-      records.add(Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, moved.id(), 0, outdated));
+      records.addAll(EvidenceRule.outdatedSubtree(view, moved.id(), outdated));
     }
     return records;
+  }
+
+  /**
+   * Follows an unmount inside another mount. Syncs and events have ignored the name in the outer
+   * store, and have kept the directories above it whether or not that store has them.
+   */
+  public static List<JournalRecord> ofUncovered(AppliedView view, Resolution mountPoint) {
+    NamespacePath path = mountPoint.path();
+    Optional<MountResolution> outer = view.mounts().resolve(path.parent());
+    if (outer.isEmpty()) {
+      return List.of();
+    }
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(entry(view, mountPoint.parentId(), ByteString.copyFromUtf8(path.name())));
+    records.addAll(ofArrival(view, mountPoint.parentId(), path.name()));
+    mountPoint.directories().stream()
+        .skip(outer.get().mount().path().depth())
+        .forEach(above -> records.addAll(EvidenceRule.outdatedListing(view, above.id())));
+    return records;
+  }
+
+  /** Follows the creation of directories that the store may have had before, with entries. */
+  public static List<JournalRecord> ofAdopted(AppliedView view, List<JournalRecord> effect) {
+    return effect.stream()
+        .filter(JournalRecord::hasCreateInode)
+        .map(JournalRecord::getCreateInode)
+        .filter(create -> InodeRow.isDirectory(create.getRow().toByteArray()))
+        .flatMap(
+            create ->
+                ofArrival(view, create.getParentId(), create.getName().toStringUtf8()).stream())
+        .toList();
   }
 
   /** Whether the cluster's format level records arrivals and evidence. */

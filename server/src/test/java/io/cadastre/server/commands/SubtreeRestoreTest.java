@@ -154,6 +154,21 @@ class SubtreeRestoreTest {
   }
 
   @Test
+  void aRestoredMarkerThatAnotherJobHasWrittenOutdatesItsDirectory() {
+    store.write("t/_SUCCESS", 0);
+    store.write("t/day/part-0", 1);
+    mountAndLoad("/m");
+    backUp();
+    admin.delete("/m/t/_SUCCESS", DeleteOptions.DEFAULT);
+    store.write("t/day/part-1", 1);
+    store.write("t/_SUCCESS", 0);
+
+    restore("/m/t", "/m/t").succeeds();
+
+    assertThat(listing("/m/t")).containsKey("/day/part-1");
+  }
+
+  @Test
   void aDeletedSubtreeComesBackWithAllAttributesPoliciesAndTotals() {
     files("/t/a/x", "/t/a.b", "/t/é\n\uD83D\uDE00/y", "/t/\uFFFD", "/t" + "/d".repeat(300));
     files(IntStream.range(0, 4_500).mapToObj(i -> "/t/a/wide/f" + i).toArray(String[]::new));

@@ -21,6 +21,7 @@ import io.cadastre.core.json.FeedJson;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -132,6 +133,27 @@ class TwoClustersTest {
     assertThat(size("a/file")).isEqualTo(-1);
     london.client().delete("/data/b", DeleteOptions.DEFAULT.withRecursive(true));
     await().atMost(PATIENCE).until(() -> size("b/a/new") == -1);
+  }
+
+  @Test
+  void aChangeThatIsReportedAfterARenameAppearsAtTheDestination() throws Exception {
+    joinBoth();
+    paris.client().count("/lake");
+    write("staging/old", 1);
+    awaitLondon();
+    assertThat(paris.client().count("/lake").value().getFiles()).isEqualTo(1);
+    Gate slow = store.faults().on(StoreOperation.DELETE).times(1).pauseAfter();
+    CompletableFuture<?> deleted =
+        CompletableFuture.runAsync(
+            () -> london.client().delete("/data/staging/old", DeleteOptions.DEFAULT));
+    slow.awaitArrival();
+
+    paris.client().rename("/lake/staging", "/lake/final", false);
+    slow.release();
+    deleted.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    awaitLondon();
+
+    assertThat(size("final/old")).isEqualTo(-1);
   }
 
   @Test

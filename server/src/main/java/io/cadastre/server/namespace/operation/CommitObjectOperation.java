@@ -86,6 +86,7 @@ public final class CommitObjectOperation implements Operation {
                             + " and rename the file"));
     ParentDirectories.Made made = ParentDirectories.make(context, file, true);
     List<JournalRecord> records = new ArrayList<>(made.records());
+    records.addAll(Invalidations.ofAdopted(context.view(), made.records()));
     if (file.exists()) {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
       records.add(Records.delete(file.parentId(), path.name(), file.id(), context.nowMillis()));

@@ -25,6 +25,7 @@ import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.task.TaskRows;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.InodeIdAllocator;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
@@ -154,6 +155,9 @@ final class RestoreBatch {
     }
     StoreProbe.Finding finding = store.get().check(path, entry);
     finding.entry().ifPresent(found -> create(view, parent, path, found));
+    if (finding.status().isPresent() && !parent.isNew()) {
+      records.addAll(EvidenceRule.ofNew(view, parent.id(), path.name()));
+    }
     return finding.outcome();
   }
 
@@ -180,6 +184,12 @@ final class RestoreBatch {
     records.add(
         Records.update(
             parent.id(), path.name(), body.getId(), reloaded.with(finding.entry().get())));
+    finding
+        .status()
+        .ifPresent(
+            status ->
+                records.addAll(
+                    EvidenceRule.ofLookup(view, parent.id(), path.name(), existing, status)));
     if (isDirectory(entry)) {
       parentsByDepth.put(entry.getDepth(), Parent.existing(path, body.getId()));
     }

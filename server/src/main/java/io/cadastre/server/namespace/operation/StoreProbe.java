@@ -40,8 +40,14 @@ import java.util.function.Function;
 final class StoreProbe implements AutoCloseable {
   /**
    * @param entry to be created, with the attributes that the store holds; empty if there is none
+   * @param status what the entry has taken over from the store; empty if nothing
    */
-  record Finding(RestoreOutcome outcome, Optional<RestoredEntry> entry) {}
+  record Finding(
+      RestoreOutcome outcome, Optional<RestoredEntry> entry, Optional<UfsStatus> status) {
+    Finding(RestoreOutcome outcome, Optional<RestoredEntry> entry) {
+      this(outcome, entry, Optional.empty());
+    }
+  }
 
   private static final Set<UfsException.Kind> UNREADABLE =
       EnumSet.of(UfsException.Kind.DENIED, UfsException.Kind.UNSUPPORTED);
@@ -140,7 +146,8 @@ final class StoreProbe implements AutoCloseable {
                 || status.size() != body.getSize());
     return new Finding(
         changed ? RestoreOutcome.CHANGED_IN_STORE : RestoreOutcome.RESTORED,
-        Optional.of(asInStore(entry, status, changed)));
+        Optional.of(asInStore(entry, status, changed)),
+        Optional.of(status));
   }
 
   /** As in a sync, the store decides every attribute that it can hold. */

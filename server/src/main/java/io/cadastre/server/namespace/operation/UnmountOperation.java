@@ -12,6 +12,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
@@ -62,6 +63,7 @@ public final class UnmountOperation implements Operation {
           InodeRow.encode(InodeRow.mtimeMillis(covered), InodeRow.ctimeMillis(covered), body);
       records.add(Records.create(target.parentId(), path.name(), row, context.nowMillis()));
     }
+    records.addAll(Invalidations.ofUncovered(context.view(), target));
     return new Plan.Commit(
         records, Done.newBuilder().setInodeId(target.id()).setChanged(true).build());
   }

@@ -51,6 +51,9 @@ public final class UpdateMountOperation implements Operation {
 
   private static final String QUEUE = QUEUE_OPTIONS + "queue";
 
+  /** Decides which keys of a bucket are entries. */
+  private static final String HIDE_MARKERS = "s3.hide.folder.markers";
+
   private final NamespacePath path;
   private final UpdateMount request;
   private final MountedFileSystems stores;
@@ -119,17 +122,19 @@ public final class UpdateMountOperation implements Operation {
     options.forEach(
         (name, value) -> row.addOptions(StoreOption.newBuilder().setName(name).setValue(value)));
     StorePlace.name(options);
-    boolean elsewhere = request.getAcceptRoot() || isRenamed(mount, options);
+    boolean elsewhere = request.getAcceptRoot() || changes(mount, options, UfsSettings.STORE_NAME);
     if (elsewhere) {
       // Found out below, or by the leader once the store answers.
       row.clearPlaceRealm().clearPlacePath();
     }
+    // The entries of an inactive mount are as old as the backup.
+    List<JournalRecord> invalidation =
+        activates || changes(mount, options, HIDE_MARKERS)
+            ? List.of(Invalidations.ofDirectory(context.view(), context.resolve(path).id()))
+            : List.of();
     if (activates) {
-      // What is known is as old as the backup.
-      JournalRecord invalidation =
-          Invalidations.ofDirectory(context.view(), context.resolve(path).id());
       return new Plan.ThroughStore(
-          new RootLook(context.view().mounts(), mount.mountId(), row, true, List.of(invalidation)));
+          new RootLook(context.view().mounts(), mount.mountId(), row, true, invalidation));
     }
     boolean asks =
         elsewhere
@@ -138,9 +143,9 @@ public final class UpdateMountOperation implements Operation {
             || (row.getWritable() && !mount.writable());
     if ((asks || request.getSetOptionsCount() > 0) && !mount.inactive()) {
       return new Plan.ThroughStore(
-          new RootLook(context.view().mounts(), mount.mountId(), row, asks, List.of()));
+          new RootLook(context.view().mounts(), mount.mountId(), row, asks, invalidation));
     }
-    StoreChange.Effect effect = effect(row, List.of());
+    StoreChange.Effect effect = effect(row, invalidation);
     return new Plan.Commit(effect.records(), effect.done());
   }
 
@@ -155,15 +160,15 @@ public final class UpdateMountOperation implements Operation {
         .anyMatch(option -> option.getName().contains(EVENTS));
   }
 
-  /** Whether the mount gives its store another name. */
-  private static boolean isRenamed(MountPoint mount, Map<String, String> options) {
+  /** Whether the new options give this option another value. */
+  private static boolean changes(MountPoint mount, Map<String, String> options, String name) {
     String before =
         mount.options().stream()
-            .filter(option -> option.name().equals(UfsSettings.STORE_NAME))
+            .filter(option -> option.name().equals(name))
             .map(MountOption::value)
             .findFirst()
             .orElse("");
-    return !options.getOrDefault(UfsSettings.STORE_NAME, "").equals(before);
+    return !options.getOrDefault(name, "").equals(before);
   }
 
   private static StoreChange.Effect effect(PutMount.Builder row, List<JournalRecord> others) {

@@ -6,9 +6,12 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
@@ -29,6 +32,7 @@ final class AttributesChange implements StoreChange {
   private final NamespacePath path;
   private final long parentId;
   private final InodeBody body;
+  private final byte[] known;
   private final byte[] planned;
   private final UfsAttributes wanted;
   private final String before;
@@ -45,6 +49,7 @@ final class AttributesChange implements StoreChange {
     this.path = target.path();
     this.parentId = target.parentId();
     this.body = body;
+    this.known = target.row();
     long mtime = attributes.mtimeMillis().orElse(InodeRow.mtimeMillis(target.row()));
     this.planned = InodeRow.withBody(target.row(), mtime, nowMillis, body);
     this.wanted = held(mounted.of(mount.mount()).store(), attributes);
@@ -102,10 +107,10 @@ final class AttributesChange implements StoreChange {
       return plannedEffect();
     }
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
-    checkKind(store);
+    Optional<UfsStatus> found = lookUp(store);
     try {
       UfsStatus status = store.setAttributes(mount.relativePath(), wanted);
-      return effect(row(status, store.raw()));
+      return effect(row(status, store.raw())).and(evidence(store, found, status));
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT && body.getIncomplete()) {
         // The contents were never written, so only the namespace records the attributes.
@@ -118,8 +123,26 @@ final class AttributesChange implements StoreChange {
     }
   }
 
+  /** The new attributes change the fingerprint too, so the status before them is compared. */
+  private List<JournalRecord> evidence(
+      FencedStore store, Optional<UfsStatus> found, UfsStatus set) {
+    if (body.getIncomplete()) {
+      return List.of();
+    }
+    UfsStatus compared =
+        found
+            .filter(
+                status ->
+                    wanted.mtimeMillis().isPresent()
+                        || store.raw().isSameContent(status.fingerprint(), set.fingerprint()))
+            .orElse(set);
+    try (AppliedView view = store.call().view()) {
+      return EvidenceRule.ofLookup(view, parentId, path.name(), known, compared);
+    }
+  }
+
   /** An entry of a different type is a different entry, so its attributes must not be set. */
-  private void checkKind(FencedStore store) {
+  private Optional<UfsStatus> lookUp(FencedStore store) {
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Unknown unknown) {
       throw FencedStore.unreadable(unknown);
@@ -128,6 +151,7 @@ final class AttributesChange implements StoreChange {
         && present.status().isDirectory() != (body.getKind() == InodeKind.DIRECTORY)) {
       throw FencedStore.outOfSync("The store has an entry of a different type at that path", path);
     }
+    return there.orThrow();
   }
 
   private byte[] row(UfsStatus status, UnderFileSystem store) {

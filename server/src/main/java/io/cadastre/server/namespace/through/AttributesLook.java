@@ -90,8 +90,7 @@ final class AttributesLook {
       }
       // A directory's fingerprint would not tell a sync that its attributes have changed.
       return new Finding.GivenUp(
-          StoreRows.refreshed(look.effect(), Map.of(record(look).getId(), status), look.owners()),
-          e.getMessage());
+          look.refreshed(Map.of(record(look).getId(), status)), e.getMessage());
     }
   }
 

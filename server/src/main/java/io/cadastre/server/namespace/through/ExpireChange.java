@@ -8,6 +8,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
@@ -78,9 +79,13 @@ final class ExpireChange implements StoreChange {
       return new Effect(
           records, Done.newBuilder().setInodeId(InodeRow.id(row)).setChanged(true).build());
     }
-    return CompleteChange.completed(
-            path, parentId, row, present.status(), store.raw().supportsOwnership(), nowMillis)
-        .and(CompleteChange.written(call, mount));
+    // The file may be another program's, which has repeated the dead writer's job.
+    try (AppliedView view = call.view()) {
+      return CompleteChange.completed(
+              path, parentId, row, present.status(), store.raw().supportsOwnership(), nowMillis)
+          .and(CompleteChange.written(call, mount))
+          .and(EvidenceRule.ofNew(view, parentId, path.name()));
+    }
   }
 
   @Override

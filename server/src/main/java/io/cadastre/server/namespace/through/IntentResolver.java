@@ -161,7 +161,21 @@ public final class IntentResolver {
 
     /** The change is done, with the planned records updated from the store's statuses. */
     Finding done(Map<Long, UfsStatus> statuses) {
-      return new Finding.Done(StoreRows.refreshed(effect(), statuses, owners()));
+      return new Finding.Done(refreshed(statuses));
+    }
+
+    /**
+     * The planned records, updated from the store's statuses. Other programs may have changed these
+     * entries while the intent was open, and their changes look like the intent's own.
+     */
+    List<JournalRecord> refreshed(Map<Long, UfsStatus> statuses) {
+      List<JournalRecord> records =
+          new ArrayList<>(StoreRows.refreshed(effect(), statuses, owners()));
+      try (AppliedView view = store.call().view()) {
+        records.addAll(Invalidations.ofAdopted(view, effect()));
+        records.addAll(StoreRows.evidence(view, effect(), statuses));
+      }
+      return records;
     }
 
     /**

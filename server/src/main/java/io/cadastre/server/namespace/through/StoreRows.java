@@ -6,7 +6,11 @@ import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.journal.record.proto.UpdateInode;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +104,34 @@ final class StoreRows {
       refreshed.add(changed.build());
     }
     return refreshed;
+  }
+
+  /** What the statuses reveal about the inodes that the planned records update or rename. */
+  static List<JournalRecord> evidence(
+      AppliedView view, List<JournalRecord> planned, Map<Long, UfsStatus> statuses) {
+    List<JournalRecord> records = new ArrayList<>();
+    for (JournalRecord record : planned) {
+      UpdateInode update = record.getUpdateInode();
+      RenameInode rename = record.getRenameInode();
+      if (statuses.containsKey(update.getId())) {
+        records.addAll(
+            EvidenceRule.ofLookup(
+                view,
+                update.getParentId(),
+                update.getName().toStringUtf8(),
+                update.getRow().toByteArray(),
+                statuses.get(update.getId())));
+      } else if (statuses.containsKey(rename.getId())) {
+        records.addAll(
+            EvidenceRule.ofLookup(
+                view,
+                rename.getToParentId(),
+                rename.getToName().toStringUtf8(),
+                rename.getRow().toByteArray(),
+                statuses.get(rename.getId())));
+      }
+    }
+    return records;
   }
 
   private static ByteString row(ByteString row, Map<Long, UfsStatus> statuses, boolean owners) {

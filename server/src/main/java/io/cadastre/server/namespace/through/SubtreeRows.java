@@ -13,33 +13,39 @@ final class SubtreeRows {
 
   // Consecutive paths usually have the same parent.
   private String lastParent = "";
-  private long lastParentId;
+  private long nearestId;
+  private boolean parentExists = true;
 
   /** A row and its place in the tree. */
   record Entry(long parentId, String name, byte[] row) {}
 
   SubtreeRows(long topId) {
     this.topId = topId;
-    this.lastParentId = topId;
+    this.nearestId = topId;
   }
 
   Optional<Entry> find(AppliedView view, String path) {
+    long parentId = nearestDirectory(view, path);
+    String name = UfsPath.name(path);
+    return Optional.ofNullable(
+            parentExists ? view.get(Family.CHILDREN, KeyLayout.child(parentId, name)) : null)
+        .map(row -> new Entry(parentId, name, row));
+  }
+
+  /** The id of the deepest known directory above a path. */
+  long nearestDirectory(AppliedView view, String path) {
     String parent = path.substring(0, path.lastIndexOf('/') + 1);
     if (!parent.equals(lastParent)) {
-      long id = topId;
-      String[] names = path.split("/", -1);
-      for (int i = 0; i < names.length - 1; i++) {
-        byte[] row = view.get(Family.CHILDREN, KeyLayout.child(id, names[i]));
-        if (row == null) {
-          return Optional.empty();
-        }
-        id = InodeRow.id(row);
-      }
       lastParent = parent;
-      lastParentId = id;
+      nearestId = topId;
+      parentExists = true;
+      String[] names = path.split("/", -1);
+      for (int i = 0; parentExists && i < names.length - 1; i++) {
+        byte[] row = view.get(Family.CHILDREN, KeyLayout.child(nearestId, names[i]));
+        parentExists = row != null && InodeRow.isDirectory(row);
+        nearestId = parentExists ? InodeRow.id(row) : nearestId;
+      }
     }
-    String name = UfsPath.name(path);
-    return Optional.ofNullable(view.get(Family.CHILDREN, KeyLayout.child(lastParentId, name)))
-        .map(row -> new Entry(lastParentId, name, row));
+    return nearestId;
   }
 }

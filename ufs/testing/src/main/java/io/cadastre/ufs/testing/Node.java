@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** An entry of a {@link MemoryStore}. Guarded by the store. */
 final class Node {
-  private static final char ATTRIBUTES = '+';
+  private static final String ATTRIBUTES = "+";
 
   final UfsStatus.Kind kind;
   final long inode;

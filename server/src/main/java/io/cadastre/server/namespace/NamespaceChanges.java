@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Runs mutations on the leader, after syncing the paths that depend on a store. Thread-safe. */
 final class NamespaceChanges {
@@ -92,11 +93,42 @@ final class NamespaceChanges {
         .handle(
             (unused, failure) ->
                 failure == null
-                    ? transactions.run(leadership, call, operation)
+                    ? transact(leadership, call, request, operation, paths)
                     : transactions.refuse(
                         leadership, call, filter.syncError(caller, paths, failure)))
         .thenCompose(Function.identity())
         .thenApply(applied -> done(leadership, applied));
+  }
+
+  /**
+   * A create with parents finds out only in the store that a known directory above it has vanished,
+   * as a bucket's directory does with its last object. It then creates that directory too.
+   */
+  private CompletableFuture<Applied> transact(
+      Leadership leadership,
+      CallContext call,
+      CallRequest request,
+      Operation operation,
+      List<NamespacePath> paths) {
+    return request.getCreateFile().getParents() || request.getCreateDirectory().getParents()
+        ? transactions.runAgainAfterSync(
+            leadership, call, operation, () -> syncAbove(leadership, call, paths))
+        : transactions.run(leadership, call, operation);
+  }
+
+  /** Syncs every directory above the paths, whether it is due or not. */
+  private CompletableFuture<String> syncAbove(
+      Leadership leadership, CallContext call, List<NamespacePath> paths) {
+    List<NamespacePath> above =
+        paths.stream()
+            .flatMap(path -> IntStream.range(1, path.depth()).mapToObj(path::ancestor))
+            .toList();
+    SyncOptions always = SyncOptions.newBuilder().setIntervalMillis(0).build();
+    return syncBefore(leadership, call.caller().share(), above, always, call.deadlineNanos())
+        .exceptionally(
+            failure -> {
+              throw filter.syncError(call.caller(), paths, failure);
+            });
   }
 
   /**

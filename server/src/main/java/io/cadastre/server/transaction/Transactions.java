@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,27 @@ public final class Transactions {
   public CompletableFuture<Applied> run(
       Leadership leadership, CallContext call, Operation operation) {
     return settle(leadership, call, attempt(leadership, call, operation));
+  }
+
+  /**
+   * As {@link #run}, but an operation that fails with OUT_OF_SYNC runs once more after a sync.
+   *
+   * @param sync starts that sync; its failure becomes the call's
+   */
+  public CompletableFuture<Applied> runAgainAfterSync(
+      Leadership leadership,
+      CallContext call,
+      Operation operation,
+      Supplier<CompletableFuture<?>> sync) {
+    return settle(
+        leadership,
+        call,
+        attempt(leadership, call, operation)
+            .exceptionallyCompose(
+                failure ->
+                    MetadataExceptions.unwrap(failure).code() == ErrorCode.OUT_OF_SYNC
+                        ? sync.get().thenCompose(unused -> attempt(leadership, call, operation))
+                        : CompletableFuture.failedFuture(failure)));
   }
 
   /**

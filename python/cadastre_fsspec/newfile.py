@@ -89,7 +89,7 @@ class _Upload:
         if upload_failed and is_object(self._draft.uri):
             self._draft.withdraw_after_failed_upload()
         else:
-            self._draft.withdraw()
+            self._draft.abort()
 
     def __del__(self) -> None:
         """Programs rely on files that they never close, as DuckDB does for compressed output."""

@@ -143,6 +143,13 @@ class Draft:
         except OSError:
             return True
 
+    def abort(self) -> None:
+        """As `withdraw`, for a writer that has sent no request that publishes an object."""
+        self.withdraw()
+        if not self._id:
+            with suppress(OSError, NoAnswer):  # The upload expires instead. Masters before 0.3.0 lack the route.
+                self._namespace.change("abort", path=self._path)
+
     def withdraw_after_failed_upload(self) -> None:
         """The object may exist nevertheless: this writer's, or the one that has made an exclusive upload fail."""
         self.withdraw()
@@ -225,7 +232,7 @@ class Writer:
                 raise
             return draft, out
         except BaseException:
-            draft.withdraw()
+            draft.abort()
             raise
 
     def _open_with_driver(self, draft: Draft, autocommit: bool, options: dict[str, Any]) -> Any:

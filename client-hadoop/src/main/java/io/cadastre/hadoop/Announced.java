@@ -68,6 +68,22 @@ final class Announced {
     remove(true, cause);
   }
 
+  /** As {@link #forget}, for an upload whose object can no longer appear. */
+  void abort(Exception cause) {
+    if (hasEntry()) {
+      forget(cause);
+    } else if (!removed) {
+      // A second call would end the upload of another writer.
+      removed = true;
+      try {
+        cluster.change("abort", "path", path);
+      } catch (IOException e) {
+        // The upload expires instead. Masters before 0.3.0 lack the route.
+        cause.addSuppressed(e);
+      }
+    }
+  }
+
   /** As {@link #forget}, and then loads whatever the store has at the path. */
   void yieldToStore(Exception cause) {
     forget(cause);

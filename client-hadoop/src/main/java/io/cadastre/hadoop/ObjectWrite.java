@@ -27,6 +27,9 @@ final class ObjectWrite implements Write {
   private final boolean conditional;
   private final FSDataOutputStream bytes;
 
+  /** Whether a request that publishes the object may have been sent. */
+  private volatile boolean closing;
+
   ObjectWrite(
       Cluster cluster,
       Announced file,
@@ -73,6 +76,7 @@ final class ObjectWrite implements Write {
   }
 
   private void publish() throws IOException {
+    closing = true;
     try {
       bytes.close();
     } catch (IOException | RuntimeException e) {
@@ -144,6 +148,10 @@ final class ObjectWrite implements Write {
     } catch (RuntimeException e) {
       cause.addSuppressed(e);
     }
-    file.forget(cause);
+    if (closing) {
+      file.forget(cause);
+    } else {
+      file.abort(cause);
+    }
   }
 }

@@ -64,6 +64,11 @@ public final class AsyncMetadata {
     return client.submit(Operation.completeFile(path, options));
   }
 
+  /** See {@link MetadataClient#abortUpload}. */
+  public CompletableFuture<Answer<Done>> abortUpload(String path) {
+    return client.submit(Operation.abortUpload(path));
+  }
+
   public CompletableFuture<Answer<Done>> delete(String path, DeleteOptions options) {
     return client.submit(Operation.delete(path, options));
   }

@@ -252,6 +252,15 @@ public final class MetadataClient implements AutoCloseable {
     return call(Operation.completeFile(path, options));
   }
 
+  /**
+   * Ends an upload that {@link FileOptions#withOverwrite} has begun in an object store, so that
+   * reads stop checking its key. Call it only if no request that publishes the object can still
+   * arrive. Masters before 0.3.0 refuse it, and let the upload expire.
+   */
+  public Answer<Done> abortUpload(String path) {
+    return call(Operation.abortUpload(path));
+  }
+
   public Answer<Done> delete(String path, DeleteOptions options) {
     return call(Operation.delete(path, options));
   }

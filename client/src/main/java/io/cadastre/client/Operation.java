@@ -1,6 +1,7 @@
 package io.cadastre.client;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.AbortUpload;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.CancelTask;
@@ -225,6 +226,12 @@ public final class Operation<T> {
     options.mode().ifPresent(complete::setMode);
     options.size().ifPresent(complete::setSize);
     return mutation(CallRequest.newBuilder().setCompleteFile(complete));
+  }
+
+  /** See {@link MetadataClient#abortUpload}. */
+  public static Operation<Done> abortUpload(String path) {
+    return mutation(
+        CallRequest.newBuilder().setAbortUpload(AbortUpload.newBuilder().setPath(path)));
   }
 
   public static Operation<Done> delete(String path, DeleteOptions options) {

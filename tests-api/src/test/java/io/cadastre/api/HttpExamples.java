@@ -90,6 +90,7 @@ final class HttpExamples {
     post("/v1/create", "{'path':'/m/f'}");
     Files.writeString(store.resolve("f"), "bytes");
     post("/v1/complete", "{'path':'/m/f'}");
+    post("/v1/abort", "{'path':'/m/f'}");
     get("/v1/status?path=/m/f");
     Files.writeString(store.resolve("f"), "changed by another program");
     get("/v1/diff?path=/m");

@@ -1,6 +1,7 @@
 package io.cadastre.server.http;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.AbortUpload;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.ChangeTree;
 import io.cadastre.core.api.proto.CompleteFile;
@@ -69,6 +70,12 @@ final class FileChanges {
     arguments.mode("mode").ifPresent(complete::setMode);
     arguments.count("size").ifPresent(complete::setSize);
     return CallRequest.newBuilder().setCompleteFile(complete);
+  }
+
+  static CallRequest.Builder abort(ApiExchange exchange) {
+    return CallRequest.newBuilder()
+        .setAbortUpload(
+            AbortUpload.newBuilder().setPath(exchange.arguments().path("path").toString()));
   }
 
   static CallRequest.Builder delete(ApiExchange exchange) {

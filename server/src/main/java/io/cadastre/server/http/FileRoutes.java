@@ -46,6 +46,7 @@ final class FileRoutes {
         mkdir(calls),
         create(calls),
         complete(calls),
+        abort(calls),
         delete(calls),
         rename(calls),
         attributes(calls));
@@ -249,6 +250,23 @@ final class FileRoutes {
                 """,
             """
                 {"path":"/data/b.csv","id":19,"changed":true,"repeated":false,"stateIndex":1043}
+                """);
+  }
+
+  private static Route abort(ApiCalls calls) {
+    return Route.post(
+            "/v1/abort",
+            "Ends an upload that `/v1/create` with `overwrite` has begun in an object store, so that"
+                + " reads stop checking its key. Send it only if the object can no longer appear.",
+            List.of(Field.PATH),
+            new ChangeResource(calls, FileChanges::abort, FileChanges::made))
+        .returns(FileSchemas.WRITTEN)
+        .example(
+            """
+                {"path":"/data/b.csv"}
+                """,
+            """
+                {"path":"/data/b.csv","id":0,"changed":true,"repeated":false,"stateIndex":1043}
                 """);
   }
 

@@ -15,6 +15,7 @@ import io.cadastre.core.api.proto.WriteKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.TokenRows;
+import io.cadastre.server.namespace.operation.AbortUploadOperation;
 import io.cadastre.server.namespace.operation.CancelChangeOperation;
 import io.cadastre.server.namespace.operation.CancelTaskOperation;
 import io.cadastre.server.namespace.operation.ChangeTreeOperation;
@@ -123,6 +124,10 @@ public final class CallSpecs {
                     ? new CommitObjectOperation(
                         request.getCompleteFile(), parts.resolver(), parts.stores())
                     : new CompleteFileOperation(request.getCompleteFile(), parts.stores())),
+        mutation(
+            OpCase.ABORT_UPLOAD,
+            request -> request.getAbortUpload().getPath(),
+            (request, parts) -> new AbortUploadOperation(request.getAbortUpload())),
         mutation(
                 OpCase.DELETE,
                 request -> request.getDelete().getPath(),

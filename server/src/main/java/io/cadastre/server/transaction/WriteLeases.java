@@ -38,6 +38,17 @@ public final class WriteLeases {
         : List.of();
   }
 
+  /**
+   * Ends one upload without a lookup; empty if none is open. The next access still checks the key
+   * once, in case the writer is wrong about its object.
+   */
+  public static List<JournalRecord> abort(AppliedView view, NamespacePath file) {
+    return row(view, file).writers() == 0
+        ? List.of()
+        : List.of(
+            Records.writeLease(WriteLease.Step.END, file, 0), Invalidations.ofPath(view, file));
+  }
+
   /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */
   public static List<JournalRecord> expire(AppliedView view, NamespacePath file, long begunMillis) {
     List<JournalRecord> records = new ArrayList<>();

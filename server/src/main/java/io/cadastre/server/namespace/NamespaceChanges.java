@@ -101,8 +101,8 @@ final class NamespaceChanges {
   }
 
   /**
-   * A create with parents finds out only in the store that a known directory above it has vanished,
-   * as a bucket's directory does with its last object. It then creates that directory too.
+   * A create with parents finds out only in the store that a known directory above it has vanished.
+   * After a sync has removed that directory, the second attempt creates it too.
    */
   private CompletableFuture<Applied> transact(
       Leadership leadership,

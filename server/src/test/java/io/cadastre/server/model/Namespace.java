@@ -157,13 +157,22 @@ final class Namespace {
     }
   }
 
-  /** The highest path that a change locks for itself: at or above its own. */
+  /** The highest path that a change locks, or removes because its store has lost it. */
   String footprint(Change change, String path) {
-    boolean parents =
-        (change instanceof Change.MakeDirectory make && make.parents())
-            || (change instanceof Change.MakeFile file && file.parents());
+    String top = firstMissing(change, path);
+    StoreModel store = storeOf(top);
+    while (makesParents(change)
+        && store != null
+        && !top.equals(store.mountPoint)
+        && store.find(Paths.parent(top)) == null) {
+      top = Paths.parent(top);
+    }
+    return top;
+  }
+
+  private String firstMissing(Change change, String path) {
     String at = path;
-    while (parents && !at.equals("/") && find(Paths.parent(at)) == null) {
+    while (makesParents(change) && !at.equals("/") && find(Paths.parent(at)) == null) {
       at = Paths.parent(at);
     }
     return at;
@@ -171,6 +180,35 @@ final class Namespace {
 
   /** Does a change, or says why not. */
   Verdict apply(Change change) {
+    Verdict verdict = applyOnce(change);
+    if (verdict.storeDisagrees() && makesParents(change) && hasLostAncestor(change)) {
+      String at = "/";
+      for (String name : Paths.components(Paths.parent(change.path()))) {
+        at = Paths.child(at, name);
+        SyncModel.run(this, at, SyncModel.Depth.SELF, true, Step.Trouble.NONE, "");
+      }
+      return applyOnce(change);
+    }
+    return verdict;
+  }
+
+  /** Whether the store lacks the known directory in which the change would create a directory. */
+  private boolean hasLostAncestor(Change change) {
+    String top = firstMissing(change, change.path());
+    StoreModel store = storeOf(top);
+    String stored = Paths.parent(top);
+    while (store.find(stored) == null) {
+      stored = Paths.parent(stored);
+    }
+    return store.isDirectory(stored) && !stored.equals(Paths.parent(top));
+  }
+
+  private static boolean makesParents(Change change) {
+    return (change instanceof Change.MakeDirectory make && make.parents())
+        || (change instanceof Change.MakeFile file && file.parents());
+  }
+
+  private Verdict applyOnce(Change change) {
     try {
       if (change instanceof Change.MakeDirectory make) {
         return makeDirectory(make);

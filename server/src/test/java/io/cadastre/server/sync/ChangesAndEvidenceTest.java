@@ -201,6 +201,18 @@ class ChangesAndEvidenceTest {
     assertThat(sync.names("/m/u")).containsExactly("_SUCCESS");
   }
 
+  @Test
+  void aVanishedDirectoryOfABucketReturnsAlthoughAWriterKeepsItInTheNamespace() {
+    start(true);
+    sync.client.createFile("/m/t/day/open");
+    sync.store.remove("t");
+
+    sync.client.createDirectory("/m/t/day/new", DirectoryOptions.DEFAULT.withParents(true));
+
+    assertThat(sync.store.exists("t/day/new")).isTrue();
+    assertThat(sync.names("/m/t/day")).containsExactly("new", "open");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void parentsThatHaveVanishedFromTheStoreAreCreatedAgain(boolean bucket) {

@@ -79,7 +79,14 @@ public final class CreateDirectoryOperation implements Operation {
     if (mount.isPresent()) {
       return new Plan.ThroughStore(
           stores.create(
-              context, mount.get(), resolution, made.records(), made.parentId(), directory, mode));
+              context,
+              mount.get(),
+              resolution,
+              made.records(),
+              made.parentId(),
+              directory,
+              mode,
+              parents));
     }
     List<JournalRecord> records = new ArrayList<>(made.records());
     records.add(NewInode.create(context, made.parentId(), path.name(), directory));

@@ -116,7 +116,14 @@ public final class CreateFileOperation implements Operation {
     if (mount.isPresent()) {
       return new Plan.ThroughStore(
           stores.create(
-              context, mount.get(), resolution, made.records(), made.parentId(), file, mode));
+              context,
+              mount.get(),
+              resolution,
+              made.records(),
+              made.parentId(),
+              file,
+              mode,
+              parents));
     }
     List<JournalRecord> records = new ArrayList<>(made.records());
     records.add(NewInode.create(context, made.parentId(), path.name(), file));

@@ -19,6 +19,8 @@ import java.util.List;
 public interface StoreAccess {
   /**
    * Makes the missing directories above a path, and the directory itself unless `target` is a file.
+   *
+   * @param withParents whether the caller has asked for missing parents
    */
   StoreChange create(
       PlanContext context,
@@ -27,7 +29,8 @@ public interface StoreAccess {
       List<JournalRecord> parents,
       long parentId,
       InodeBody target,
-      RequestedMode mode);
+      RequestedMode mode,
+      boolean withParents);
 
   /** Whether the store publishes a file whole, when its upload ends, over whatever is there. */
   boolean isObjectStore(MountResolution mount);

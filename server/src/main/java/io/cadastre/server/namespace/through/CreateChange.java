@@ -7,17 +7,20 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -44,9 +47,11 @@ final class CreateChange implements StoreChange {
   private final NamespacePath topmost;
   private final boolean file;
   private final boolean overwrite;
+  private final boolean withParents;
   private final List<String> directories = new ArrayList<>();
   private final List<InodeBody> bodies = new ArrayList<>();
   private final List<RequestedMode> modes = new ArrayList<>();
+  private final List<DirectoryEntry> above;
   private final boolean inheritsAcl;
   private final List<JournalRecord> records;
   private final Set<Long> ownersDenied;
@@ -62,12 +67,14 @@ final class CreateChange implements StoreChange {
       MountResolution mount,
       Resolution resolution,
       List<JournalRecord> parents,
+      boolean withParents,
       Optional<InodeBody> target,
       RequestedMode mode,
       List<JournalRecord> own,
       Set<Long> ownersDenied,
       Caller caller) {
     this.caller = caller;
+    this.withParents = withParents;
     this.mounted = mounted;
     this.mount = mount;
     this.path = resolution.path();
@@ -75,7 +82,7 @@ final class CreateChange implements StoreChange {
     this.overwrite = target.isEmpty();
     this.ownersDenied = ownersDenied;
     this.targetId = target.map(InodeBody::getId).orElse(0L);
-    List<DirectoryEntry> above = resolution.directories();
+    this.above = resolution.directories();
     Acl acl = above.get(above.size() - 1).access().acl();
     this.inheritsAcl = !acl.defaults().isEmpty() || acl.unreadableReason().isPresent();
     int depth = path.depth() - parents.size();
@@ -137,12 +144,13 @@ final class CreateChange implements StoreChange {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     DirectoryMaker maker = new DirectoryMaker(store, mountId(), ownersDenied, caller);
     Map<Long, UfsStatus> statuses = new HashMap<>();
+    List<JournalRecord> evidence = new ArrayList<>();
     if (directories.isEmpty()) {
       checkNothingInTheWay(store);
     }
     for (int i = 0; i < directories.size(); i++) {
       try {
-        UfsStatus made = maker.make(directories.get(i), bodies.get(i), modes.get(i));
+        UfsStatus made = make(store, maker, i, evidence);
         statuses.put(bodies.get(i).getId(), made);
         maker.checkUsable(directories.get(i), bodies.get(i), made);
       } catch (UfsException e) {
@@ -157,7 +165,38 @@ final class CreateChange implements StoreChange {
       }
     }
     return new Effect(
-        StoreRows.refreshed(records, statuses, store.raw().supportsOwnership()), done());
+            StoreRows.refreshed(records, statuses, store.raw().supportsOwnership()), done())
+        .and(evidence);
+  }
+
+  /** A bucket loses a directory with its last object, and any new key below it brings it back. */
+  private UfsStatus make(
+      FencedStore store, DirectoryMaker maker, int i, List<JournalRecord> evidence) {
+    try {
+      return maker.make(directories.get(i), bodies.get(i), modes.get(i));
+    } catch (UfsException e) {
+      if (e.kind() != Kind.ABSENT || i > 0 || !withParents || store.raw().supportsDirectories()) {
+        throw e;
+      }
+      restoreAncestors(store, evidence);
+      return maker.make(directories.get(i), bodies.get(i), modes.get(i));
+    }
+  }
+
+  private void restoreAncestors(FencedStore store, List<JournalRecord> evidence) {
+    NamespacePath root = mount.mount().path();
+    for (int depth = root.depth() + 1; depth < above.size(); depth++) {
+      try {
+        store.createDirectory(path.ancestor(depth).relativeTo(root), UfsAttributes.NONE);
+        try (AppliedView view = store.call().view()) {
+          evidence.addAll(EvidenceRule.outdatedSubtree(view, above.get(depth).id(), 0));
+        }
+      } catch (UfsException e) {
+        if (e.kind() != Kind.EXISTS) {
+          throw e;
+        }
+      }
+    }
   }
 
   private void checkNothingInTheWay(FencedStore store) {

@@ -48,7 +48,8 @@ public final class StoreChangePlanner implements StoreAccess {
       List<JournalRecord> parents,
       long parentId,
       InodeBody target,
-      RequestedMode mode) {
+      RequestedMode mode,
+      boolean withParents) {
     long now = context.nowMillis();
     JournalRecord created =
         Records.create(parentId, resolution.path().name(), InodeRow.encode(now, now, target), now);
@@ -57,6 +58,7 @@ public final class StoreChangePlanner implements StoreAccess {
         mount,
         resolution,
         parents,
+        withParents,
         Optional.of(target),
         mode,
         List.of(created),
@@ -95,6 +97,7 @@ public final class StoreChangePlanner implements StoreAccess {
         mount,
         file,
         parents,
+        !parents.isEmpty(),
         Optional.empty(),
         RequestedMode.FILE,
         records,

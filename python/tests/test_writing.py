@@ -159,6 +159,14 @@ def test_a_multipart_upload_is_published_or_aborted(fs: CadastreFileSystem, buck
     assert fs.size(name) == bucket.store.size(bucket.store_path + "/a") == PART + 1
 
 
+@pytest.mark.s3
+def test_a_discarded_upload_ends_its_lease(fs: CadastreFileSystem, bucket: Place) -> None:
+    name = bucket.path + "/a"
+    with pytest.raises(Failure), fs.open(name, "wb"):
+        raise Failure
+    assert not fs._namespace.change("abort", path=name)["changed"]
+
+
 @pytest.mark.parametrize("rounds", ROUNDS)
 def test_writers_that_die_destroy_nothing(fs: CadastreFileSystem, place: Place, rounds: int) -> None:
     fill(fs, place, "old")

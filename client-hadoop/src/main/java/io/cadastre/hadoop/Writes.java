@@ -97,7 +97,7 @@ final class Writes {
               : new FileWrite(file, store, place, wish);
       return wish.isNarrowed(file.inheritsAcl()) ? widenedAtTheEnd(write, file, wish) : write;
     } catch (IOException | RuntimeException e) {
-      file.forget(e);
+      file.abort(e);
       throw e;
     }
   }

@@ -1,8 +1,11 @@
 package io.cadastre.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -121,6 +124,24 @@ class WriteLeaseTest {
 
     post("complete", "t/d/old");
     assertThat(leases()).isZero();
+  }
+
+  @Test
+  void anAbortEndsOnlyItsOwnUploadAndNeedsTheRightToWrite() throws Exception {
+    start();
+    post("create", "t/d/new");
+    post("create", "t/d/new");
+    assertThatThrownBy(
+            () -> client.withCaller(new CallerIdentity("bob", List.of())).abortUpload("/b/t/d/new"))
+        .hasMessageContaining("Permission denied");
+
+    assertThat(client.abortUpload("/b/t/d/new").value().getChanged()).isTrue();
+    assertThat(leases()).isEqualTo(1);
+    client.delete("/b/t/d", DeleteOptions.DEFAULT.withRecursive(true));
+    assertThat(client.abortUpload("/b/t/d/new").value().getChanged()).isTrue();
+
+    assertThat(leases()).isZero();
+    assertThat(client.abortUpload("/b/t/d/new").value().getChanged()).isFalse();
   }
 
   @Test

@@ -195,12 +195,13 @@ class CadastreFileSystem(AbstractFileSystem):
             raise ValueError("wait does not expand wildcards; pass one path, or literal=True if * or ? is part of its name")
         return wait_for(self._namespace, path, timeout)
 
-    def inventory(self, path: PathLike, callback: Any = None) -> Any:
+    def inventory(self, path: PathLike, callback: Any = None, allow_skipped: bool = False) -> Any:
         """All entries below a path at one state, as a pyarrow.RecordBatchReader, whose `read_all` returns a table.
 
-        An fsspec `callback` counts the rows.
+        An fsspec `callback` counts the rows. If a store has entries that the namespace cannot hold, the reader raises OSError at
+        its end, or only logs a warning with `allow_skipped`.
         """
-        return read_inventory(self._namespace, normalize(path), callback or NoOpCallback())
+        return read_inventory(self._namespace, normalize(path), callback or NoOpCallback(), allow_skipped)
 
     def store_files(self, pattern: PathLike) -> list[StoreFile]:
         """The files that match a glob, or lie at or below a path, for programs that read the store with their own client."""

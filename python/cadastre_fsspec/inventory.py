@@ -10,7 +10,7 @@ _FIELDS = "path,type,size,modifiedMillis,owner,group,incomplete"
 _BATCH_ROWS = 16_384
 
 
-def read_inventory(namespace: Namespace, path: str, callback: Any) -> Any:
+def read_inventory(namespace: Namespace, path: str, callback: Any, allow_skipped: bool) -> Any:
     try:
         import pyarrow
     except ImportError:
@@ -25,16 +25,16 @@ def read_inventory(namespace: Namespace, path: str, callback: Any) -> Any:
             callback.relative_update(len(rows))
             yield pyarrow.RecordBatch.from_pylist(rows, schema)
 
-    groups = _rows(namespace, path)
+    groups = _rows(namespace, path, allow_skipped)
     first = next(groups)  # A wrong path fails here, and not inside the program that reads the batches.
     return pyarrow.RecordBatchReader.from_batches(schema, batches(chain([first], groups)))
 
 
-def _rows(namespace: Namespace, path: str) -> Iterator[list[Entry]]:
+def _rows(namespace: Namespace, path: str, allow_skipped: bool) -> Iterator[list[Entry]]:
     """Yields at least one list."""
     mounts = namespace.mounts().around(path)
     rows: list[Entry] = []
-    with namespace.subtree(path, _FIELDS) as entries:
+    with namespace.subtree(path, _FIELDS, allow_skipped) as entries:
         if namespace.mounts().around(path).ids() != mounts.ids():
             raise NoAnswer("A mount changed while the inventory began; run it again")
         for entry in entries:

@@ -1,7 +1,9 @@
 """Reads a listing from one or more responses."""
 
 import json
+import logging
 import zlib
+from functools import lru_cache
 from http.client import HTTPException, HTTPResponse
 from typing import Any, Iterator
 
@@ -9,6 +11,14 @@ from .errors import CutOff, Interrupted, NoAnswer
 
 _BLOCK_BYTES = 256 << 10
 _GZIP = 16 + zlib.MAX_WBITS
+_LOG = logging.getLogger("cadastre_fsspec")
+
+
+@lru_cache(maxsize=256)
+def warn_once_if_stale(reason: str) -> None:
+    """An engine lists the same directories again and again."""
+    if reason:
+        _LOG.warning("A result may be stale or incomplete: %s", reason)
 
 
 class Listing:
@@ -40,13 +50,14 @@ class Listing:
             raise OSError("The listing was cut off before its last line")
         if self.entries and lines and lines[0]["path"] == self.entries[-1]["path"]:
             raise OSError(f"The server has repeated {lines[0]['path']} in a resumed listing")
+        warn_once_if_stale(last.get("staleReason", ""))
         self.entries += lines
         self.complete = bool(last.get("end")) or lines[-1]["path"] == self._path  # A file lists only itself.
         if broken:
             raise Interrupted()
 
 
-def of_one_state(response: HTTPResponse) -> Iterator[dict[str, Any]]:
+def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[dict[str, Any]]:
     """The entries of a response as they arrive. Raises NoAnswer where a Listing would resume."""
     count = 0
     last: dict[str, Any] = {}
@@ -66,6 +77,11 @@ def of_one_state(response: HTTPResponse) -> Iterator[dict[str, Any]]:
         why = refusal.text
     if not last.get("end") or last["entries"] != count:
         raise NoAnswer(f"The listing is incomplete after {count} entries, so run it again: {why}")
+    if last.get("skippedEntries") and not allow_skipped:
+        raise OSError(f"The inventory is incomplete: {last['staleReason']}. Correct the entries in the store and sync it, "
+                      "or pass allow_skipped=True")
+    if "staleReason" in last:
+        _LOG.warning("The inventory may be stale or incomplete: %s", last["staleReason"])
 
 
 def _parse(block: bytes) -> Any:

@@ -7,7 +7,7 @@ from typing import Any, Iterator, Optional
 
 from .errors import Interrupted, NoAnswer, Refusal, code_of
 from .identity import header_value
-from .listing import Listing, of_one_state
+from .listing import Listing, of_one_state, warn_once_if_stale
 from .masters import Masters
 from .mounts import Mounts
 
@@ -38,7 +38,9 @@ class Namespace:
     def total_bytes(self, path: str) -> int:
         """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
         try:
-            return int(self._masters.get("count", {"path": path, **self._query}, self._read_headers, json.load)["bytes"])
+            count = self._masters.get("count", {"path": path, **self._query}, self._read_headers, json.load)
+            warn_once_if_stale(count.get("staleReason", ""))
+            return int(count["bytes"])
         except OSError as error:
             if code_of(error) in _ABSENT:
                 return 0
@@ -90,11 +92,11 @@ class Namespace:
         return [_entry(entry) for entry in listing.entries]
 
     @contextmanager
-    def subtree(self, path: str, fields: str) -> Iterator[Iterator[Entry]]:
+    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Entry]]:
         """Streams all entries below a path. They show one state, which is fixed when the block begins."""
         query = {"path": path, "recursive": "true", **self._query}
         with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
-            yield of_one_state(response)
+            yield of_one_state(response, allow_skipped)
 
     def changes(self, path: str, position: str, wait: bool) -> Entry:
         """The next page of a feed."""

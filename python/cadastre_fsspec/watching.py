@@ -47,7 +47,7 @@ class Watch:
                 raise ValueError(error.refusal.text) from None
             raise
         if "staleReason" in page and "staleReason" not in self._page:
-            _LOG.warning("Changes below %s may arrive late: %s", self._path, page["staleReason"])
+            _LOG.warning("Changes below %s may be late or missing: %s", self._path, page["staleReason"])
         self._page = page
         self._changes.extend(page["changes"])
         if not self._changes:

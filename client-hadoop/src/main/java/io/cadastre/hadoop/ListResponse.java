@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Logger;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -23,6 +25,8 @@ final class ListResponse implements Closeable {
   static final int READ_AHEAD_ENTRIES = 1_000;
 
   private static final int GZIP_BUFFER_BYTES = 8 << 10;
+  private static final Logger LOG = Logger.getLogger(ListResponse.class.getName());
+  private static final AtomicReference<String> LAST_WARNING = new AtomicReference<>();
 
   private final String path;
   private final long earlierEntries;
@@ -100,10 +104,18 @@ final class ListResponse implements Closeable {
       ahead.add(new Entry(line));
       entries++;
     } else if (Long.valueOf(entries).equals(line.get("entries"))) {
+      warnIfStale((String) line.get("staleReason"));
       end();
     } else {
       resumable = false;
       throw new IOException("The master has sent " + line.get("entries") + " entries");
+    }
+  }
+
+  /** An engine lists the same directory again and again, so a repeated reason is not logged. */
+  private void warnIfStale(String reason) {
+    if (reason != null && !reason.equals(LAST_WARNING.getAndSet(reason))) {
+      LOG.warning("The listing of " + path + " may be stale or incomplete: " + reason);
     }
   }
 

@@ -13,9 +13,23 @@ import io.cadastre.core.api.proto.ServedAt;
  * @param staleReason why the result could not be compared with its store; empty if it is not stale
  * @param epoch the cluster epoch that the state index belongs to; 0 if the master does not report
  *     it
+ * @param skippedEntries how many entries of the stores a listing, count or feed leaves out, because
+ *     the namespace cannot hold them; {@code staleReason} names one
  */
 public record Served(
-    long stateIndex, long term, String node, int ageMillis, String staleReason, long epoch) {
+    long stateIndex,
+    long term,
+    String node,
+    int ageMillis,
+    String staleReason,
+    long epoch,
+    long skippedEntries) {
+  /** Creates an instance without skipped entries. */
+  public Served(
+      long stateIndex, long term, String node, int ageMillis, String staleReason, long epoch) {
+    this(stateIndex, term, node, ageMillis, staleReason, epoch, 0);
+  }
+
   /** Creates an instance for a master that does not report its epoch. */
   public Served(long stateIndex, long term, String node, int ageMillis, String staleReason) {
     this(stateIndex, term, node, ageMillis, staleReason, 0);
@@ -29,6 +43,7 @@ public record Served(
         node,
         served.getAgeMillis(),
         served.getStaleReason(),
-        served.getEpoch());
+        served.getEpoch(),
+        served.getSkippedEntries());
   }
 }

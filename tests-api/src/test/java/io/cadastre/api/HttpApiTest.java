@@ -53,14 +53,19 @@ class HttpApiTest {
 
   @Test
   void everyDocumentedFieldOccursInAResponse() {
-    // These need an unreachable store, a store with a notice, a bucket, a default ACL, a master
-    // with a warning, and a rename that is cancelled too late or meets another writer in a bucket.
+    // These need an unreachable store, a store with a notice, a bucket, a default ACL, a name that
+    // the namespace cannot hold, a master with a warning, and a rename that is cancelled too late
+    // or meets another writer in a bucket.
     assertThat(schemas.unseenFields())
         .isSubsetOf(
             "Count.staleReason",
             "FeedPage.staleReason",
             "ListEnd.staleReason",
             "Status.staleReason",
+            "Count.skippedEntries",
+            "FeedPage.skippedEntries",
+            "ListEnd.skippedEntries",
+            "Status.skippedEntries",
             "Mounted.notice",
             "Updated.notice",
             "Mounted.access",

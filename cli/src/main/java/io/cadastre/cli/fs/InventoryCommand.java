@@ -5,6 +5,7 @@ import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadMixin;
 import io.cadastre.cli.format.InventoryFormat;
+import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.StoreUris;
 import io.cadastre.client.ListOptions;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Export all entries below a path, with their store URIs, as JSON Lines or CSV.",
       "All rows show one state of the namespace. Unlike `find`, the command fails if it cannot"
-          + " read a directory or keep that state."
+          + " read a directory or keep that state, or if a sync had to skip entries of a store."
     })
 final class InventoryCommand extends ClusterCommand {
   @Parameters(paramLabel = "PATH", description = "Absolute path.")
@@ -53,6 +54,13 @@ final class InventoryCommand extends ClusterCommand {
           "Write to this local file, which is replaced only when the export is complete. Without"
               + " --csv or --json, its extension selects the format.")
   private Path file;
+
+  @Option(
+      names = "--allow-skipped",
+      description =
+          "Only warn if a store has entries that the namespace cannot hold, such as names that are"
+              + " not UTF-8.")
+  private boolean allowSkipped;
 
   @Mixin private ReadMixin read;
 
@@ -158,6 +166,14 @@ final class InventoryCommand extends ClusterCommand {
       if (!uris.equals(storeUris(client))) {
         throw new CliFailure(
             ExitCodes.CONFLICT, "A mount changed while the inventory began; run it again");
+      }
+      if (first.served().skippedEntries() > 0 && !allowSkipped) {
+        throw new CliFailure(
+            ExitCodes.PARTIAL,
+            "The inventory would be incomplete: "
+                + ListingFormat.printable(first.served().staleReason())
+                + ". Correct the entries in the store and run again with --sync-interval 0, or pass"
+                + " --allow-skipped");
       }
       new Staleness(output()).look(first);
       sink.write(format.header() + text(first, uris, escape));

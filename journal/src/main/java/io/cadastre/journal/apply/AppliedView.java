@@ -34,6 +34,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long changeCount;
   private final long changesFrom;
   private final long leaseCount;
+  private final long skippedRows;
   private final long evidenceFrom;
   private final long aclsFrom;
   private final long firstAclInodeId;
@@ -66,6 +67,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.changeCount = state.changeCount;
     this.changesFrom = state.changesFrom;
     this.leaseCount = state.leaseCount;
+    this.skippedRows = state.skippedRows;
     this.evidenceFrom = state.evidenceFrom;
     this.aclsFrom = state.aclsFrom;
     this.firstAclInodeId = state.firstAclInodeId;
@@ -174,6 +176,11 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** The number of paths with a write lease. */
   public long leaseCount() {
     return leaseCount;
+  }
+
+  /** False if no directory has {@link SkippedRows}, so that a read need not look them up. */
+  public boolean hasSkipped() {
+    return skippedRows > 0;
   }
 
   /** The state index of the upgrade to format level 7, or 0. Older sync marks may be wrong. */

@@ -32,6 +32,7 @@ final class ClusterState {
   long changeCount;
   long changesFrom;
   long leaseCount;
+  long skippedRows;
   long evidenceFrom;
   long aclsFrom;
   long firstAclInodeId;
@@ -69,6 +70,7 @@ final class ClusterState {
     state.changeCount = number(store, StateKeys.CHANGE_COUNT);
     state.changesFrom = number(store, StateKeys.CHANGES_FROM);
     state.leaseCount = number(store, StateKeys.LEASE_COUNT);
+    state.skippedRows = number(store, StateKeys.SKIPPED_ROWS);
     state.evidenceFrom = number(store, StateKeys.EVIDENCE_FROM);
     state.aclsFrom = number(store, StateKeys.ACLS_FROM);
     state.firstAclInodeId = number(store, StateKeys.FIRST_ACL_INODE_ID);
@@ -99,6 +101,9 @@ final class ClusterState {
     }
     if (formatLevel >= FormatVersion.WRITE_LEASES) {
       put(batch, StateKeys.LEASE_COUNT, KeyLayout.id(leaseCount));
+    }
+    if (formatLevel >= FormatVersion.SKIPPED_ENTRIES) {
+      put(batch, StateKeys.SKIPPED_ROWS, KeyLayout.id(skippedRows));
     }
     if (evidenceFrom > 0) {
       put(batch, StateKeys.EVIDENCE_FROM, KeyLayout.id(evidenceFrom));

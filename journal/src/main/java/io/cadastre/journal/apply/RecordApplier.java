@@ -48,6 +48,7 @@ final class RecordApplier {
   private final PlaceMarks placeMarks;
   private final DirectoryTotals totals;
   private final FeedLog feeds;
+  private final SkippedRows skipped;
   private final TreeRows tree;
   private AppliedChanges changes = new AppliedChanges();
   private MountTable mounts;
@@ -75,9 +76,10 @@ final class RecordApplier {
     this.placeMarks = new PlaceMarks(batch, state, marks);
     this.totals = new DirectoryTotals(batch, state);
     this.feeds = new FeedLog(batch, state);
+    this.skipped = new SkippedRows(batch, state);
     // The feeds read the totals of a moved directory, so the totals come first.
     List<TreeObserver> observers =
-        List.of(totals, new FeedObserver(batch, state, feeds, this::mounts));
+        List.of(totals, new FeedObserver(batch, state, feeds, this::mounts), skipped);
     this.tree = new TreeRows(batch, state, marks, observers, () -> changes);
   }
 
@@ -177,6 +179,7 @@ final class RecordApplier {
       case PUT_FEED -> feeds.put(record.getPutFeed());
       case DROP_FEED -> feeds.drop(record.getDropFeed().getId());
       case TRIM_FEED -> feeds.trim(record.getTrimFeed());
+      case PUT_SKIPPED -> skipped.put(record.getPutSkipped());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"

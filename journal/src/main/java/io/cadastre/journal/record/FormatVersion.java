@@ -15,7 +15,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 10;
+  public static final int LEVEL = 11;
 
   /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
@@ -94,6 +94,9 @@ public final class FormatVersion {
 
   /** From this level on, a directory can have a change feed. */
   public static final int FEEDS = 10;
+
+  /** From this level on, directories record the entries that their listings had to leave out. */
+  public static final int SKIPPED_ENTRIES = 11;
 
   private FormatVersion() {}
 }

@@ -19,6 +19,7 @@ import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutPosition;
+import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.RemoveEventSource;
@@ -195,6 +196,10 @@ public final class Records {
 
   public static JournalRecord of(PutPosition position) {
     return JournalRecord.newBuilder().setPutPosition(position).build();
+  }
+
+  public static JournalRecord of(PutSkipped skipped) {
+    return JournalRecord.newBuilder().setPutSkipped(skipped).build();
   }
 
   public static JournalRecord of(PutTask task) {

@@ -23,6 +23,7 @@ public enum Family {
   KEY_LEASES("key-leases", 9),
   FEEDS("feeds", 10),
   FEED_CHANGES("feed-changes", 10),
+  SKIPPED("skipped", 11),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

@@ -16,6 +16,7 @@ import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.SkippedRow;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.snapshot.Workers;
 import io.cadastre.journal.store.DirectoryRow;
@@ -107,6 +108,7 @@ final class StoreVerify {
     verifyAll(Family.EVENTS, PutEventSource.parser());
     verifyAll(Family.KEYS, DirectoryKeys.parser());
     verifyAll(Family.KEY_LEASES, PutKeyLease.parser());
+    verifyAll(Family.SKIPPED, SkippedRow.parser());
     for (ReplicatedTable<?> table : ReplicatedTables.ALL) {
       // The family `state` has rows of many types.
       if (table.family() != Family.STATE) {

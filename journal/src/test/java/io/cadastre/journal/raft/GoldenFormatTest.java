@@ -12,6 +12,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.FeedRows;
+import io.cadastre.journal.apply.SkippedRows;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.EntryCodec;
@@ -27,8 +28,10 @@ import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
+import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.SkippedRow;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.UpdateIntent;
 import io.cadastre.journal.record.proto.WriteLease;
@@ -114,7 +117,8 @@ class GoldenFormatTest {
         "7",
         "8",
         "9",
-        "10");
+        "10",
+        "11");
   }
 
   private static int level(String format) {
@@ -347,7 +351,26 @@ class GoldenFormatTest {
     history.add(acls());
     history.add(keys());
     history.add(feed());
+    history.add(skipped());
     return history;
+  }
+
+  private static PlannedOperation skipped() {
+    PutSkipped.Builder listing =
+        PutSkipped.newBuilder().setDirectoryId(92_000).setStateIndex(206).setCount(2);
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.of(listing.setName("a//b").setReason("an empty component").build()))
+        .build();
+  }
+
+  @Test
+  void storedSkippedEntriesKeepTheirMeaning() throws Exception {
+    copy("11");
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS)) {
+      SkippedRow row = SkippedRows.of(store, InodeRow.ROOT_ID, 92_000);
+      assertThat(row.getTotal()).isEqualTo(2);
+      assertThat(row.getOwn().getName()).isEqualTo("a//b");
+    }
   }
 
   /** Each kind of change in the random journal's feed of the root. */

@@ -127,6 +127,7 @@ class KeyLayoutTest {
             "key-leases",
             "feeds",
             "feed-changes",
+            "skipped",
             "tasks",
             "totals",
             "incomplete",

@@ -29,6 +29,7 @@ import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutPosition;
+import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.PutToken;
@@ -98,6 +99,7 @@ public final class RandomJournal {
   private final Random random;
   private final Random attributes;
   private final Random feedDice;
+  private final Random skipDice = new Random(11);
   private long feedId;
   private int formatLevel;
   private boolean counts;
@@ -296,12 +298,31 @@ public final class RandomJournal {
       if (formatLevel >= FormatVersion.FEEDS && feedDice.nextInt(20) == 0) {
         feed().forEach(operation::addRecords);
       }
+      if (formatLevel >= FormatVersion.SKIPPED_ENTRIES && skipDice.nextInt(10) == 0) {
+        operation.addRecords(skipped());
+      }
       if (counts && attributes.nextInt(6) == 0) {
         operation.addRecords(
             Records.countRows(attributes.nextInt(1, 16), attributes.nextInt(1, 6)));
       }
     }
     return operation.build();
+  }
+
+  /** Planned without locks, so its directory may be gone or in a removed subtree. */
+  private JournalRecord skipped() {
+    long id =
+        skipDice.nextBoolean()
+            ? directories.get(skipDice.nextInt(directories.size())).id
+            : skipDice.nextLong(1, nextId);
+    return Records.of(
+        PutSkipped.newBuilder()
+            .setDirectoryId(id)
+            .setStateIndex(skipDice.nextLong(2_000))
+            .setCount(skipDice.nextInt(4))
+            .setName("odd")
+            .setReason("random")
+            .build());
   }
 
   private List<JournalRecord> plan() {

@@ -207,6 +207,9 @@ final class ApiCalls {
 
   /** Adds where and when it was read, or took effect. */
   static Json served(Json json, ServedAt served) {
+    if (served.getSkippedEntries() > 0) {
+      json.put("skippedEntries", served.getSkippedEntries());
+    }
     return json.put("stateIndex", served.getStateIndex())
         .put("node", served.getNode())
         .put("epoch", served.getEpoch())

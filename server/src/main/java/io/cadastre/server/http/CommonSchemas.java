@@ -27,8 +27,13 @@ final class CommonSchemas {
           .optional(
               "staleReason",
               STRING,
-              "Why the response may lag behind the store: the store was unreachable, or the"
-                  + " mass-delete guard blocks deletes.");
+              "Why the response may lag behind the store: the store was unreachable, the"
+                  + " mass-delete guard blocks deletes, or entries were skipped.")
+          .optional(
+              "skippedEntries",
+              INTEGER,
+              "How many entries of the stores a listing, count or feed leaves out, because the"
+                  + " namespace cannot hold them. `staleReason` names one.");
 
   static final Schema CHANGE_INFO =
       Schema.object("ChangeInfo", "The fields that the response to every change has.")

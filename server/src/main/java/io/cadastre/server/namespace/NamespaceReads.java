@@ -125,7 +125,7 @@ public final class NamespaceReads {
         (view, pass) -> {
           Resolution target = resolve(view, pass, need.path(), caller);
           ServedAt served =
-              ResponseFilter.served(view, caller, request.getPath(), served(view, pass));
+              ResponseFilter.served(view, caller, request.getPath(), served(view, need, pass));
           return CallResponse.newBuilder()
               .setPage(lists.onlyPage(need.path(), target, caller, view, served));
         });
@@ -147,7 +147,7 @@ public final class NamespaceReads {
           }
           Optional<CallResponse.Builder> counted;
           try (AppliedView view = covered.get()) {
-            counted = countByLookup(view, pass, path, call);
+            counted = countByLookup(view, need, pass, path, call);
           }
           return counted.isPresent()
               ? CompletableFuture.completedFuture(counted)
@@ -156,13 +156,14 @@ public final class NamespaceReads {
   }
 
   private Optional<CallResponse.Builder> countByLookup(
-      AppliedView view, ReadPass pass, NamespacePath path, Call call) {
+      AppliedView view, ReadNeed need, ReadPass pass, NamespacePath path, Call call) {
     if (call.request().getCount().getLargest() > 0) {
       return Optional.empty();
     }
     return new ReadableTotals(view, call.caller())
         .count(inode(view, pass, path, call.caller()))
-        .map(count -> CallResponse.newBuilder().setCount(count).setServed(served(view, pass)));
+        .map(
+            count -> CallResponse.newBuilder().setCount(count).setServed(served(view, need, pass)));
   }
 
   private CompletableFuture<Optional<CallResponse.Builder>> countByWalk(
@@ -248,7 +249,7 @@ public final class NamespaceReads {
                             slot,
                             view,
                             ResponseFilter.served(
-                                view, caller, request.getPath(), served(view, pass)))));
+                                view, caller, request.getPath(), served(view, need, pass)))));
   }
 
   /** Syncs the tables that a recursive listing passes through; keeps the first stale reason. */
@@ -326,19 +327,28 @@ public final class NamespaceReads {
         .map(
             view -> {
               try (view) {
-                return reader.read(view, pass).setServed(served(view, pass));
+                return reader.read(view, pass).setServed(served(view, need, pass));
               }
             });
   }
 
-  private static ServedAt served(AppliedView view, ReadPass pass) {
-    return ServedAt.newBuilder()
-        .setStateIndex(view.stateIndex())
-        .setTerm(view.term())
-        .setEpoch(view.recoveryEpoch())
-        .setAgeMillis(pass.ageMillis())
-        .setStaleReason(pass.staleReason())
-        .build();
+  private ServedAt served(AppliedView view, ReadNeed need, ReadPass pass) {
+    ServedAt.Builder served =
+        ServedAt.newBuilder()
+            .setStateIndex(view.stateIndex())
+            .setTerm(view.term())
+            .setEpoch(view.recoveryEpoch())
+            .setAgeMillis(pass.ageMillis())
+            .setStaleReason(pass.staleReason());
+    if (view.hasSkipped() && need.path() != null && need.depth() != SyncDepth.SELF) {
+      resolver
+          .resolveUnlessBelowFile(view, need.path(), Caller.system("internal"))
+          .filter(Resolution::isDirectory)
+          .ifPresent(
+              directory ->
+                  SkippedEntries.report(view, directory, need.depth() == SyncDepth.ALL, served));
+    }
+    return served.build();
   }
 
   private FileStatus.Builder status(

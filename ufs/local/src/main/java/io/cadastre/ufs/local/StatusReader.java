@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.ufs.spi.UfsListing.UnreadableEntry;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class StatusReader {
   private static String linkTarget(FileAttributes attributes, Path path)
       throws IOException, UnreadableException {
     if (attributes.isSpecial()) {
-      throw new UnreadableException("special file");
+      throw new UnreadableException(UnreadableEntry.SPECIAL_FILE);
     }
     if (!attributes.isSymlink()) {
       return "";

@@ -67,7 +67,15 @@ public interface UfsListing extends AutoCloseable {
    *     of the namespace
    * @param reason for the user, for example {@code special file} or {@code permission denied}
    */
-  record UnreadableEntry(String name, boolean exact, String reason) {}
+  record UnreadableEntry(String name, boolean exact, String reason) {
+    /** The reason for a socket, a pipe or a device. */
+    public static final String SPECIAL_FILE = "special file";
+
+    /** Whether a reader of the directory may miss data. A special file holds none. */
+    public boolean mayHoldData() {
+      return !reason.equals(SPECIAL_FILE);
+    }
+  }
 
   /** Whether no entry is left, readable or not. Consumes pages; fails as {@link #next} does. */
   default boolean isEmpty(StoreDeadline deadline) {

@@ -44,10 +44,12 @@ class ImportRulesTest {
   private static final List<List<String>> SYNC_LAYERS =
       List.of(
           List.of("task", "event", "keys"),
-          List.of("flat", "ahead"),
-          List.of("traversal"),
+          List.of("engine"),
+          List.of("plan"),
+          List.of("reconcile"),
+          List.of("ledger"),
           List.of("write"),
-          List.of("compare"),
+          List.of("compare", "source"),
           List.of("run"),
           List.of("freshness"),
           List.of("pool", "buffer", "table"));
@@ -229,8 +231,11 @@ class ImportRulesTest {
   static final ArchRule INNER_SYNC_STAGES =
       onlyIn(
           List.of("io.cadastre.server.sync.."),
-          "..sync.flat",
-          "..sync.traversal",
+          "..sync.engine",
+          "..sync.plan",
+          "..sync.reconcile",
+          "..sync.ledger",
+          "..sync.source",
           "..sync.write",
           "..sync.compare");
 

@@ -51,18 +51,8 @@ public class MergeJoinBench {
     private long seen;
 
     @Override
-    public void onlyInStore(UfsStatus status) {
-      seen += status.size();
-    }
-
-    @Override
-    public void onlyInNamespace(String name, byte[] row) {
-      seen -= row.length;
-    }
-
-    @Override
-    public void inBoth(UfsStatus status, byte[] row) {
-      seen += row.length;
+    public void accept(String name, UfsStatus status, byte[] row) {
+      seen += row == null ? status.size() : row.length;
     }
   }
 
@@ -92,11 +82,11 @@ public class MergeJoinBench {
 
   @Benchmark
   @OperationsPerInvocation(PAGE)
-  public long page() {
+  public long page() throws InterruptedException {
     Count count = new Count();
     try (AppliedView view = replica.view();
         RowCursor rows = view.children(directoryId)) {
-      new MergeJoin().join(page, rows, true, null, count);
+      MergeJoin.join(page, rows, null, count);
     }
     return count.seen;
   }

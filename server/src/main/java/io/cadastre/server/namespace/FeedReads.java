@@ -18,6 +18,7 @@ import io.cadastre.server.namespace.feed.FeedCursor;
 import io.cadastre.server.namespace.feed.FeedPager;
 import io.cadastre.server.namespace.feed.FeedSources;
 import io.cadastre.server.namespace.feed.FeedWaiters;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Failpoints;
 import java.util.Comparator;
@@ -103,6 +104,10 @@ public final class FeedReads {
     private final long waitEndNanos;
     private ReadFeed request;
     private boolean catchingUp;
+
+    /** Uploads are looked up once for each call. A commit is a change, and ends the wait. */
+    private boolean waited;
+
     private long invalidation;
     private FeedCursor end;
 
@@ -136,7 +141,9 @@ public final class FeedReads {
               unused ->
                   reads.read(
                       NamespaceReads.need(
-                          current, path, catchingUp ? SyncDepth.SELF : SyncDepth.ALL, sync),
+                          current,
+                          new Query(
+                              path, catchingUp ? SyncDepth.SELF : SyncDepth.ALL, sync, !waited)),
                       (view, pass) -> page(view)))
           .thenCompose(this::respondOrWait);
     }
@@ -163,6 +170,7 @@ public final class FeedReads {
         return CompletableFuture.completedFuture(response);
       }
       request = request.toBuilder().setFrom(page.getPosition()).build();
+      waited = true;
       return waiters
           .await(end, invalidation, Math.min(left, RECHECK_NANOS))
           .thenComposeAsync(

@@ -24,13 +24,13 @@ import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.ReadPass;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.replica.ReplicaReads;
-import io.cadastre.server.sync.Standings;
 import io.cadastre.server.sync.SyncService;
-import io.cadastre.server.sync.freshness.PathState;
+import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Verdict.PathState;
 import io.cadastre.server.sync.table.TableSearch;
 import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class NamespaceReads {
   private final LeadershipSource leaderships;
   private final ReplicaReads replica;
   private final PathResolver resolver;
-  private final Standings standings;
+  private final SyncService sync;
   private final ListService lists;
   private final EffectivePolicies policies;
   private final Executor scans;
@@ -65,7 +65,7 @@ public final class NamespaceReads {
     this.leaderships = leaderships;
     this.replica = replica;
     this.resolver = resolver;
-    this.standings = sync.standings();
+    this.sync = sync;
     this.lists = lists;
     this.policies = new EffectivePolicies(configuration);
     this.scans = scans;
@@ -212,9 +212,12 @@ public final class NamespaceReads {
             ? new ReadNeed(
                 recency,
                 caller.share(),
-                path,
-                request.getRecursive() || request.getTotals() ? SyncDepth.ALL : SyncDepth.CHILDREN,
-                request.getSync(),
+                new Query(
+                    path,
+                    request.getRecursive() || request.getTotals()
+                        ? SyncDepth.ALL
+                        : SyncDepth.CHILDREN,
+                    request.getSync()),
                 arrivalNanos,
                 deadlineNanos)
             : ReadNeed.ofState(recency, arrivalNanos, deadlineNanos);
@@ -272,12 +275,14 @@ public final class NamespaceReads {
   }
 
   static ReadNeed need(Call call, NamespacePath path, SyncDepth depth, SyncOptions options) {
+    return need(call, new Query(path, depth, options));
+  }
+
+  static ReadNeed need(Call call, Query query) {
     return new ReadNeed(
         Recency.of(call.request()),
         call.caller().share(),
-        path,
-        depth,
-        options,
+        query,
         call.arrivalNanos(),
         call.deadlineNanos());
   }
@@ -353,7 +358,7 @@ public final class NamespaceReads {
 
   private FileStatus.Builder status(
       AppliedView view, ReadPass pass, NamespacePath path, Call call) {
-    Leadership leadership = pass.leadership();
+    Freshness freshness = sync.freshness(pass.leadership());
     PathState state = checked(view, pass, call.caller()).orElse(null);
     if (state == null) {
       Resolution resolution = resolver.resolve(view, path, call.caller());
@@ -361,20 +366,21 @@ public final class NamespaceReads {
       if (mount.isEmpty()) {
         return StatusReader.status(path, resolution.existing());
       }
-      state = standings.state(leadership, view, mount.get(), resolution);
+      state = freshness.state(view, mount.get(), resolution);
     }
-    String due = standings.due(leadership, view, state, pass.nowMillis(view));
+    String due = freshness.explain(view, state, pass.nowMillis(view));
     if (!state.target().exists()) {
       throw MetadataException.notFound(path).with("sync", due);
     }
     FileStatus.Builder status = StatusReader.status(path, state.target().row());
     status
-        .setMountPoint(state.mount().isMountPoint())
-        .setStoreUri(state.mount().storeUri())
-        .setSyncedMillis(Math.max(status.getSyncedMillis(), state.covering().comparedMillis()))
+        .setMountPoint(state.read().mount().isMountPoint())
+        .setStoreUri(state.read().mount().storeUri())
+        .setSyncedMillis(Math.max(status.getSyncedMillis(), state.comparedMillis()))
         .setDue(due);
     if (state.target().isDirectory()) {
-      status.setChildrenSyncedMillis(standings.listedMillis(leadership, view, state));
+      status.setChildrenSyncedMillis(
+          freshness.marks().listedMillis(view, state.target(), state.read().mountPoint()));
     }
     return status;
   }

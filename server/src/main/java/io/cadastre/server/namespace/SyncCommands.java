@@ -11,7 +11,9 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.Loads;
 import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.DifferenceListener;
+import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
@@ -67,7 +69,7 @@ public final class SyncCommands {
   public CompletableFuture<String> prepare(String path, boolean dryRun, Caller caller) {
     Leadership leadership = leaderships.require();
     NamespacePath top = NamespacePath.of(path);
-    long deadlineNanos = System.nanoTime() + Loads.WITHOUT_END_NANOS;
+    long deadlineNanos = SyncContext.How.withoutEnd();
     return dryRun
         ? sync.changes()
             .beforeAccess(
@@ -91,7 +93,7 @@ public final class SyncCommands {
       Resolution top = resolver.resolve(view, path, caller);
       if (request.getDryRun()) {
         checkMayCompare(caller, top, request.getRecursive());
-      } else if (Loads.impliesForce(view, top)) {
+      } else if (Marks.impliesForce(view, top)) {
         request = wanted.toBuilder().setForce(true).build();
       }
     }

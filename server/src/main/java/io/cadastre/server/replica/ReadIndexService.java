@@ -13,10 +13,11 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.server.admission.User;
-import io.cadastre.server.sync.Checked;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Coverage;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
@@ -100,9 +101,11 @@ public final class ReadIndexService {
                 sync.beforeRead(
                         leadership,
                         new User(request.getUser(), request.getSuperuser()),
-                        NamespacePath.of(request.getPath()),
-                        SyncDepth.valueOf(request.getDepth().name()),
-                        request.getSync(),
+                        new Query(
+                            NamespacePath.of(request.getPath()),
+                            SyncDepth.valueOf(request.getDepth().name()),
+                            request.getSync(),
+                            !request.getSkipUploads()),
                         deadline)
                     .thenCompose(
                         checked ->
@@ -115,7 +118,7 @@ public final class ReadIndexService {
                     .build());
   }
 
-  private CompareResponse compared(Leadership leadership, CompareRequest request, Checked checked) {
+  private CompareResponse compared(Leadership leadership, CompareRequest request, Verdict checked) {
     CompareResponse.Builder response = CompareResponse.newBuilder();
     if (!request.getSuperuser()) {
       try (AppliedView view = leadership.view()) {

@@ -2,7 +2,7 @@ package io.cadastre.server.replica;
 
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.freshness.Coverage;
-import io.cadastre.server.sync.freshness.PathState;
+import io.cadastre.server.sync.freshness.Verdict.PathState;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,8 @@ public record ReadPass(
 
   /** What the freshness check found, if this view shows the same state. */
   public Optional<PathState> stateIn(AppliedView view) {
-    return Optional.ofNullable(state).filter(found -> found.stateIndex() == view.stateIndex());
+    return Optional.ofNullable(state)
+        .filter(found -> found.stateIndex() == view.stateIndex() && found.target() != null);
   }
 
   /** Cluster time, UTC milliseconds. */

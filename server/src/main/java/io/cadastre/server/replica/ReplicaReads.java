@@ -9,10 +9,9 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
-import io.cadastre.server.sync.Checked;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Coverage;
-import io.cadastre.server.sync.freshness.StoreNeed;
+import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
@@ -158,18 +157,17 @@ public final class ReplicaReads {
 
   private CompletableFuture<ReadPass> onLeader(Leadership leadership, ReadNeed need) {
     if (need.path() == null) {
-      return behindTheLease(leadership, need, Checked.withoutState(""));
+      return behindTheLease(leadership, need, Verdict.FRESH);
     }
-    CompletableFuture<Checked> compared =
-        sync.beforeRead(
-            leadership, need.user(), need.path(), need.depth(), need.sync(), need.deadlineNanos());
+    CompletableFuture<Verdict> compared =
+        sync.beforeRead(leadership, need.user(), need.query(), need.deadlineNanos());
     return compared.isDone() && !compared.isCompletedExceptionally()
         ? behindTheLease(leadership, need, compared.join())
         : compared.thenComposeAsync(checked -> behindTheLease(leadership, need, checked), planner);
   }
 
   private CompletableFuture<ReadPass> behindTheLease(
-      Leadership leadership, ReadNeed need, Checked checked) {
+      Leadership leadership, ReadNeed need, Verdict checked) {
     String stale = checked.staleReason();
     boolean serves = leadership.mayServe();
     if (serves || isRecent(need)) {
@@ -206,16 +204,15 @@ public final class ReplicaReads {
 
   private CompletableFuture<ReadPass> compared(ReadNeed need) {
     if (need.path() == null) {
-      return CompletableFuture.completedFuture(pass(need, Checked.withoutState("")));
+      return CompletableFuture.completedFuture(pass(need, Verdict.FRESH));
     }
-    StoreNeed store = storeNeed(need);
-    if (!store.needed()) {
-      return CompletableFuture.completedFuture(
-          pass(need, new Checked(store.staleReason(), store.state(), store.covered())));
+    Verdict verdict = verdict(need);
+    if (verdict.isFresh()) {
+      return CompletableFuture.completedFuture(pass(need, verdict));
     }
-    if (need.recency().isLocal() && store.loaded()) {
+    if (need.recency().isLocal() && verdict.loaded()) {
       return CompletableFuture.completedFuture(
-          pass(need, new Checked(NOT_COMPARED, store.state(), List.of())));
+          pass(need, new Verdict(List.of(), true, NOT_COMPARED, verdict.state(), List.of())));
     }
     return leader
         .compare(question(need))
@@ -225,13 +222,13 @@ public final class ReplicaReads {
 
   /** Whether a read of a path may have to wait for a store, judged by the journaled marks. */
   public boolean mayNeedSync(ReadNeed need) {
-    return storeNeed(need).needed();
+    return !verdict(need).isFresh();
   }
 
-  private StoreNeed storeNeed(ReadNeed need) {
+  private Verdict verdict(ReadNeed need) {
     try (AppliedView view = engine.view()) {
       long now = barriers.clusterMillis(view.clusterMillis());
-      return sync.need(view, need.user(), need.path(), need.depth(), need.sync(), now);
+      return sync.check(view, need.user(), need.query(), now);
     }
   }
 
@@ -241,6 +238,7 @@ public final class ReplicaReads {
         .setPath(need.path().toString())
         .setDepth(CompareRequest.Depth.valueOf(need.depth().name()))
         .setSync(need.sync())
+        .setSkipUploads(!need.query().uploads())
         .setUser(need.user().name())
         .setSuperuser(need.user().operator())
         .setTimeoutMillis((int) Math.max(1, Math.min(Integer.MAX_VALUE, left)))
@@ -256,7 +254,7 @@ public final class ReplicaReads {
     return barriers.shows(answer.getStateIndex(), left).thenApply(unused -> answer);
   }
 
-  private Checked checked(ReadNeed need, CompareResponse answer) {
+  private Verdict checked(ReadNeed need, CompareResponse answer) {
     if (answer.getAncestorsCount() > 0) {
       try (AppliedView view = engine.view()) {
         sync.ancestors().learn(view, need.path(), answer.getAncestorsList());
@@ -269,7 +267,7 @@ public final class ReplicaReads {
                     new Coverage(
                         NamespacePath.of(one.getPath()), one.getStateIndex(), one.getDirectoryId()))
             .toList();
-    return new Checked(answer.getStaleReason(), null, covered);
+    return Verdict.answer(answer.getStaleReason(), covered);
   }
 
   private ReadPass passAfterSync(ReadNeed need, CompareResponse answer, Throwable failure) {
@@ -280,12 +278,12 @@ public final class ReplicaReads {
     boolean contented = need.recency().isLocal() || need.sync().getAllowStale();
     ErrorCode.Fault fault = cause.code().fault();
     if (contented && (fault == ErrorCode.Fault.CLUSTER || fault == ErrorCode.Fault.STORE)) {
-      return pass(need, Checked.withoutState(cause.getMessage()));
+      return pass(need, Verdict.answer(cause.getMessage(), List.of()));
     }
     throw cause;
   }
 
-  private ReadPass pass(ReadNeed need, Checked checked) {
+  private ReadPass pass(ReadNeed need, Verdict checked) {
     int age = need.recency().isLinearizable() ? 0 : barriers.ageMillis();
     return new ReadPass(
         null,

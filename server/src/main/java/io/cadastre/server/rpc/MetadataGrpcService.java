@@ -16,7 +16,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.namespace.SyncCommands;
-import io.cadastre.server.sync.Loads;
+import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.grpc.MethodDescriptor;
@@ -161,7 +161,7 @@ public final class MetadataGrpcService {
     long deadline =
         System.nanoTime()
             + (request.getTimeoutMillis() == 0
-                ? Loads.WITHOUT_END_NANOS
+                ? SyncContext.How.WITHOUT_END_NANOS
                 : TimeUnit.MILLISECONDS.toNanos(
                     Integer.toUnsignedLong(request.getTimeoutMillis())));
     start(

@@ -11,20 +11,22 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.ComparedDirectories.Comparison;
+import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.DueAncestors;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.DueAncestors.Way;
-import io.cadastre.server.sync.freshness.StoreNeed;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
+import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.reconcile.PermissionSync;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,24 +40,16 @@ import java.util.function.Predicate;
  */
 public final class AncestorSyncs {
   private final ComparedDirectories compared = new ComparedDirectories();
-  private final SharedRuns shared = new SharedRuns();
-  private final SyncRuns runs;
-  private final SyncRules rules;
+  private final DueAncestors ancestors = new DueAncestors(compared);
+  private final SyncQueue queue;
   private final SyncMemory memory;
-  private final DueAncestors ancestors;
+  private final SyncRules rules;
   private final Predicate<MountPoint> storeHasOwners;
 
-  AncestorSyncs(
-      PathResolver resolver,
-      MountedFileSystems stores,
-      SyncRuns runs,
-      SyncRules rules,
-      SyncMemory memory,
-      Caller system) {
-    this.runs = runs;
-    this.rules = rules;
+  AncestorSyncs(MountedFileSystems stores, SyncQueue queue, SyncMemory memory) {
+    this.queue = queue;
     this.memory = memory;
-    this.ancestors = new DueAncestors(resolver, rules, compared, system);
+    this.rules = memory.rules();
     this.storeHasOwners = mount -> mayHaveOwners(stores, mount);
   }
 
@@ -72,10 +66,16 @@ public final class AncestorSyncs {
    * The due directories above the path of a read.
    *
    * @param leadership null on a follower
-   * @param given the caller's options; the log of a table is always due, but its ancestors are not
    */
   List<Ancestor> ofRead(
-      Leadership leadership, AppliedView view, StoreNeeds.Read read, SyncOptions given, long now) {
+      Leadership leadership, User user, AppliedView view, Verdict verdict, Query query, long now) {
+    // Only a superuser has the share of an operator.
+    if (user.operator() || verdict.state() == null) {
+      return List.of();
+    }
+    Read read = verdict.state().read();
+    SyncOptions given = query.options();
+    // The log of a table is always due, but its ancestors are not.
     long interval =
         read.options().equals(given) ? read.interval() : rules.interval(view, read.path(), given);
     List<DirectoryEntry> directories =
@@ -128,7 +128,7 @@ public final class AncestorSyncs {
 
   /** The known directories from the root down to a path, which may be one of them. */
   private List<DirectoryEntry> directories(AppliedView view, NamespacePath path) {
-    Optional<Resolution> resolved = runs.resolved(view, path);
+    Optional<Resolution> resolved = rules.resolve(view, path);
     if (resolved.isEmpty()) {
       return directories(view, path.parent());
     }
@@ -143,25 +143,34 @@ public final class AncestorSyncs {
 
   /** Starts or joins one run for each directory. They run concurrently. */
   CompletableFuture<List<SyncProgress>> compare(
-      Leadership leadership, User user, List<Ancestor> due, long untilNanos) {
+      Leadership leadership, User user, List<Ancestor> due, SharedRuns.Wait wait) {
     List<CompletableFuture<SyncProgress>> all =
-        due.stream().map(ancestor -> join(leadership, user, ancestor, untilNanos)).toList();
+        due.stream()
+            .map(
+                ancestor ->
+                    queue.share(
+                        leadership,
+                        user,
+                        new SharedRuns.Key(ancestor.path(), SyncDepth.SELF, true, null),
+                        wait,
+                        callers -> request(ancestor, callers)))
+            .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
         .thenApply(unused -> all.stream().map(CompletableFuture::join).toList());
   }
 
-  private CompletableFuture<SyncProgress> join(
-      Leadership leadership, User user, Ancestor ancestor, long untilNanos) {
-    SyncOptions none = SyncOptions.getDefaultInstance();
-    return shared.join(
-        new SharedRuns.Key(ancestor.path(), SyncDepth.SELF, true, StoreNeed.Scope.DUE, 0, none),
-        untilNanos,
-        until ->
-            runs.comparePermissions(
-                runs.context(leadership, new SyncProgress(), How.accessing(true, until)),
-                user,
-                ancestor,
-                compared));
+  /** Compares a directory's permissions, and syncs the directory only if they differ. */
+  private SyncRequest request(Ancestor ancestor, SharedRuns.Wait callers) {
+    return new SyncRequest(
+        ancestor.mount(),
+        ancestor.path(),
+        SyncDepth.SELF,
+        How.accessing(true, callers.untilNanos()),
+        (context, target) -> {
+          if (new PermissionSync(context, target).differs(compared)) {
+            new SyncRun(context, target, SyncDepth.SELF, Demand.EVERYTHING).run();
+          }
+        });
   }
 
   /** On the leader: the comparisons of the directories on the way to a path. */

@@ -1,55 +1,57 @@
 package io.cadastre.server.sync;
 
-import static io.cadastre.server.sync.SyncService.isSuperuser;
-
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
-import io.cadastre.server.sync.SyncService.Access;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Syncs what a change or a command needs, before it is planned. Thread-safe; used on the leader.
+ * Syncs what a change or a command needs, before it is planned. Each method returns a stale reason,
+ * such as the guard's. A failed sync fails the change, whatever its options say. Thread-safe; used
+ * on the leader.
  */
 public final class ChangeSyncs {
   private static final CompletableFuture<String> NOTHING_DUE =
       CompletableFuture.completedFuture("");
 
-  private final SyncService sync;
-  private final SyncRuns runs;
-  private final StoreNeeds needs;
-  private final AncestorSyncs ancestors;
+  private final AccessSync.Parts parts;
 
-  ChangeSyncs(SyncService sync, SyncRuns runs, StoreNeeds needs, AncestorSyncs ancestors) {
-    this.sync = sync;
-    this.runs = runs;
-    this.needs = needs;
-    this.ancestors = ancestors;
+  ChangeSyncs(AccessSync.Parts parts) {
+    this.parts = parts;
   }
 
-  /**
-   * Syncs or loads a path and its parent, before a mutation of the path is planned. A cached
-   * absence is not trusted: if the store has the path by now, it would refuse the change and every
-   * retry. A stale result is never accepted, whatever the options say.
-   */
+  private AccessSync access(
+      Leadership leadership,
+      User user,
+      NamespacePath path,
+      SyncDepth depth,
+      SyncOptions options,
+      long deadlineNanos) {
+    SyncOptions strict =
+        options.getAllowStale() ? options.toBuilder().setAllowStale(false).build() : options;
+    return new AccessSync(
+        parts, leadership, user, new Query(path, depth, strict, false), deadlineNanos, true);
+  }
+
+  /** Syncs or loads a path and its parent, before a mutation of the path. */
   public CompletableFuture<String> beforeChange(
       Leadership leadership,
       User user,
       NamespacePath path,
       SyncOptions options,
       long deadlineNanos) {
-    Function<NamespacePath, CompletableFuture<Checked>> entry =
-        at -> beforeEntry(leadership, user, at, options, deadlineNanos);
-    CompletableFuture<Checked> synced =
+    Function<NamespacePath, CompletableFuture<Verdict>> entry =
+        at -> access(leadership, user, at, SyncDepth.SELF, options, deadlineNanos).next();
+    CompletableFuture<Verdict> synced =
         path.isRoot()
             ? entry.apply(path)
             : entry
@@ -59,17 +61,24 @@ public final class ChangeSyncs {
                         isFoundAbsent(leadership, path.parent(), parent)
                             ? CompletableFuture.completedFuture(parent)
                             : entry.apply(path));
-    return synced.thenApply(Checked::staleReason);
+    return synced.thenApply(Verdict::staleReason);
   }
 
-  private CompletableFuture<Checked> beforeEntry(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    return sync.before(
-        leadership, user, path, SyncDepth.SELF, strict(options), Access.CHANGE, deadlineNanos);
+  /**
+   * Whether a sync has just found that the store lacks a path. A check without a sync has a state.
+   */
+  private boolean isFoundAbsent(Leadership leadership, NamespacePath path, Verdict verdict) {
+    if (verdict.state() != null || verdict.covered().isEmpty()) {
+      return false;
+    }
+    try (AppliedView view = leadership.view()) {
+      return parts
+          .memory()
+          .rules()
+          .resolve(view, path)
+          .filter(found -> !found.exists())
+          .isPresent();
+    }
   }
 
   /**
@@ -83,20 +92,10 @@ public final class ChangeSyncs {
       SyncOptions options,
       long deadlineNanos) {
     List<Ancestor> due =
-        isSuperuser(user) ? List.of() : ancestors.ofChange(leadership, path, options);
-    return beforeAccess(leadership, user, due, options, deadlineNanos);
-  }
-
-  private CompletableFuture<String> beforeAccess(
-      Leadership leadership,
-      User user,
-      List<Ancestor> due,
-      SyncOptions options,
-      long deadlineNanos) {
+        user.operator() ? List.of() : parts.ancestors().ofChange(leadership, path, options);
     return due.isEmpty()
         ? NOTHING_DUE
-        : sync.compare(leadership, user, due, strict(options), deadlineNanos)
-            .thenApply(Checked::staleReason);
+        : access(leadership, user, path, SyncDepth.SELF, options, deadlineNanos).compare(due);
   }
 
   /**
@@ -109,14 +108,13 @@ public final class ChangeSyncs {
       NamespacePath path,
       SyncOptions options,
       long deadlineNanos) {
-    return isSuperuser(user)
-        ? beforeAccess(
-            leadership,
-            user,
-            ancestors.ofMissingParent(leadership, path, options),
-            options,
-            deadlineNanos)
-        : beforeAccess(leadership, user, path, options, deadlineNanos);
+    if (!user.operator()) {
+      return beforeAccess(leadership, user, path, options, deadlineNanos);
+    }
+    List<Ancestor> due = parts.ancestors().ofMissingParent(leadership, path, options);
+    return due.isEmpty()
+        ? NOTHING_DUE
+        : access(leadership, user, path, SyncDepth.SELF, options, deadlineNanos).compare(due);
   }
 
   /**
@@ -125,13 +123,16 @@ public final class ChangeSyncs {
    */
   public CompletableFuture<String> beforeLoad(
       Leadership leadership, User user, NamespacePath path, long deadlineNanos) {
-    if (isSuperuser(user) || path.isRoot()) {
+    if (user.operator() || path.isRoot()) {
       return NOTHING_DUE;
     }
     SyncOptions loading = SyncOptions.newBuilder().setLoadType(LoadType.ONCE).build();
     return beforeAccess(leadership, user, path.parent(), loading, deadlineNanos)
-        .thenCompose(unused -> beforeEntry(leadership, user, path.parent(), loading, deadlineNanos))
-        .thenApply(Checked::staleReason);
+        .thenCompose(
+            unused ->
+                access(leadership, user, path.parent(), SyncDepth.SELF, loading, deadlineNanos)
+                    .next())
+        .thenApply(Verdict::staleReason);
   }
 
   /**
@@ -146,32 +147,21 @@ public final class ChangeSyncs {
       SyncOptions options,
       long deadlineNanos) {
     try (AppliedView view = leadership.view()) {
-      Optional<StoreNeeds.Read> due =
-          needs
-              .read(view, path, depth, options)
-              .filter(read -> read.mount().mount().writable() && read.interval() >= 0)
-              .filter(read -> read.target() != null && read.target().isDirectory());
-      if (due.isEmpty()) {
+      // A directory with a mount below it cannot be deleted.
+      if (view.mounts().holdsMountBelow(path)
+          || parts
+              .memory()
+              .rules()
+              .read(view, new Query(path, depth, options))
+              .filter(
+                  read ->
+                      read.mount().mount().writable() && read.interval() >= 0 && read.isDirectory())
+              .isEmpty()) {
         return NOTHING_DUE;
       }
     }
-    return sync.before(leadership, user, path, depth, strict(options), Access.CHANGE, deadlineNanos)
-        .thenApply(Checked::staleReason);
-  }
-
-  /**
-   * Whether a sync has just found that the store lacks a path. A check without a sync has a state.
-   */
-  private boolean isFoundAbsent(Leadership leadership, NamespacePath path, Checked checked) {
-    if (checked.state() != null || checked.covered().isEmpty()) {
-      return false;
-    }
-    try (AppliedView view = leadership.view()) {
-      return runs.resolved(view, path).filter(found -> !found.exists()).isPresent();
-    }
-  }
-
-  private static SyncOptions strict(SyncOptions options) {
-    return options.getAllowStale() ? options.toBuilder().setAllowStale(false).build() : options;
+    return access(leadership, user, path, depth, options, deadlineNanos)
+        .next()
+        .thenApply(Verdict::staleReason);
   }
 }

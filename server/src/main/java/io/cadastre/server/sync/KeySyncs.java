@@ -8,20 +8,19 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
-import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyFreshness;
 import io.cadastre.server.sync.keys.KeyWalk;
+import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,24 +43,14 @@ public final class KeySyncs {
   private static final int MAX_COUNTED_PATHS = 10_000;
 
   private final SyncService sync;
-  private final SyncRuns runs;
-  private final StoreNeeds needs;
-  private final SyncRules rules;
-  private final SyncMemory memory;
-
-  // Each future tells whether its listing has succeeded in time.
-  private final Map<NamespacePath, CompletableFuture<Boolean>> directories =
-      new ConcurrentHashMap<>();
+  private final SyncQueue queue;
   private final Set<NamespacePath> subtrees = ConcurrentHashMap.newKeySet();
   private final Cache<NamespacePath, Long> forwardedPages =
       Caffeine.newBuilder().maximumSize(MAX_COUNTED_PATHS).executor(Runnable::run).build();
 
-  KeySyncs(SyncService sync, SyncRuns runs, StoreNeeds needs, SyncRules rules, SyncMemory memory) {
+  KeySyncs(SyncService sync, SyncQueue queue) {
     this.sync = sync;
-    this.runs = runs;
-    this.needs = needs;
-    this.rules = rules;
-    this.memory = memory;
+    this.queue = queue;
   }
 
   /**
@@ -71,22 +60,14 @@ public final class KeySyncs {
    */
   public KeyFreshness freshness(
       Leadership leadership, KeyAccess access, SyncOptions options, long nowMillis) {
-    return new KeyFreshness(
-        access.view(),
-        options,
-        nowMillis,
-        needs,
-        rules,
-        memory.freshness(leadership),
-        leadership == null ? null : memory.marks(leadership),
-        access.resolver().facts());
+    return new KeyFreshness(access.view(), options, nowMillis, sync.freshness(leadership));
   }
 
   /**
    * Whether a mount holds deletes back, or misses the changes that events or peers should report.
    */
   public boolean isStale(MountPoint mount) {
-    return mount.guarded() || !sync.staleMounts().of(mount.mountId()).isEmpty();
+    return !sync.freshness(null).rules().staleReason(mount).isEmpty();
   }
 
   /**
@@ -113,29 +94,23 @@ public final class KeySyncs {
 
   /** Joining a running listing is safe, because the next attempt checks the marks again. */
   private CompletableFuture<Boolean> list(Leadership leadership, User user, KeyFreshness.Due due) {
-    CompletableFuture<Boolean> listed = new CompletableFuture<>();
-    CompletableFuture<Boolean> running = directories.putIfAbsent(due.path(), listed);
-    if (running != null) {
-      return running;
-    }
-    long deadline = System.nanoTime() + Loads.WITHOUT_END_NANOS;
-    start(
-        due.path(),
-        () ->
-            sync.beforeRead(
-                leadership, user, due.path(), SyncDepth.CHILDREN, due.options(), deadline),
-        succeeded -> {
-          directories.remove(due.path());
-          listed.complete(succeeded);
-        });
-    return listed.completeOnTimeout(false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    Query query = new Query(due.path(), SyncDepth.CHILDREN, due.options());
+    Optional<CompletableFuture<?>> running = queue.runningListing(due.path());
+    return start(
+            due.path(),
+            () ->
+                running.orElseGet(
+                    () -> sync.beforeRead(leadership, user, query, SyncContext.How.withoutEnd())))
+        .completeOnTimeout(false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void subtree(Leadership leadership, NamespacePath top) {
     long keys;
     try (AppliedView view = leadership.view()) {
       keys =
-          runs.existing(view, top)
+          sync.freshness(leadership)
+              .rules()
+              .directory(view, top)
               .filter(found -> view.hasTotals())
               .map(found -> view.totals(found.id()).files())
               .orElse(0L);
@@ -148,24 +123,26 @@ public final class KeySyncs {
       }
       subtrees.add(top);
     }
-    start(
-        top,
-        () -> sync.loads().scheduled(leadership, top).done(),
-        succeeded -> subtrees.remove(top));
+    var unused =
+        start(
+                top,
+                () ->
+                    sync.loads().subtree(leadership, top, SyncContext.How.Origin.KEY_PAGES).done())
+            .thenRun(() -> subtrees.remove(top));
   }
 
-  private static <T> void start(
-      NamespacePath path, Supplier<CompletableFuture<T>> run, Consumer<Boolean> ended) {
-    var unused =
-        CompletableFuture.completedFuture(run)
-            .thenCompose(Supplier::get)
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure != null) {
-                    LOG.debug("The sync of {} for a page of keys has failed", path, failure);
-                  }
-                  ended.accept(failure == null);
-                });
+  /** Completes with whether the sync has succeeded. */
+  private static CompletableFuture<Boolean> start(
+      NamespacePath path, Supplier<CompletableFuture<?>> run) {
+    return CompletableFuture.completedFuture(run)
+        .thenCompose(Supplier::get)
+        .handle(
+            (result, failure) -> {
+              if (failure != null) {
+                LOG.debug("The sync of {} for a page of keys has failed", path, failure);
+              }
+              return failure == null;
+            });
   }
 
   private static boolean isSmall(long keys) {

@@ -1,67 +1,41 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeRow;
-import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.PutTask;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.compare.EntryCounter;
-import io.cadastre.server.sync.freshness.FreshDirectories;
-import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.Demand;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.pool.InTurn;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncSettings;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.PathResolver;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Starts the syncs that a command, a schedule or a task requests. Thread-safe; used on the leader.
+ * Submits the syncs that a command, a schedule or a task requests. Thread-safe; used on the leader.
  */
 public final class Loads {
-  /** In effect, no deadline for a load. Only its requests to the store time out. */
-  public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
-
-  /** Up to this many known directories, an audit lists each one instead of all keys of a bucket. */
-  private static final long MAX_AUDIT_LISTINGS = 1_000;
-
-  private final SyncRuns runs;
-  private final PathResolver resolver;
+  private final SyncQueue queue;
   private final SyncMemory memory;
   private final SyncSettings settings;
-  private final Runnable admission;
-  private final Caller system;
-  private final LoadSizes sizes;
 
-  Loads(
-      SyncRuns runs,
-      PathResolver resolver,
-      SyncMemory memory,
-      SyncSettings settings,
-      Runnable admission,
-      Caller system) {
-    this.runs = runs;
-    this.resolver = resolver;
+  Loads(SyncQueue queue, SyncMemory memory, SyncSettings settings) {
+    this.queue = queue;
     this.memory = memory;
     this.settings = settings;
-    this.admission = admission;
-    this.system = system;
-    this.sizes = new LoadSizes(runs, memory);
   }
 
   /** A started load: its live progress, and a future that completes when it ends. */
@@ -82,79 +56,28 @@ public final class Loads {
       boolean overrideGuard,
       boolean dryRun,
       long deadlineNanos) {
-    SyncDepth depth = recursive ? SyncDepth.ALL : SyncDepth.CHILDREN;
-    return begin(
-        leadership,
-        new SyncProgress(),
-        path,
-        depth,
-        How.changing(force, deadlineNanos).withDryRun(dryRun).withOverrideGuard(overrideGuard),
-        mount -> FreshDirectories.NONE);
+    How how = new How(How.Origin.LOAD, force, dryRun, overrideGuard, deadlineNanos);
+    return begin(leadership, new SyncProgress(), path, recursive, how, mount -> Demand.EVERYTHING);
   }
 
   /**
-   * A point in time, as a state index and a cluster time. Both are needed, because a mark has the
-   * index at which it was found to be valid, which can be later than its comparison.
-   */
-  private record Since(long index, long millis) {}
-
-  /**
    * Starts a task's load, or resumes the one that an earlier leader began. A flat listing continues
-   * from the task's positions. A traversal skips the directories that were compared since the task
-   * was requested.
+   * from the task's position. Any other run skips what was compared since the task was requested.
    *
    * @throws MetadataException NOT_A_MOUNT if there is no mount to load
    */
   public Load resume(Leadership leadership, PutTask task) {
-    boolean force = task.getForce();
-    Since since = new Since(task.getStartIndex(), task.getStartMillis());
-    // Without positions, only a traversal can skip what an earlier leader has done.
-    boolean mayListFlat = !task.hasCounts() || hasPositions(leadership);
     return begin(
         leadership,
         SyncProgress.resuming(task.getPositionsList()),
         NamespacePath.of(task.getPath()),
-        task.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
-        How.changing(force, withoutEnd()).withOverrideGuard(task.getOverrideGuard()),
+        task.getRecursive(),
+        new How(How.Origin.LOAD, task.getForce(), false, task.getOverrideGuard(), How.withoutEnd()),
         mount ->
-            new FreshDirectories(
-                mayListFlat,
-                directory -> comparedSince(leadership, mount, directory, force, since)));
-  }
-
-  /**
-   * Whether a load of this path must be forced although the caller has not asked for that: it is an
-   * empty, invalidated directory, such as a new mount with events. Only a forced load clears the
-   * invalidation, so the store would be listed twice. There is no entry that forcing could change.
-   */
-  public static boolean impliesForce(AppliedView view, Resolution top) {
-    if (!top.isDirectory() || InodeRow.childCount(top.row()) > 0) {
-      return false;
-    }
-    SyncRow marks = SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(top.id())));
-    return marks.invalidatedIndex() > marks.allIndex();
-  }
-
-  /** Whether the cluster's format level allows positions in tasks. */
-  public static boolean hasPositions(Leadership leadership) {
-    try (AppliedView view = leadership.view()) {
-      return view.formatLevel() >= FormatVersion.LOAD_POSITIONS;
-    }
-  }
-
-  /**
-   * Starts a scheduled sync of the path's whole subtree.
-   *
-   * @throws MetadataException NOT_A_MOUNT if the path is not on a mount
-   */
-  public Load scheduled(Leadership leadership, NamespacePath path) {
-    admission.run();
-    SyncProgress progress = new SyncProgress();
-    sizes.expect(leadership, List.of(path), progress);
-    How how = How.changing(true, withoutEnd());
-    return new Load(
-        progress,
-        run(leadership, progress, path, SyncDepth.ALL, how, mount -> FreshDirectories.NONE));
+            memory
+                .freshness(leadership)
+                .demandSince(
+                    mount.path(), task.getStartIndex(), task.getStartMillis(), task.getForce()));
   }
 
   /**
@@ -165,65 +88,121 @@ public final class Loads {
    */
   public Load compare(
       Leadership leadership, NamespacePath path, boolean recursive, DifferenceListener listener) {
+    // A dry run deletes nothing, so it reports an empty root like any other difference.
+    How how = new How(How.Origin.LOAD, true, true, true, How.withoutEnd());
     return begin(
-        leadership,
-        new SyncProgress(listener),
-        path,
-        recursive ? SyncDepth.ALL : SyncDepth.CHILDREN,
-        // A dry run deletes nothing, so it reports an empty root like any other difference.
-        How.changing(true, withoutEnd()).withDryRun(true).withOverrideGuard(true),
-        mount -> FreshDirectories.NONE);
+        leadership, new SyncProgress(listener), path, recursive, how, mount -> Demand.EVERYTHING);
   }
 
   /**
-   * Compares the known directories of one mount, without the mounts below it, and changes nothing.
-   * A directory that only the store has is one difference, whatever it holds.
+   * Starts a sync of a subtree, without the mounts below it.
+   *
+   * @throws MetadataException NOT_A_MOUNT if the path is on no mount
+   */
+  public Load subtree(Leadership leadership, NamespacePath path, How.Origin origin) {
+    queue.admit();
+    SyncProgress progress = new SyncProgress();
+    expect(leadership, List.of(path), progress);
+    return new Load(
+        progress,
+        run(leadership, progress, path, true, How.background(origin), mount -> Demand.EVERYTHING));
+  }
+
+  /**
+   * Compares the known directories of one mount, and changes nothing. A directory that only the
+   * store has is one difference, whatever it holds.
    *
    * @param listener receives each difference, on the run's threads
    * @throws MetadataException NOT_A_MOUNT if the path is on no mount
    */
   public Load audit(Leadership leadership, NamespacePath path, DifferenceListener listener) {
-    admission.run();
-    long known;
-    try (AppliedView view = leadership.view()) {
-      known =
-          runs.existing(view, path)
-              .map(top -> EntryCounter.directories(view, top.id(), LoadSizes.MAX_COUNTED_ROWS))
-              .orElse(0L);
-    }
-    boolean flat = known == 0 || known > MAX_AUDIT_LISTINGS;
-    FreshDirectories listed = new FreshDirectories(flat, directory -> Freshness.NEVER);
+    queue.admit();
     SyncProgress progress = new SyncProgress(listener);
-    How how = How.auditing(withoutEnd());
-    return new Load(progress, run(leadership, progress, path, SyncDepth.ALL, how, mount -> listed));
+    How how = new How(How.Origin.AUDIT, true, true, false, How.withoutEnd());
+    return new Load(
+        progress, run(leadership, progress, path, true, how, mount -> Demand.EVERYTHING));
   }
 
-  private static long withoutEnd() {
-    return System.nanoTime() + WITHOUT_END_NANOS;
-  }
-
+  /** Runs the path, and each mount below it if it is recursive. One that fails stops no other. */
   private Load begin(
+      Leadership leadership,
+      SyncProgress whole,
+      NamespacePath path,
+      boolean recursive,
+      How how,
+      Function<MountPoint, Demand> demand) {
+    queue.admit();
+    List<NamespacePath> tops = tops(leadership, path, recursive);
+    if (recursive) {
+      expect(leadership, tops, whole);
+    }
+    Function<NamespacePath, CompletableFuture<SyncProgress>> part =
+        top -> {
+          SyncProgress own = whole.part();
+          return CompletableFuture.completedFuture(own)
+              .thenCompose(
+                  unused ->
+                      own.isCancelled()
+                          ? CompletableFuture.completedFuture(own)
+                          : run(leadership, own, top, recursive, how, demand))
+              .exceptionally(failure -> failed(own, top, MetadataExceptions.unwrap(failure)));
+        };
+    CompletableFuture<?> done =
+        tops.size() == 1
+            ? run(leadership, whole, tops.get(0), recursive, how, demand)
+            : InTurn.ask(tops, settings.concurrency(), part)
+                .thenAccept(all -> all.forEach(CompletableFuture::join));
+    return new Load(
+        whole, done.thenApply(ended -> checkFound(leadership, path, whole, how.dryRun())));
+  }
+
+  private static SyncProgress failed(
+      SyncProgress part, NamespacePath top, MetadataException cause) {
+    if (cause.code() == ErrorCode.NOT_LEADER) {
+      throw cause;
+    }
+    part.fail(top, cause.code(), cause.getMessage());
+    return part;
+  }
+
+  private static List<NamespacePath> tops(
+      Leadership leadership, NamespacePath path, boolean recursive) {
+    try (AppliedView view = leadership.view()) {
+      List<NamespacePath> tops = new ArrayList<>();
+      view.mounts().resolve(path).ifPresent(mount -> tops.add(path));
+      List<MountPoint> below = view.mounts().mountsBelow(path);
+      if (recursive) {
+        below.forEach(mount -> tops.add(mount.path()));
+      }
+      if (tops.isEmpty()) {
+        throw notAMount(path, below.isEmpty() ? "" : "; use -R to include the mounts below it");
+      }
+      return tops;
+    }
+  }
+
+  private static MetadataException notAMount(NamespacePath path, String remedy) {
+    return new MetadataException(
+        ErrorCode.NOT_A_MOUNT, "The path is not in a mount: " + path + remedy);
+  }
+
+  private CompletableFuture<SyncProgress> run(
       Leadership leadership,
       SyncProgress progress,
       NamespacePath path,
-      SyncDepth depth,
+      boolean recursive,
       How how,
-      Function<MountResolution, FreshDirectories> fresh) {
-    admission.run();
-    LoadTops tops;
+      Function<MountPoint, Demand> demand) {
+    MountPoint mount;
     try (AppliedView view = leadership.view()) {
-      tops = LoadTops.of(view, path, depth);
+      mount = view.mounts().resolve(path).orElseThrow(() -> notAMount(path, "")).mount();
     }
-    if (depth == SyncDepth.ALL) {
-      sizes.expect(leadership, tops.paths(), progress);
-    }
-    CompletableFuture<SyncProgress> done =
-        tops.run(
-            progress,
-            settings.concurrency(),
-            (top, part) -> run(leadership, part, top, depth, how, fresh));
-    return new Load(
-        progress, done.thenApply(ended -> checkFound(leadership, path, ended, how.dryRun())));
+    SyncDepth depth = recursive ? SyncDepth.ALL : SyncDepth.CHILDREN;
+    return queue.submit(
+        leadership,
+        User.ADMINISTRATION,
+        SyncRequest.of(mount, path, depth, how, demand.apply(mount)),
+        progress);
   }
 
   /**
@@ -237,65 +216,45 @@ public final class Loads {
     boolean found = !progress.foundNothing() || (dryRun && progress.created.sum() > 0);
     if (!found && progress.isClean() && !progress.isCancelled()) {
       try (AppliedView view = leadership.view()) {
-        resolver.resolve(view, path, system).existing();
+        memory.rules().require(view, path);
       }
     }
     return progress;
   }
 
-  private CompletableFuture<SyncProgress> run(
-      Leadership leadership,
-      SyncProgress progress,
-      NamespacePath path,
-      SyncDepth depth,
-      How how,
-      Function<MountResolution, FreshDirectories> fresh) {
-    MountResolution mount;
-    try (AppliedView view = leadership.view()) {
-      mount =
-          view.mounts()
-              .resolve(path)
-              .orElseThrow(
-                  () ->
-                      new MetadataException(
-                          ErrorCode.NOT_A_MOUNT, "The path is not in a mount: " + path));
-    }
-    return runs.run(
-        runs.context(leadership, progress, how),
-        User.ADMINISTRATION,
-        mount,
-        path,
-        depth,
-        fresh.apply(mount));
-  }
-
   /**
-   * Returns the directory's mark if it was compared since the given point, or else NEVER. For a
-   * load that is not forced, the mark of a load is enough.
+   * Sets the expected counts, if all of these paths were completely loaded before. A first load has
+   * no estimate, because stores do not report their size.
    */
-  private Freshness.Covering comparedSince(
-      Leadership leadership,
-      MountResolution mount,
-      NamespacePath directory,
-      boolean refresh,
-      Since since) {
+  private void expect(Leadership leadership, List<NamespacePath> tops, SyncProgress progress) {
+    EntryCounter.Size sum = EntryCounter.Size.UNKNOWN;
     try (AppliedView view = leadership.view()) {
-      Optional<Resolution> target = runs.existing(view, directory);
-      if (target.isEmpty()) {
-        return Freshness.NEVER;
+      for (NamespacePath path : tops) {
+        EntryCounter.Size size =
+            memory
+                .rules()
+                .read(view, new Query(path, SyncDepth.ALL, SyncOptions.getDefaultInstance()))
+                .filter(
+                    top ->
+                        top.isDirectory()
+                            && memory
+                                .freshness(leadership)
+                                .marks()
+                                .wasLoaded(view, top.target(), top.mountPoint(), SyncDepth.ALL))
+                .map(
+                    top ->
+                        EntryCounter.onMount(
+                            view,
+                            memory.rules(),
+                            top.target(),
+                            EntryCounter.MAX_COUNTED_ROWS / tops.size()))
+                .orElse(EntryCounter.Size.UNKNOWN);
+        if (size.directories() == 0) {
+          return;
+        }
+        sum = sum.plus(size, 1);
       }
-      Freshness.Covering covering =
-          memory
-              .freshness(leadership)
-              .covering(view, target.get(), mount.mount().path(), SyncDepth.CHILDREN);
-      boolean recent =
-          covering.millis() >= since.millis()
-              || (!refresh && covering.millis() == Freshness.LOADED_MILLIS);
-      return recent
-              && covering.uncovered() == Freshness.Invalid.NOTHING
-              && covering.index() >= since.index()
-          ? covering
-          : Freshness.NEVER;
     }
+    progress.expect(sum.directories(), sum.files());
   }
 }

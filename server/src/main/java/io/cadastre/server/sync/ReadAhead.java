@@ -6,23 +6,23 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.sync.ahead.NextSiblings;
-import io.cadastre.server.sync.ahead.Walk;
-import io.cadastre.server.sync.freshness.FreshDirectories;
+import io.cadastre.server.sync.engine.SyncRun;
+import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
-import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.plan.NextSiblings;
+import io.cadastre.server.sync.plan.Walk;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
-import io.cadastre.server.sync.run.SyncTarget;
-import io.cadastre.server.sync.traversal.SiblingSync;
-import io.cadastre.server.sync.traversal.SiblingSync.Directory;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Resolution;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,9 +34,7 @@ import java.util.concurrent.CompletableFuture;
 final class ReadAhead {
   private static final int MAX_WALKS = 256;
 
-  private final SyncRuns runs;
-  private final StoreNeeds needs;
-  private final SyncMemory memory;
+  private final SyncQueue queue;
   private final int maxBatches;
   private final Counter started;
   private final Counter used;
@@ -45,83 +43,85 @@ final class ReadAhead {
   private final Cache<Long, Walk> walks =
       Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
 
-  /**
-   * A caller's listing of one directory.
-   *
-   * @param untilNanos when the caller stops waiting for the store
-   */
-  record Listing(Leadership leadership, AppliedView view, StoreNeeds.Read read, long untilNanos) {
+  /** A caller's listing of one directory, with or without its subtree. */
+  record Listing(
+      Leadership leadership,
+      Freshness freshness,
+      AppliedView view,
+      Read read,
+      SharedRuns.Wait caller) {
     Resolution target() {
       return read.target();
+    }
+
+    /** Whether the caller's listing of this sibling would be due, and may be read ahead. */
+    boolean isDue(NamespacePath path) {
+      Query query = new Query(path, SyncDepth.CHILDREN, read.options(), false);
+      return freshness.check(view, query, leadership.clock().millis()).due().stream()
+          .anyMatch(due -> due.refresh() && concerns(due.read()));
     }
   }
 
   /**
    * @param maxBatches how many requests may be ahead of the callers in one directory; 0 for none
    */
-  ReadAhead(SyncRuns runs, StoreNeeds needs, SyncMemory memory, int maxBatches, Metrics metrics) {
-    this.runs = runs;
-    this.needs = needs;
-    this.memory = memory;
+  ReadAhead(SyncQueue queue, int maxBatches, Metrics metrics) {
+    this.queue = queue;
     this.maxBatches = maxBatches;
     this.started = metrics.counter(MetricNames.SYNC_READ_AHEAD_DIRECTORIES);
     this.used = metrics.counter(MetricNames.SYNC_READ_AHEAD_USED);
   }
 
   /** Whether a read is a listing of a known directory that has siblings on its mount. */
-  boolean concerns(StoreNeeds.Read read) {
-    return maxBatches > 0
-        && read.depth() == SyncDepth.CHILDREN
+  private static boolean concerns(Read read) {
+    return read.depth() != SyncDepth.SELF
         && read.interval() > 0
-        && read.options().getLoadType() != LoadType.ALWAYS
-        && read.target() != null
-        && read.target().isDirectory()
+        && read.loadType() != LoadType.ALWAYS
+        && read.isDirectory()
         && !read.mount().isMountPoint();
   }
 
-  /** Takes note of a listing that needs no sync, and keeps ahead of its walk. */
-  void fresh(Listing listing) {
-    Walk walk = walks.getIfPresent(listing.target().parentId());
-    if (walk != null) {
-      synchronized (walk) {
-        walk.batchOf(listing.target().id()).ifPresent(batch -> hit(listing, walk, batch));
-      }
-    }
-  }
-
   /**
-   * Takes note of a listing that is due.
+   * Takes note of a read, and keeps ahead of its walk.
    *
-   * @return the end of the run that is reading its directory, if there is one. The caller must then
-   *     check again whether it is due
+   * @param waited whether the caller has already waited for a batch
+   * @return the end of the batch that is reading the caller's directory, if it needs one. The
+   *     caller must then ask for its verdict again
    */
-  Optional<CompletableFuture<?>> due(Listing listing) {
-    Resolution target = listing.target();
-    if (runs.kindOf(listing.read().mount().mount()) == SyncRuns.StoreKind.IMMEDIATE) {
+  Optional<CompletableFuture<?>> listed(Listing listing, boolean fresh, boolean waited) {
+    Read read = listing.read();
+    if (maxBatches == 0
+        || !concerns(read)
+        || queue.kindOf(read.mount().mount()) == SyncQueue.StoreKind.IMMEDIATE) {
       return Optional.empty();
     }
-    Walk walk = walks.get(target.parentId(), id -> new Walk(maxBatches));
+    long id = listing.target().id();
+    boolean due = !fresh && listing.isDue(read.path());
+    // A caller that allows a stale result has a timeout for its own run.
+    boolean waits = due && !waited && !read.options().getAllowStale();
+    long parentId = listing.target().parentId();
+    Walk walk =
+        waits ? walks.get(parentId, unused -> new Walk(maxBatches)) : walks.getIfPresent(parentId);
+    if (walk == null) {
+      return Optional.empty();
+    }
     synchronized (walk) {
-      if (!walk.isReading(target.id())) {
-        long nextId = NextSiblings.idAfter(listing.view(), target.parentId(), target.path().name());
-        if (!walk.miss(target.id(), nextId, listing.leadership().clock().millis())) {
+      if (due && waited) {
+        walk.waitedInVain();
+      }
+      if (waited || (due && !waits)) {
+        return Optional.empty();
+      }
+      if (due && !walk.isReading(id)) {
+        long nextId = NextSiblings.idAfter(listing.view(), parentId, read.path().name());
+        if (!walk.miss(id, nextId, listing.leadership().clock().millis())) {
           return Optional.empty();
         }
         fill(listing, walk, true);
       }
-      Optional<Walk.Batch> batch = walk.batchOf(target.id());
+      Optional<Walk.Batch> batch = walk.batchOf(id);
       batch.ifPresent(found -> hit(listing, walk, found));
-      return batch.map(Walk.Batch::done);
-    }
-  }
-
-  /** A listing has waited for a run, and is still due. */
-  void waitedInVain(StoreNeeds.Read read) {
-    Walk walk = walks.getIfPresent(read.target().parentId());
-    if (walk != null) {
-      synchronized (walk) {
-        walk.waitedInVain();
-      }
+      return due ? batch.map(Walk.Batch::done) : Optional.empty();
     }
   }
 
@@ -142,100 +142,59 @@ final class ReadAhead {
   private void fill(Listing listing, Walk walk, boolean own) {
     AppliedView view = listing.view();
     Resolution target = listing.target();
-    boolean flat = runs.kindOf(listing.read().mount().mount()) == SyncRuns.StoreKind.BUCKET;
-    Freshness freshness = memory.freshness(listing.leadership());
+    boolean flat = queue.kindOf(listing.read().mount().mount()) == SyncQueue.StoreKind.BUCKET;
     try (NextSiblings siblings =
         new NextSiblings(
             view,
             target,
             walk,
             flat,
-            path -> isDue(listing, path),
+            listing::isDue,
             // A caller's miss shows that what the finished batches have read may be due again.
             own ? walk::isReading : id -> id == target.id() || walk.batchOf(id).isPresent(),
-            id -> freshness.listing(view, id).exists())) {
+            id -> listing.freshness().marks().isListed(view, id))) {
       boolean more = own || walk.hasRoom();
       while (more) {
-        List<Directory> batch = siblings.next();
+        Map<String, Long> batch = siblings.next();
         more = !batch.isEmpty() && start(listing, walk, batch, flat) && !own && walk.hasRoom();
       }
     }
   }
 
-  private boolean isDue(Listing listing, NamespacePath path) {
-    Leadership leadership = listing.leadership();
-    Freshness freshness = memory.freshness(leadership);
-    return eligible(listing.view(), listing.read(), path)
-        .filter(
-            read ->
-                needs
-                    .of(listing.view(), read, freshness, null, leadership.clock().millis())
-                    .refresh())
-        .isPresent();
-  }
-
-  /** The listing of another path with the caller's options, if it may be read ahead. */
-  private Optional<StoreNeeds.Read> eligible(
-      AppliedView view, StoreNeeds.Read origin, NamespacePath path) {
-    return needs
-        .read(view, path, SyncDepth.CHILDREN, origin.options())
-        .filter(read -> read.mount().mount().mountId() == origin.mount().mount().mountId())
-        .filter(this::concerns);
-  }
-
-  /** Returns false if no thread is free. */
-  private boolean start(Listing listing, Walk walk, List<Directory> directories, boolean flat) {
-    Leadership leadership = listing.leadership();
-    StoreNeeds.Read read = listing.read();
+  /**
+   * @param ids of the directories, in the order of their names
+   * @return false if no thread is free
+   */
+  private boolean start(Listing listing, Walk walk, Map<String, Long> ids, boolean flat) {
     // A caller who waits for this run needs time for its own sync if the run fails.
     long now = System.nanoTime();
-    How how = How.accessing(true, now + (listing.untilNanos() - now) / 2);
-    SyncContext context = runs.context(leadership, new SyncProgress(), how);
+    How how = How.accessing(true, now + (listing.caller().untilNanos() - now) / 2);
+    MountPoint mount = listing.read().mount().mount();
+    NamespacePath parent = listing.read().path().parent();
+    List<String> names = List.copyOf(ids.keySet());
+    SyncRequest.Job range =
+        (context, target) -> {
+          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING).readAhead(names);
+          synchronized (walk) {
+            walk.measured(
+                context.progress().files.sum() / Math.max(1, context.progress().directories.sum()));
+          }
+        };
     Optional<CompletableFuture<SyncProgress>> run =
-        flat
-            ? runs.runIfIdle(
-                context,
-                read.mount(),
-                read.path().parent(),
-                parent -> compareFlat(context, parent, read, walk, directories))
-            : runs.runIfIdle(
-                context,
-                read.mount(),
-                directories.get(0).path(),
-                SyncRuns.comparison(context, SyncDepth.CHILDREN, FreshDirectories.NONE));
-    if (run.isEmpty()) {
-      return false;
+        queue.submitIfIdle(
+            listing.leadership(),
+            flat
+                ? new SyncRequest(mount, parent, SyncDepth.ALL, how, range)
+                : SyncRequest.of(
+                    mount, parent.child(names.get(0)), SyncDepth.CHILDREN, how, Demand.EVERYTHING));
+    if (run.isPresent()) {
+      walk.started(
+          new Walk.Batch(ids.values(), run.get().handle((progress, failure) -> null)),
+          NextSiblings.idAfter(
+              listing.view(), listing.target().parentId(), names.get(names.size() - 1)),
+          listing.leadership().clock().millis());
+      started.inc(names.size());
     }
-    String last = directories.get(directories.size() - 1).path().name();
-    walk.started(
-        new Walk.Batch(
-            directories.stream().map(Directory::id).toList(),
-            run.get().handle((progress, failure) -> null)),
-        NextSiblings.idAfter(listing.view(), listing.target().parentId(), last),
-        leadership.clock().millis());
-    started.inc(directories.size());
-    return true;
-  }
-
-  private void compareFlat(
-      SyncContext context,
-      SyncTarget parent,
-      StoreNeeds.Read origin,
-      Walk walk,
-      List<Directory> directories)
-      throws InterruptedException {
-    SiblingSync sync =
-        new SiblingSync(
-            context,
-            parent,
-            path -> {
-              try (AppliedView view = context.leadership().view()) {
-                return eligible(view, origin, path).isPresent();
-              }
-            });
-    int meanKeys = sync.run(directories);
-    synchronized (walk) {
-      walk.measured(meanKeys);
-    }
+    return run.isPresent();
   }
 }

@@ -2,101 +2,88 @@ package io.cadastre.server.sync;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.run.SyncProgress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Callers that want the same thing share a run, but never one that has begun: it may have asked the
- * store before the call. So whoever comes while a run is under way waits for the next one, which
- * starts when this one ends, with everybody who came meanwhile. Thread-safe.
+ * Callers that want the same thing share a run, but never one that has begun: it may have sent its
+ * requests before the call. So the callers that arrive during a run wait for the next one, which
+ * starts when this one ends. Thread-safe.
  */
 final class SharedRuns {
   /**
-   * What is compared, how deep, and for whom it is fresh enough.
+   * What is compared.
    *
-   * @param scope how much of it
-   * @param intervalMillis in force at the path
-   * @param below what the caller asks of what lies below it; the default if nothing does
+   * @param options those that decide which directories are fresh enough; null to compare only
+   *     permissions
    */
-  record Key(
-      NamespacePath path,
-      SyncDepth depth,
-      boolean refresh,
-      StoreNeed.Scope scope,
-      long intervalMillis,
-      SyncOptions below) {}
+  record Key(NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {}
 
-  /** Begins a run that asks the store no longer than until a moment of `System.nanoTime`. */
-  interface Starter extends LongFunction<CompletableFuture<SyncProgress>> {}
-
-  private static final class Runs {
-    private CompletableFuture<SyncProgress> next;
-    private Starter starter;
-    // The latest of all that wait: who gives up earlier does so for itself.
-    private long deadlineNanos;
+  /**
+   * When a caller began, in cluster time, and when it stops waiting, by {@link System#nanoTime}. A
+   * shared run has the latest of each.
+   */
+  record Wait(long sinceMillis, long untilNanos) {
+    private Wait and(Wait other) {
+      return new Wait(
+          Math.max(sinceMillis, other.sinceMillis),
+          other.untilNanos - untilNanos > 0 ? other.untilNanos : untilNanos);
+    }
   }
 
-  private final Map<Key, Runs> running = new HashMap<>();
+  interface Starter extends Function<Wait, CompletableFuture<SyncProgress>> {}
+
+  private record Run(Wait callers, Starter starter, CompletableFuture<SyncProgress> outcome) {}
+
+  // Guarded by this.
+  private final Map<Key, Run> running = new HashMap<>();
+  private final Map<Key, Run> next = new HashMap<>();
 
   /** The outcome of a run that begins after this call. */
-  CompletableFuture<SyncProgress> join(Key key, long deadlineNanos, Starter starter) {
-    synchronized (running) {
-      Runs runs = running.get(key);
-      if (runs != null) {
-        if (runs.next == null) {
-          runs.next = new CompletableFuture<>();
-          runs.deadlineNanos = deadlineNanos;
-        } else if (deadlineNanos - runs.deadlineNanos > 0) {
-          runs.deadlineNanos = deadlineNanos;
-        }
-        runs.starter = starter;
-        return runs.next;
+  CompletableFuture<SyncProgress> join(Key key, Wait wait, Starter starter) {
+    Run run = new Run(wait, starter, new CompletableFuture<>());
+    synchronized (this) {
+      if (running.putIfAbsent(key, run) != null) {
+        return next.merge(
+                key, run, (old, unused) -> new Run(old.callers().and(wait), starter, old.outcome()))
+            .outcome();
       }
-      running.put(key, new Runs());
     }
-    CompletableFuture<SyncProgress> outcome = new CompletableFuture<>();
-    run(key, starter, deadlineNanos, outcome);
-    return outcome;
+    start(key, run);
+    return run.outcome();
   }
 
-  private void run(
-      Key key, Starter starter, long deadlineNanos, CompletableFuture<SyncProgress> outcome) {
-    CompletableFuture<SyncProgress> started;
-    try {
-      started = starter.apply(deadlineNanos);
-    } catch (RuntimeException | Error e) {
-      started = CompletableFuture.failedFuture(e);
-    }
-    started.whenComplete(
-        (progress, failure) -> {
-          CompletableFuture<SyncProgress> next;
-          Starter nextStarter;
-          long nextDeadlineNanos;
-          synchronized (running) {
-            Runs runs = running.get(key);
-            next = runs.next;
-            nextStarter = runs.starter;
-            nextDeadlineNanos = runs.deadlineNanos;
-            if (next == null) {
-              running.remove(key);
-            } else {
-              runs.next = null;
-            }
-          }
-          // Before the callers go on: they may take their time.
-          if (next != null) {
-            run(key, nextStarter, nextDeadlineNanos, next);
-          }
-          if (failure == null) {
-            outcome.complete(progress);
-          } else {
-            outcome.completeExceptionally(failure);
-          }
-        });
+  synchronized Optional<CompletableFuture<?>> running(Predicate<Key> wanted) {
+    return running.keySet().stream()
+        .filter(wanted)
+        .findAny()
+        .map(key -> running.get(key).outcome());
+  }
+
+  private void start(Key key, Run run) {
+    CompletableFuture.completedFuture(run.callers())
+        .thenCompose(run.starter())
+        .whenComplete(
+            (progress, failure) -> {
+              Run following;
+              synchronized (this) {
+                following = running.compute(key, (unused, ended) -> next.remove(key));
+              }
+              // Before the callers continue, because they may take their time.
+              if (following != null) {
+                start(key, following);
+              }
+              if (failure == null) {
+                run.outcome().complete(progress);
+              } else {
+                run.outcome().completeExceptionally(failure);
+              }
+            });
   }
 }

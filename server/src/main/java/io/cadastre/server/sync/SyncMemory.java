@@ -4,77 +4,70 @@ import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
+import io.cadastre.server.sync.freshness.Marks;
+import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.Observations;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
+import java.util.Optional;
 
 /** Holds the in-memory state of syncs for one term. Each new term starts empty. Thread-safe. */
 final class SyncMemory {
-  private final int mostAbsentPaths;
-  private final DirectoryFacts facts;
+  private final int maxAbsentPaths;
   private final SyncMetrics metrics;
   private final Failpoints failpoints;
+  private final Freshness journaled;
   private volatile Term term;
 
-  private record Term(
-      Leadership leadership, MarkBuffer marks, AbsentPathCache absent, Observations observations) {}
+  /**
+   * @param buffer the marks that are not journaled yet
+   */
+  record Term(
+      Leadership leadership, MarkBuffer buffer, Freshness freshness, Observations observations) {}
 
   SyncMemory(
-      int mostAbsentPaths, DirectoryFacts facts, SyncMetrics metrics, Failpoints failpoints) {
-    this.failpoints = failpoints;
-    this.facts = facts;
-    this.mostAbsentPaths = mostAbsentPaths;
+      int maxAbsentPaths,
+      SyncRules rules,
+      DirectoryFacts facts,
+      SyncMetrics metrics,
+      Failpoints failpoints) {
+    this.maxAbsentPaths = maxAbsentPaths;
     this.metrics = metrics;
+    this.failpoints = failpoints;
+    this.journaled = new Freshness(rules, new Marks(facts, null, failpoints), null);
   }
 
-  /** This term's marks that are not journaled yet. */
-  MarkBuffer marks(Leadership leadership) {
-    return of(leadership).marks();
-  }
-
-  /** Decides freshness with this term's marks. A null leadership uses only journaled marks. */
+  /** Decides with this term's marks. A null leadership uses only journaled marks. */
   Freshness freshness(Leadership leadership) {
-    return new Freshness(facts, leadership == null ? null : marks(leadership), failpoints);
+    return leadership == null ? journaled : of(leadership).freshness();
   }
 
-  Observations observations(Leadership leadership) {
-    return of(leadership).observations();
+  SyncRules rules() {
+    return journaled.rules();
   }
 
   Failpoints failpoints() {
     return failpoints;
   }
 
-  /** The paths that stores have reported absent in this term. */
-  AbsentPathCache absent(Leadership leadership) {
-    return of(leadership).absent();
+  Term of(Leadership leadership) {
+    Term current = term;
+    return current != null && current.leadership() == leadership ? current : begin(leadership);
   }
 
-  private Term of(Leadership leadership) {
-    Term current = term;
-    if (current == null || current.leadership() != leadership) {
-      synchronized (this) {
-        if (term == null || term.leadership() != leadership) {
-          term =
-              new Term(
-                  leadership,
-                  new MarkBuffer(leadership, metrics.marks),
-                  new AbsentPathCache(mostAbsentPaths, facts, metrics.absent),
-                  new Observations());
-        }
-        current = term;
-      }
+  private synchronized Term begin(Leadership leadership) {
+    if (term == null || term.leadership() != leadership) {
+      DirectoryFacts facts = journaled.marks().facts();
+      MarkBuffer buffer = new MarkBuffer(leadership, metrics.marks);
+      AbsentPathCache absent = new AbsentPathCache(maxAbsentPaths, facts, metrics.absent);
+      Freshness freshness = new Freshness(rules(), new Marks(facts, buffer, failpoints), absent);
+      term = new Term(leadership, buffer, freshness, new Observations());
     }
-    return current;
+    return term;
   }
 
-  int marksWaiting() {
-    Term current = term;
-    return current == null || current.leadership().isClosed() ? 0 : current.marks().waiting();
-  }
-
-  long absentPaths() {
-    Term current = term;
-    return current == null || current.leadership().isClosed() ? 0 : current.absent().size();
+  /** Empty on a follower. */
+  Optional<Term> current() {
+    return Optional.ofNullable(term).filter(last -> !last.leadership().isClosed());
   }
 }

@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.Gate;
@@ -36,9 +37,10 @@ class DueReadsTest {
           new ReadNeed(
               Recency.of(CallRequest.getDefaultInstance()),
               User.ADMINISTRATION,
-              NamespacePath.of("/m/f"),
-              SyncDepth.SELF,
-              SyncOptions.newBuilder().setIntervalMillis(0).build(),
+              new Query(
+                  NamespacePath.of("/m/f"),
+                  SyncDepth.SELF,
+                  SyncOptions.newBuilder().setIntervalMillis(0).build()),
               now,
               now + TimeUnit.SECONDS.toNanos(30));
       CompletableFuture<String> answering =

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,13 +155,17 @@ class FlatSyncTest {
     files("c", 0, 40);
     sync.with("cadastre.master.metadata.sync.delete.guard.count", "1000").start();
     sync.load("/m", ALL);
-    // The points are found, and then what they lie in goes.
+    // The ranges are planned, and then the directory that they end in goes.
+    FutureTask<Void> removal = new FutureTask<>(() -> sync.store.remove("b/deep"), null);
     sync.store
         .faults()
         .on(StoreOperation.LIST_FLAT)
-        .call(2)
-        .times(1)
-        .run(() -> sync.store.remove("b/deep"));
+        .run(
+            () -> {
+              synchronized (removal) {
+                removal.run();
+              }
+            });
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isZero();
     assertThat(progress.getDeleted()).isEqualTo(1);
@@ -177,7 +182,7 @@ class FlatSyncTest {
     sync.store.remove(name("a", 3));
     sync.store.remove(name("b", 99));
     files("b", 100, 120);
-    sync.store.faults().on(StoreOperation.FLAT_PAGE).page(1).call(2).times(1).fail(Kind.DENIED);
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).call(12).times(1).fail(Kind.DENIED);
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isEqualTo(1);
     assertThat(progress.getDeleted()).isZero();

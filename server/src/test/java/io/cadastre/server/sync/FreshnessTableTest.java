@@ -13,7 +13,7 @@ import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -183,8 +183,7 @@ class FreshnessTableTest {
         if (below.length() > place.length()) {
           long belowId = id(row.path(below));
           marks.add(
-              Records.mark(
-                  PutSyncMark.Depth.CHILDREN, belowId, Freshness.LOADED_MILLIS, index - 1));
+              Records.mark(PutSyncMark.Depth.CHILDREN, belowId, Marks.LOADED_MILLIS, index - 1));
         }
       }
     }

@@ -22,10 +22,10 @@ import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Marks;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -300,17 +300,12 @@ class InvalidationsTest {
   private boolean isDueElsewhere(String path, SyncDepth depth) {
     NamespacePath target = NamespacePath.of(path);
     PathResolver resolver = new PathResolver(new DirectoryCache(0));
-    StoreNeeds needs =
-        new StoreNeeds(
-            resolver,
-            new SyncRules(Configuration.defaults(), new StaleMounts()),
-            Caller.system("admin"),
-            new StaleMounts());
+    SyncRules rules = new SyncRules(Configuration.defaults(), resolver, new StaleMounts());
+    Freshness journaled =
+        new Freshness(rules, new Marks(resolver.facts(), null, Failpoints.NONE), null);
     try (AppliedView view = sync.master.view()) {
-      StoreNeeds.Read read =
-          needs.read(view, target, depth, SyncOptions.getDefaultInstance()).orElseThrow();
-      Freshness journaled = new Freshness(resolver.facts(), null, Failpoints.NONE);
-      return needs.of(view, read, journaled, null, view.clusterMillis()).needed();
+      Query query = new Query(target, depth, SyncOptions.getDefaultInstance());
+      return !journaled.check(view, query, view.clusterMillis()).isFresh();
     }
   }
 

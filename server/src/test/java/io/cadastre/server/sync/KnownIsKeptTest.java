@@ -273,12 +273,14 @@ class KnownIsKeptTest {
     assertThat(sync.load("/m", ALL_AGAIN).getCondition()).startsWith("GUARDED");
     // That it was compared when all was there is recent enough.
     ReadOptions hour = ReadOptions.DEFAULT.withSyncIntervalMillis(3_600_000);
-    long lookups = sync.store.requests(StoreOperation.STATUS);
+    sync.store.mkdirs("new");
+    sync.stat("/m/new");
+    long listings = sync.store.requests(StoreOperation.LIST);
     try (ListStream pages =
         sync.client.list("/m", ListOptions.DEFAULT.withRecursive(true).withRead(hour))) {
       pages.forEachRemaining(page -> {});
     }
-    assertThat(sync.store.requests(StoreOperation.STATUS)).isGreaterThan(lookups);
+    assertThat(sync.store.requests(StoreOperation.LIST)).isGreaterThan(listings);
     assertThat(sync.client.getStatus("/m/small").served().staleReason()).startsWith("GUARDED");
     nothingIsDeleted();
   }

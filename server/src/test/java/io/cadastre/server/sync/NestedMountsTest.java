@@ -16,6 +16,7 @@ import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,13 +240,17 @@ class NestedMountsTest {
   @Test
   void alsoIfThatIsFoundOutOnlyWhileItsKeysAreListed() {
     keepForAMount(true);
-    // The points are found, and then what they lie in goes.
+    // The ranges are planned, and then the directory that they end in goes.
+    FutureTask<Void> removal = new FutureTask<>(() -> sync.store.remove("x"), null);
     sync.store
         .faults()
         .on(StoreOperation.LIST_FLAT)
-        .call(2)
-        .times(1)
-        .run(() -> sync.store.remove("x"));
+        .run(
+            () -> {
+              synchronized (removal) {
+                removal.run();
+              }
+            });
     onlyTheMountIsLeft(sync.load("/m", ALL_AGAIN));
   }
 

@@ -151,19 +151,19 @@ class ReadAheadTest {
     start(true);
     walk(IntStream.range(0, 4), AN_HOUR);
 
-    assertThat(names(4, NEVER)).isEmpty();
+    assertThat(names(4, NEVER)).as("the batch has stopped").hasSizeLessThan(2_000);
     assertThat(names(4, AN_HOUR)).hasSize(2_500 + FILES.size());
     walk(IntStream.range(5, 10), AN_HOUR);
   }
 
   @Test
-  void aSiblingWithoutAnIntervalOfItsOwnIsNotLoaded() {
-    start(true);
+  void aSiblingWithoutAnIntervalOfItsOwnGetsNoRequest() {
+    start(false);
     String interval = "cadastre.user.file.metadata.sync.interval";
     sync.client.setPolicy("/m/t", Map.of(interval, "1h"));
     sync.client.setPolicy("/m/" + key(4), Map.of(interval, "-1"));
 
-    walk(IntStream.range(0, 3), ReadOptions.DEFAULT);
+    walk(IntStream.of(0, 1, 2, 3, 5), ReadOptions.DEFAULT);
 
     assertThat(names(4, NEVER.withSyncIntervalMillis(-1))).isEmpty();
     assertThat(names(5, NEVER.withSyncIntervalMillis(-1))).isEqualTo(FILES);

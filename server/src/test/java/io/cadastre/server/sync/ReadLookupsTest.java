@@ -18,6 +18,7 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.testing.Lookups;
 import java.nio.file.Path;
@@ -140,9 +141,10 @@ class ReadLookupsTest {
         new ReadNeed(
             Recency.of(CallRequest.getDefaultInstance()),
             User.ADMINISTRATION,
-            NamespacePath.of(path),
-            SyncDepth.SELF,
-            SyncOptions.newBuilder().setFreshTables(true).build(),
+            new Query(
+                NamespacePath.of(path),
+                SyncDepth.SELF,
+                SyncOptions.newBuilder().setFreshTables(true).build()),
             now,
             now + TimeUnit.MINUTES.toNanos(1));
     return sync.master.reads().ready(need, () -> null).join().state() == null;

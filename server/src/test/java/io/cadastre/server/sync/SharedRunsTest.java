@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.sync.freshness.StoreNeed;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.run.SyncProgress;
 import java.util.ArrayList;
@@ -17,10 +16,10 @@ class SharedRunsTest {
 
   private final SharedRuns shared = new SharedRuns();
   private final SharedRuns.Key key =
-      new SharedRuns.Key(
-          NamespacePath.of("/m"), SyncDepth.CHILDREN, true, StoreNeed.Scope.DUE, 0, NOTHING_SAID);
+      new SharedRuns.Key(NamespacePath.of("/m"), SyncDepth.CHILDREN, true, NOTHING_SAID);
   private final List<CompletableFuture<SyncProgress>> runs = new ArrayList<>();
   private final List<Long> deadlines = new ArrayList<>();
+  private final List<Long> beginnings = new ArrayList<>();
 
   private CompletableFuture<SyncProgress> join(SharedRuns.Key which) {
     return join(which, 0);
@@ -29,9 +28,10 @@ class SharedRunsTest {
   private CompletableFuture<SyncProgress> join(SharedRuns.Key which, long deadlineNanos) {
     return shared.join(
         which,
-        deadlineNanos,
+        new SharedRuns.Wait(100 - deadlineNanos, deadlineNanos),
         until -> {
-          deadlines.add(until);
+          deadlines.add(until.untilNanos());
+          beginnings.add(until.sinceMillis());
           runs.add(new CompletableFuture<>());
           return runs.get(runs.size() - 1);
         });
@@ -74,7 +74,7 @@ class SharedRunsTest {
     assertThat(
             shared.join(
                 key,
-                0,
+                new SharedRuns.Wait(0, 0),
                 until -> {
                   throw new IllegalStateException("full");
                 }))
@@ -93,24 +93,18 @@ class SharedRunsTest {
     join(key, 2);
     runs.get(1).complete(new SyncProgress());
     assertThat(deadlines).containsExactly(5L, 60L, 2L);
+    assertThat(beginnings).containsExactly(95L, 99L, 98L);
   }
 
   @Test
   void otherWishesAreOtherRuns() {
     join(key);
-    join(
-        new SharedRuns.Key(
-            key.path(), SyncDepth.CHILDREN, true, StoreNeed.Scope.INVALID, 0, NOTHING_SAID));
-    join(
-        new SharedRuns.Key(key.path(), SyncDepth.SELF, true, StoreNeed.Scope.DUE, 0, NOTHING_SAID));
-    join(
-        new SharedRuns.Key(
-            key.path(), SyncDepth.CHILDREN, false, StoreNeed.Scope.DUE, 0, NOTHING_SAID));
-    join(
-        new SharedRuns.Key(
-            key.path(), SyncDepth.CHILDREN, true, StoreNeed.Scope.DUE, 1, NOTHING_SAID));
+
+    join(new SharedRuns.Key(key.path(), SyncDepth.SELF, true, NOTHING_SAID));
+    join(new SharedRuns.Key(key.path(), SyncDepth.CHILDREN, false, NOTHING_SAID));
+
     SyncOptions always = SyncOptions.newBuilder().setIntervalMillis(0).build();
-    join(new SharedRuns.Key(key.path(), SyncDepth.CHILDREN, true, StoreNeed.Scope.DUE, 0, always));
-    assertThat(runs).hasSize(6);
+    join(new SharedRuns.Key(key.path(), SyncDepth.CHILDREN, true, always));
+    assertThat(runs).hasSize(4);
   }
 }

@@ -25,6 +25,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Caller;
@@ -155,9 +156,8 @@ class SyncRulesTest {
         new ReadNeed(
             Recency.of(CallRequest.getDefaultInstance()),
             Caller.system("admin").share(),
-            NamespacePath.of("/m/t"),
-            SyncDepth.CHILDREN,
-            SyncOptions.getDefaultInstance(),
+            new Query(
+                NamespacePath.of("/m/t"), SyncDepth.CHILDREN, SyncOptions.getDefaultInstance()),
             now,
             now);
 

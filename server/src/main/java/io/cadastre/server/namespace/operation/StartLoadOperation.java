@@ -10,7 +10,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.sync.Loads;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
@@ -50,7 +50,7 @@ public final class StartLoadOperation implements Operation {
     if (request.getOverrideGuard()) {
       Permissions.checkSuperuser(context.caller(), "override the mass-delete guard");
     }
-    boolean force = Loads.impliesForce(context.view(), context.resolve(path)) || request.getForce();
+    boolean force = Marks.impliesForce(context.view(), context.resolve(path)) || request.getForce();
     MountTable mounts = context.view().mounts();
     boolean mountsBelow = request.getRecursive() && mounts.holdsMountBelow(path);
     if (mounts.resolve(path).isEmpty() && !mountsBelow) {

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.record.proto.TaskFailure;
 import io.cadastre.journal.record.proto.TreeChange;
 import io.cadastre.server.namespace.operation.ChangeEntryOperation;
+import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.task.SyncTasks;
 import io.cadastre.server.transaction.Applied;
@@ -161,7 +162,10 @@ final class TreeChangeRun {
                   parts
                       .sync()
                       .beforeRead(
-                          leadership, caller.share(), path, SyncDepth.ALL, KNOWN_AT_LEAST, until)
+                          leadership,
+                          caller.share(),
+                          new Query(path, SyncDepth.ALL, KNOWN_AT_LEAST),
+                          until)
                       .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
     }
     return all;

@@ -26,6 +26,22 @@ public final class Decider {
     }
   }
 
+  /**
+   * Decides about one name; empty if nothing needs to change.
+   *
+   * @param status null if the store lacks the entry
+   * @param row null if the namespace lacks it
+   */
+  public static Optional<SyncDecision> decide(
+      String name, UfsStatus status, byte[] row, boolean holdsMount, Holds holds) {
+    if (row == null) {
+      return Optional.ofNullable(status).map(Decider::onlyInStore);
+    }
+    return status == null
+        ? onlyInNamespace(name, row, holdsMount)
+        : inBoth(status, row, holdsMount, holds);
+  }
+
   /** Decides about an entry that only the store has. */
   public static SyncDecision onlyInStore(UfsStatus status) {
     return new SyncDecision.Create(status);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Names in one directory of a store that are no names of the namespace, and what may be meant by
- * them: `M\xFCller` may be what is known as `Müller`, in another encoding. Used by one thread.
+ * The names in one directory of a store that are not valid in the namespace. Such a name may stand
+ * for a known entry: `M\xFCller` may be `Müller` in another encoding. Used by one thread.
  */
 public final class OddNames {
-  /** Beyond that, anything may be meant. */
+  /** With more names, every known entry may be meant. */
   private static final int MAX_NAMES = 1_000;
 
   private static final Pattern UNKNOWN_BYTES = Pattern.compile("(?:\\\\x[0-9A-F]{2}|\uFFFD)+");
@@ -34,9 +34,8 @@ public final class OddNames {
         || names.stream().anyMatch(name -> name.matcher(known).matches());
   }
 
-  /** Whether the text leaves open which bytes the name has. */
-  public static boolean isAmbiguous(String name) {
-    return UNKNOWN_BYTES.matcher(name).find();
+  public void addAll(OddNames other) {
+    other.names.stream().limit(Math.max(0, MAX_NAMES + 1 - names.size())).forEach(names::add);
   }
 
   /** Bytes that are not UTF-8 stand for letters beyond ASCII, or for themselves as written. */

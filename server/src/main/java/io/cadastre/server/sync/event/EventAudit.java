@@ -72,7 +72,7 @@ final class EventAudit {
   }
 
   private void begin(Leadership leadership, long now) {
-    found = new MissedChanges(leadership, sync.knownAnswers());
+    found = new MissedChanges(leadership, sync);
     beganMillis = now;
     endedMillis = 0;
     for (MountPoint mount : mounts) {

@@ -7,12 +7,15 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.InvalidationRuns;
+import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.Resolution;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -102,17 +105,19 @@ final class InvalidatedMount {
   private boolean beginPass(MountPoint mount) {
     passNanos = System.nanoTime();
     resumeNanos = passNanos + PASS_PAUSE_NANOS;
-    SyncRow root;
+    long belowIndex;
     try (AppliedView view = leadership.view()) {
-      root = runs.rootRow(view, mount);
+      Backlog backlog = runs.backlog(leadership);
+      long root = backlog.rules().directory(view, mount.path()).map(Resolution::id).orElse(0L);
+      belowIndex = SyncRow.of(view, root).belowIndex();
       passIndex = view.stateIndex();
+      if (!loaded && backlog.marks().has(view, root, PutSyncMark.Depth.ALL)) {
+        // Passes during the first load have left out what requires a completely loaded mount.
+        loaded = true;
+        handledIndex = 0;
+      }
     }
-    if (!loaded && root.allIndex() > 0) {
-      // Passes during the first load have left out what requires a completely loaded mount.
-      loaded = true;
-      handledIndex = 0;
-    }
-    if (root.belowIndex() <= handledIndex) {
+    if (belowIndex <= handledIndex) {
       handledNanos = passNanos;
       return false;
     }
@@ -132,9 +137,9 @@ final class InvalidatedMount {
     }
   }
 
-  private void startRun(MountPoint mount, InvalidationWalk.Due due) {
+  private void startRun(MountPoint mount, Backlog.Finding due) {
     try {
-      run = runs.start(leadership, due.path(), due.finding(), budget);
+      run = runs.start(leadership, mount, due, budget);
       var unused = run.done().whenComplete((progress, failure) -> runEnded.run());
     } catch (MetadataException e) {
       failed(mount, e.getMessage());
@@ -179,7 +184,7 @@ final class InvalidatedMount {
 
   void cancel() {
     if (run != null) {
-      run.cancel();
+      run.progress.cancel();
     }
   }
 }

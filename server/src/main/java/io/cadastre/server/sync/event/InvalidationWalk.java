@@ -7,10 +7,9 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.sync.InvalidationRuns;
-import io.cadastre.server.sync.InvalidationRuns.Finding;
-import io.cadastre.server.sync.InvalidationRuns.Need;
+import io.cadastre.server.sync.freshness.Backlog.Finding;
+import io.cadastre.server.sync.freshness.Backlog.Need;
 import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.transaction.Leadership;
 import java.util.ArrayDeque;
@@ -32,17 +31,13 @@ final class InvalidationWalk {
   /** Inspecting a directory takes about as long as reading this many rows. */
   private static final int ROWS_PER_INSPECTION = 20;
 
-  /** A directory that needs a run. The run must end before the walk continues. */
-  record Due(NamespacePath path, Finding finding) {}
-
   /** A directory whose subdirectories are being searched. */
   private static final class Level {
-    final NamespacePath path;
+
     final Finding finding;
     byte[] nextKey;
 
-    Level(NamespacePath path, Finding finding) {
-      this.path = path;
+    Level(Finding finding) {
       this.finding = finding;
       this.nextKey = KeyLayout.firstChild(finding.id());
     }
@@ -74,8 +69,11 @@ final class InvalidationWalk {
     return begun && levels.isEmpty();
   }
 
-  /** Reads a bounded number of rows, and inspects at most one directory. */
-  Optional<Due> step() throws InterruptedException {
+  /**
+   * Reads a bounded number of rows, and inspects at most one directory. The run for the result must
+   * end before the next step.
+   */
+  Optional<Finding> step() throws InterruptedException {
     // Before the inspection, so that a run starts from a current finding.
     budget.pay(rowsRead / ROWS_PER_REQUEST);
     rowsRead = 0;
@@ -87,16 +85,13 @@ final class InvalidationWalk {
     return nextSubdirectory(level).flatMap(path -> enter(path, level.finding.complete()));
   }
 
-  private Optional<Due> enter(NamespacePath path, boolean parentComplete) {
+  private Optional<Finding> enter(NamespacePath path, boolean parentComplete) {
     rowsRead += ROWS_PER_INSPECTION;
-    Optional<Finding> found =
-        runs.inspect(leadership, mount.mountId(), path, handledIndex, parentComplete);
+    Optional<Finding> found = runs.inspect(leadership, mount, path, handledIndex, parentComplete);
     found
         .filter(finding -> finding.need() != Need.SUBTREE)
-        .ifPresent(finding -> levels.push(new Level(path, finding)));
-    return found
-        .filter(finding -> finding.need() != Need.NOTHING)
-        .map(finding -> new Due(path, finding));
+        .ifPresent(finding -> levels.push(new Level(finding)));
+    return found.filter(finding -> finding.need() != Need.NOTHING);
   }
 
   /** The next subdirectory that is worth inspecting. Leaves the level at its end. */
@@ -111,20 +106,16 @@ final class InvalidationWalk {
           return Optional.empty();
         }
         byte[] row = rows.value();
-        if (InodeRow.isDirectory(row) && isCandidate(view, level, InodeRow.id(row))) {
+        if (InodeRow.isDirectory(row)
+            && runs.backlog(leadership)
+                .isCandidate(view, level.finding, InodeRow.id(row), handledIndex)) {
           byte[] key = rows.key();
           level.nextKey = Arrays.copyOf(key, key.length + 1);
-          return Optional.of(level.path.child(KeyLayout.nameOf(key)));
+          return Optional.of(level.finding.path().child(KeyLayout.nameOf(key)));
         }
       }
     }
     levels.pop();
     return Optional.empty();
-  }
-
-  private boolean isCandidate(AppliedView view, Level parent, long directoryId) {
-    SyncRow row = InvalidationRuns.syncRow(view, directoryId);
-    return row.belowIndex() > handledIndex
-        || (parent.finding.complete() && row.childrenIndex() == 0);
   }
 }

@@ -11,9 +11,12 @@ import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.sync.KnownAnswers;
+import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.compare.EntryCounter;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
 import java.util.List;
@@ -45,15 +48,17 @@ final class MissedChanges implements DifferenceListener {
   private record Candidate(NamespacePath path, StoreChanged change, boolean lost) {}
 
   private final Leadership leadership;
-  private final KnownAnswers answers;
+  private final Freshness freshness;
+  private final long guardCount;
   private final long beginIndex;
   // By key(). Guarded by this.
   private final NavigableMap<String, Candidate> candidates = new TreeMap<>();
   private volatile boolean overflowed;
 
-  MissedChanges(Leadership leadership, KnownAnswers answers) {
+  MissedChanges(Leadership leadership, SyncService sync) {
     this.leadership = leadership;
-    this.answers = answers;
+    this.freshness = sync.freshness(leadership);
+    this.guardCount = sync.settings().guardCount();
     try (AppliedView view = leadership.view()) {
       this.beginIndex = view.stateIndex();
     }
@@ -66,7 +71,7 @@ final class MissedChanges implements DifferenceListener {
     }
     NamespacePath path = NamespacePath.of(difference.getPath());
     try (AppliedView view = leadership.view()) {
-      if (answers.covers(leadership, view, path)) {
+      if (freshness.isAnswered(view, path)) {
         add(view, candidate(view, path, difference));
       }
     }
@@ -120,12 +125,26 @@ final class MissedChanges implements DifferenceListener {
           candidates.values().stream().filter(Candidate::lost).map(Candidate::path).toList();
       return new Result(
           candidates.values().stream().map(Candidate::change).toList(),
-          overflowed || candidates.size() > MAX_CHANGES || answers.exceedGuardCount(view, lost));
+          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost));
     }
   }
 
+  private boolean exceedGuardCount(AppliedView view, List<NamespacePath> paths) {
+    long entries = 0;
+    for (int i = 0; i < paths.size() && entries <= guardCount; i++) {
+      entries +=
+          freshness
+              .rules()
+              .resolve(view, paths.get(i))
+              .filter(Resolution::exists)
+              .map(found -> 1 + EntryCounter.below(view, found.id(), guardCount))
+              .orElse(0L);
+    }
+    return entries > guardCount;
+  }
+
   private void removeReported(AppliedView view) {
-    candidates.values().removeIf(candidate -> !answers.covers(leadership, view, candidate.path()));
+    candidates.values().removeIf(candidate -> !freshness.isAnswered(view, candidate.path()));
     // A path that was reported meanwhile may have been compared since, and is valid again.
     try (RowCursor rows = view.scan(Family.CHANGES, KeyLayout.change(beginIndex, 0), null)) {
       for (; rows.valid() && !candidates.isEmpty(); rows.next()) {

@@ -80,51 +80,35 @@ public final class AbsentPathCache {
   }
 
   /** Whether the cache makes a lookup of this path unnecessary. Counts a hit or a miss. */
-  boolean covers(
-      AppliedView view,
-      Resolution missing,
-      MountPoint mount,
-      long since,
-      long intervalMillis,
-      long nowMillis) {
-    boolean found = find(view, missing, mount, since, intervalMillis, nowMillis).isPresent();
+  boolean covers(AppliedView view, Read missing, long since, long nowMillis) {
+    boolean found = find(view, missing, since, nowMillis).isPresent();
     (found ? counters.hits() : counters.misses()).inc();
     return found;
   }
 
   /**
-   * Returns the response that reported this path absent, if it is still valid.
+   * Returns the response that reported this path absent, if it is valid and recent enough.
    *
    * @param since the state index of the path's newest invalidation
-   * @param intervalMillis the maximum age: 0 accepts none, and -1 any age
    */
-  public Optional<Check> find(
-      AppliedView view,
-      Resolution missing,
-      MountPoint mount,
-      long since,
-      long intervalMillis,
-      long nowMillis) {
-    Key key = Key.of(missing);
+  Optional<Check> find(AppliedView view, Read missing, long since, long nowMillis) {
+    Key key = Key.of(missing.target());
     Check check = checks.getIfPresent(key);
-    if (check != null && !stands(view, missing, mount, check)) {
+    if (check != null && !isValid(view, missing.target(), missing.mount().mount(), check)) {
       checks.asMap().remove(key, check);
       return Optional.empty();
     }
+    long interval = missing.interval();
     return Optional.ofNullable(check)
-        .filter(found -> found.index() >= since && isFresh(found, intervalMillis, nowMillis));
-  }
-
-  private static boolean isFresh(Check check, long intervalMillis, long nowMillis) {
-    return intervalMillis < 0
-        || (intervalMillis > 0 && check.millis() + intervalMillis > nowMillis);
+        .filter(found -> found.index() >= since)
+        .filter(found -> interval < 0 || (interval > 0 && found.millis() + interval > nowMillis));
   }
 
   /**
    * Whether the mount is the same, the directory has lost no entry since, and neither it nor one
    * above it was renamed.
    */
-  private boolean stands(AppliedView view, Resolution missing, MountPoint mount, Check check) {
+  private boolean isValid(AppliedView view, Resolution missing, MountPoint mount, Check check) {
     if (!check.mount().equals(mount)) {
       return false;
     }

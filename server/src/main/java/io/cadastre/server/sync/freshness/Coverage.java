@@ -4,7 +4,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.transaction.Resolution;
 
@@ -26,24 +25,19 @@ public record Coverage(NamespacePath path, long index, long directoryId) {
    *
    * @param target the path in that view; null if it lies below a file
    */
-  public boolean holds(
-      AppliedView view,
-      DirectoryFacts facts,
-      Freshness freshness,
-      Resolution target,
-      SyncDepth depth) {
+  boolean holds(AppliedView view, Marks marks, Resolution target, SyncDepth depth) {
     if (index == 0 || target == null) {
       return index != 0;
     }
     for (DirectoryEntry above : target.directories()) {
-      if (isReplaced(facts.state(view, above.id()), depth)) {
+      if (isReplaced(marks.facts().state(view, above.id()), depth)) {
         return false;
       }
     }
     if (depth == SyncDepth.SELF || !target.isDirectory()) {
       return true;
     }
-    if (target.id() != directoryId || isReplaced(facts.state(view, directoryId), depth)) {
+    if (target.id() != directoryId || isReplaced(marks.facts().state(view, directoryId), depth)) {
       return false;
     }
     if (depth == SyncDepth.CHILDREN
@@ -52,9 +46,7 @@ public record Coverage(NamespacePath path, long index, long directoryId) {
     }
     // Arrivals in the mounts below are recorded here too, but those have their own coverage.
     return view.mounts().holdsMountBelow(path)
-        && new Gaps(view, index, id -> freshness.listing(view, id).exists(), gap -> {})
-                .below(path, directoryId)
-            == 0;
+        && new Gaps(view, marks, index, gap -> {}).below(path, directoryId) == 0;
   }
 
   private boolean isReplaced(DirectoryState directory, SyncDepth depth) {

@@ -8,8 +8,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.sync.freshness.ComparedDirectories.Comparison;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,17 +36,10 @@ public final class DueAncestors {
   /** A directory that is due. */
   public record Ancestor(MountPoint mount, NamespacePath path) {}
 
-  private final PathResolver resolver;
-  private final SyncRules rules;
   private final ComparedDirectories compared;
-  private final Caller system;
 
-  public DueAncestors(
-      PathResolver resolver, SyncRules rules, ComparedDirectories compared, Caller system) {
-    this.resolver = resolver;
-    this.rules = rules;
+  public DueAncestors(ComparedDirectories compared) {
     this.compared = compared;
-    this.system = system;
   }
 
   /**
@@ -70,10 +61,10 @@ public final class DueAncestors {
       DirectoryState parent = null;
       for (int depth = top; depth < end && (depth > top || hasOwners(way, mount)); depth++) {
         DirectoryEntry directory = way.directories().get(depth);
-        DirectoryState state = resolver.facts().state(view, directory.id());
+        DirectoryState state = freshness.marks().facts().state(view, directory.id());
         above = Math.max(above, state.invalidatedIndex());
         long since = Math.max(above, entryInvalidated(view, way, depth, parent));
-        if (AclUpgrade.predates(view, directory.id()) && AclUpgrade.affects(mount)) {
+        if (Marks.predatesAcls(view, mount, directory.id())) {
           since = Math.max(since, view.aclsFrom());
         }
         above = Math.max(above, state.outdatedSubtreeIndex());
@@ -134,12 +125,14 @@ public final class DueAncestors {
     if (way.interval() == 0 || view.mounts().isMountPointOrAbove(path)) {
       return false;
     }
-    Resolution found = resolver.resolve(view, path, system);
-    Freshness.Covering mark =
-        freshness.covering(view, found, ancestor.mount().path(), SyncDepth.SELF);
-    LoadType type = rules.loadType(view, way.path(), way.options());
-    if (SyncRules.needed(way.interval(), mark, true, SyncDepth.SELF, type, now).isPresent()
-        || freshness.mayLackAcls(view, found, ancestor.mount().path(), SyncDepth.SELF)) {
+    Resolution found = freshness.rules().resolve(view, path).orElseThrow();
+    NamespacePath mountPoint = ancestor.mount().path();
+    Marks.Covering mark = freshness.marks().covering(view, found, mountPoint, SyncDepth.SELF);
+    LoadType type = freshness.rules().loadType(view, way.path(), way.options());
+    if (mark.invalidated()
+        || mark.isOld(way.interval(), now)
+        || (mark.isOutdated() && type != LoadType.NEVER)
+        || freshness.marks().mayLackAcls(view, found, mountPoint, SyncDepth.SELF)) {
       return false;
     }
     DirectoryEntry directory = way.directories().get(path.depth());

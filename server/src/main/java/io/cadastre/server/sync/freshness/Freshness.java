@@ -1,476 +1,386 @@
 package io.cadastre.server.sync.freshness;
 
-import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.config.DurationType;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.journal.store.Evidence;
-import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.cache.DirectoryFacts;
-import io.cadastre.server.cache.DirectoryState;
-import io.cadastre.server.transaction.Failpoints;
+import io.cadastre.server.mount.InactiveMounts;
+import io.cadastre.server.sync.freshness.Marks.Covering;
+import io.cadastre.server.sync.freshness.Marks.Invalid;
+import io.cadastre.server.sync.freshness.Verdict.Due;
+import io.cadastre.server.sync.freshness.Verdict.PathState;
+import io.cadastre.server.sync.freshness.Verdict.Reason;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Decides whether marks cover a request, without contacting the store. A request is covered by the
- * newest valid mark among these:
+ * Decides whether a read is fresh, or which scopes are due and why. Every reader uses {@link
+ * #check}, on the leader and on followers. A follower knows only journaled marks, so it may find a
+ * due scope that the leader would not, but it never misses one. Sends no request to a store.
+ * Thread-safe.
  *
- * <ul>
- *   <li>the path's own mark of at least the request's depth;
- *   <li>for SELF, the parent's CHILDREN mark;
- *   <li>an ALL mark of an ancestor on the same mount, unless a directory in between was renamed
- *       since, or the request lists a directory that was never listed.
- * </ul>
- *
- * <p>A mark's time is its age, and its state index decides whether it is valid. A newer
- * invalidation, or newer {@link Evidence}, overrides it. This class enforces the completeness rule:
- * an ALL mark is valid only if it covers every directory that has arrived below the path.
- *
- * <p>Every access to a mount comes here, so the state of directories comes from {@link
- * DirectoryFacts}.
+ * @param absent null if the paths that stores have reported absent must not be trusted
  */
-public final class Freshness {
-  /** The time of a mark that only says that something was loaded. No interval accepts it. */
-  public static final long LOADED_MILLIS = SyncRow.LOADED_MILLIS;
+public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
+  /** Up to this many due policies and uploads below a path are synced one by one. */
+  private static final int FEW_PARTS = 2;
 
-  /** The time of a comparison that relies on something that was only loaded. */
-  public static final long OLDEST_MILLIS = LOADED_MILLIS + 1;
+  /** One more is allowed for this many files: a lookup takes up to three requests. */
+  private static final int FILES_PER_PART = 4_000;
 
-  /** Never compared. */
-  public static final Covering NEVER = new Covering(0, 0, 0, SyncDepth.SELF, 0);
+  public Freshness withoutAbsentPaths() {
+    return new Freshness(rules, marks, null);
+  }
 
-  /** How much of a request its mark does not cover. */
-  public enum Invalid {
-    NOTHING,
-    /** Single entries, or something further below. The mark covers the rest. */
-    INSIDE,
-    ALL
+  public Verdict check(AppliedView view, Query query, long nowMillis) {
+    return check(view, query, nowMillis, Map.of());
   }
 
   /**
-   * The newest mark for a request; index 0 if there is none.
+   * Checks a read's own path, and the mounts, policies and uploads that it shows.
    *
-   * @param completeIndex the mark covers the arrivals up to this state index
-   * @param depth of the mark
-   * @param level the number of components of the path that has the mark
-   * @param invalid what an invalidation overrides
-   * @param outdated what evidence overrides
-   * @param since the state index of the newest of those
+   * @param nowMillis the cluster time at which the call began
+   * @param synced the scopes that this call has synced, and whether that was more than a load
    */
-  public record Covering(
-      long millis,
-      long index,
-      long completeIndex,
-      SyncDepth depth,
-      int level,
-      Invalid invalid,
-      Invalid outdated,
-      long since) {
-
-    Covering(long millis, long index, long completeIndex, SyncDepth depth, int level) {
-      this(
-          millis,
-          index,
-          Math.max(index, completeIndex),
-          depth,
-          level,
-          Invalid.NOTHING,
-          Invalid.NOTHING,
-          0);
+  public Verdict check(AppliedView view, Query query, long nowMillis, Map<Query, Boolean> synced) {
+    Query top = query.uploads() ? query : new Query(query.path(), query.depth(), query.options());
+    Verdict own = checkScope(view, top, nowMillis, synced);
+    if (query.depth() == SyncDepth.SELF) {
+      return own;
     }
-
-    /** Describes the mark, or what overrides it, for the path of the request. */
-    public String why(NamespacePath path) {
-      if (invalidated()) {
-        return "it was invalidated, because its store may have changed";
+    List<Verdict> parts = new ArrayList<>(List.of(own));
+    if (query.depth() == SyncDepth.ALL) {
+      for (MountPoint mount : view.mounts().mountsBelow(query.path())) {
+        Query below = new Query(mount.path(), SyncDepth.ALL, query.options());
+        parts.add(checkScope(view, below, nowMillis, synced));
       }
-      if (isOutdated()) {
-        return "a sync has found a change that outdates it";
-      }
-      if (!exists()) {
-        return "it was never compared with its store";
-      }
-      return switch (depth) {
-        case SELF -> "its last lookup";
-        case CHILDREN -> "the last listing of " + path.ancestor(level);
-        case ALL -> "the last recursive sync of " + path.ancestor(level);
-      };
     }
-
-    public boolean exists() {
-      return index > 0;
+    List<Query> inner = rules.partsInside(view, query);
+    if (inner.isEmpty()) {
+      return Verdict.of(parts);
     }
-
-    public boolean invalidated() {
-      return invalid != Invalid.NOTHING;
+    Query whole = new Query(query.path(), query.depth(), WriteLeases.due(query.options()));
+    boolean oneMount = parts.size() == 1;
+    if (oneMount && synced.containsKey(whole)) {
+      return Verdict.FRESH;
     }
-
-    public boolean isOutdated() {
-      return outdated != Invalid.NOTHING;
+    Verdict inside =
+        Verdict.of(
+            inner.stream()
+                .map(
+                    part ->
+                        isEnclosed(view, part, synced.keySet())
+                            ? Verdict.FRESH
+                            : checkScope(view, part, nowMillis, synced))
+                .toList());
+    if (oneMount && isListingCheaper(view, query, inside.due().size())) {
+      return checkScope(view, whole, nowMillis, synced);
     }
-
-    /** The larger of {@link #invalid} and {@link #outdated}. */
-    public Invalid uncovered() {
-      return invalid.compareTo(outdated) > 0 ? invalid : outdated;
+    // The sync of a due subtree may cover what is inside it, so that waits for the next check.
+    if (parts.stream().allMatch(Verdict::isFresh)) {
+      Set<Query> due = inside.due().stream().map(Due::query).collect(Collectors.toSet());
+      parts.add(
+          new Verdict(
+              inside.due().stream().filter(part -> !isEnclosed(view, part.query(), due)).toList(),
+              true,
+              "",
+              null,
+              inside.covered().stream().filter(part -> part.directoryId() != 0).toList()));
     }
-
-    /** The cluster time of the comparison; 0 if it is unknown, or there was only a load. */
-    public long comparedMillis() {
-      return exists() && millis > OLDEST_MILLIS ? millis : 0;
-    }
-
-    /** Whether known entries were compared, and not only missing ones loaded. */
-    boolean compared() {
-      return exists() && millis >= OLDEST_MILLIS;
-    }
-
-    private boolean comparedSince(long stateIndex) {
-      return stateIndex == 0 || (compared() && index >= stateIndex);
-    }
-
-    private Covering fresher(Covering other) {
-      return other.millis > millis || (other.millis == millis && other.index > index)
-          ? other
-          : this;
-    }
-
-    private Covering withInvalid(Invalid what, long from) {
-      return new Covering(millis, index, completeIndex, depth, level, what, outdated, from);
-    }
-
-    private Covering withOutdated(Invalid what, long from) {
-      return new Covering(
-          millis, index, completeIndex, depth, level, invalid, what, Math.max(since, from));
-    }
+    return Verdict.of(parts);
   }
 
-  /** The marks for a request, and the state indexes of what may override them. */
-  private static final class Found {
-    final List<Covering> marks = new ArrayList<>();
-
-    /** The target's own CHILDREN mark. */
-    Covering listing = NEVER;
-
-    /** The newest invalidation of the whole request. */
-    long all;
-
-    /** The newest invalidation of the path's entry in its directory. */
-    long entry;
-
-    /** The newest comparison of that entry. */
-    long entryCompared;
-
-    /** The newest invalidation in or below the directory, as far as the request shows it. */
-    long inside;
-
-    /** The newest evidence against the whole request. */
-    long outdated;
-
-    /** The newest comparison of the entry, by a lookup or by a listing of it or of its parent. */
-    long directlyCompared;
-
-    /** The target's own ALL mark. */
-    Covering subtree = NEVER;
-
-    void direct(Covering mark) {
-      if (mark.compared()) {
-        directlyCompared = Math.max(directlyCompared, mark.index());
-      }
-    }
-
-    void add(Covering mark) {
-      if (mark.exists()) {
-        marks.add(mark);
-      }
-    }
-
-    void ofEntry(Covering mark) {
-      if (mark.compared()) {
-        entryCompared = Math.max(entryCompared, mark.index());
-      }
-    }
-
-    /** Removes the marks that are not valid, unless none would be left. */
-    boolean keep(Predicate<Covering> valid) {
-      if (marks.stream().noneMatch(valid)) {
-        return false;
-      }
-      marks.removeIf(valid.negate());
-      return true;
-    }
-  }
-
-  private final DirectoryFacts facts;
-  private final MarkBuffer marks;
-  private final Failpoints failpoints;
-  private final boolean trustsOldListings;
-
-  /** If old listings are trusted: the directory that must still be compared for its ACL. */
-  private final long topId;
-
-  /**
-   * @param marks null on a follower
-   */
-  public Freshness(DirectoryFacts facts, MarkBuffer marks, Failpoints failpoints) {
-    this(facts, marks, failpoints, false, 0);
-  }
-
-  private Freshness(
-      DirectoryFacts facts,
-      MarkBuffer marks,
-      Failpoints failpoints,
-      boolean trustsOldListings,
-      long topId) {
-    this.facts = facts;
-    this.marks = marks;
-    this.failpoints = failpoints;
-    this.trustsOldListings = trustsOldListings;
-    this.topId = topId;
-  }
-
-  /** The same, but below this directory, listings from before an upgrade are valid. */
-  Freshness trustingOldListings(long directoryId) {
-    return new Freshness(facts, marks, failpoints, true, directoryId);
-  }
-
-  /**
-   * The newest mark for a request, and what it does not cover.
-   *
-   * @param target resolved in this view
-   * @param mountPoint of the path's mount; marks above it do not apply
-   */
-  public Covering covering(
-      AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
-    Found found = find(view, target, mountPoint, depth);
-    Invalid outdated =
-        found.outdated == 0 || found.keep(mark -> mark.comparedSince(found.outdated))
-            ? Invalid.NOTHING
-            : Invalid.ALL;
-    if (depth != SyncDepth.SELF && target.isDirectory()) {
-      long id = target.id();
-      boolean old =
-          !trustsOldListings
-              && found.listing.exists()
-              && found.listing.index() < view.evidenceFrom();
-      if (depth == SyncDepth.CHILDREN) {
-        found.inside = new StaleEntries(view, marks, id, facts.state(view, id)).newest();
-        outdated = old ? Invalid.ALL : outdated;
-      } else {
-        SyncRow row = SyncRow.of(view, id);
-        found.inside = row.belowIndex();
-        if (outdated == Invalid.NOTHING && (old || !isComplete(view, found, row.evidence()))) {
-          outdated = Invalid.INSIDE;
-        }
-      }
-    }
-    if (outdated != Invalid.ALL && mayLackAcls(view, found, target, mountPoint, depth)) {
-      outdated = depth == SyncDepth.ALL && target.isDirectory() ? Invalid.INSIDE : Invalid.ALL;
-    }
-    boolean one = depth == SyncDepth.SELF || !target.exists();
-    Covering best = best(found, one, depth == SyncDepth.ALL ? view.invalidatedIndex() : 0);
-    return outdated == Invalid.NOTHING ? best : best.withOutdated(outdated, found.outdated);
-  }
-
-  /** Whether a request shows entries whose ACLs were never compared; see {@link AclUpgrade}. */
-  public boolean mayLackAcls(
-      AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
-    return view.aclsFrom() > 0
-        && mayLackAcls(view, find(view, target, mountPoint, depth), target, mountPoint, depth);
-  }
-
-  /** The ALL marks of ancestors prove nothing here: their runs may have trusted old listings. */
-  private boolean mayLackAcls(
-      AppliedView view, Found found, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
-    long from = view.aclsFrom();
-    if (from == 0 || !target.exists() || (trustsOldListings && target.id() != topId)) {
+  /** Whether a policy's directory is inside one of these subtrees, whose run follows the policy. */
+  private boolean isEnclosed(AppliedView view, Query part, Set<Query> subtrees) {
+    if (part.depth() != SyncDepth.ALL || subtrees.isEmpty()) {
       return false;
     }
-    boolean compared =
-        depth == SyncDepth.SELF || !target.isDirectory()
-            ? found.directlyCompared >= from
-            : found.listing.comparedSince(from)
-                && (depth != SyncDepth.ALL
-                    || trustsOldListings
-                    || found.subtree.comparedSince(from));
-    return !compared
-        && AclUpgrade.predates(view, target.id())
-        && view.mounts().at(mountPoint).filter(AclUpgrade::affects).isPresent();
+    for (NamespacePath above = part.path();
+        !above.isRoot() && !view.mounts().isMountPoint(above); ) {
+      above = above.parent();
+      if (subtrees.contains(new Query(above, SyncDepth.ALL, part.options()))) {
+        return rules.directory(view, part.path()).isPresent();
+      }
+    }
+    return false;
   }
 
-  /** Whether an ALL mark covers all arrivals and evidence below, or a plain load is enough. */
-  private boolean isComplete(AppliedView view, Found found, Evidence below) {
-    long arrival = failpoints.skips(Failpoints.Point.SYNC_ARRIVAL) ? 0 : below.arrivalIndex();
-    return (found.marks.isEmpty() && below.belowIndex() == 0)
-        || found.keep(
-            mark ->
-                mark.completeIndex() >= arrival
-                    && mark.comparedSince(below.belowIndex())
-                    && mark.index() >= view.evidenceFrom());
+  /** Whether a flat listing of the whole subtree takes fewer requests than its due parts. */
+  private boolean isListingCheaper(AppliedView view, Query query, int parts) {
+    return parts > FEW_PARTS
+        && query.depth() == SyncDepth.ALL
+        && view.hasTotals()
+        && rules
+            .read(view, query)
+            .filter(top -> top.isDirectory() && top.mount().mount().isBucket())
+            .map(top -> view.totals(top.target().id()).files())
+            .filter(files -> parts > FEW_PARTS + files / FILES_PER_PART)
+            .isPresent();
+  }
+
+  /** Checks one path by its own settings. */
+  private Verdict checkScope(AppliedView view, Query query, long now, Map<Query, Boolean> synced) {
+    Boolean compared = synced.isEmpty() ? null : synced.get(query);
+    Read read = Boolean.TRUE.equals(compared) ? null : rules.read(view, query).orElse(null);
+    if (read == null) {
+      return Verdict.FRESH;
+    }
+    SyncDepth depth = read.exists() && !read.isDirectory() ? SyncDepth.SELF : read.depth();
+    Covering covering = covering(view, read, depth);
+    Reason reason = reason(view, read, depth, covering, now);
+    if (reason != null && depth == SyncDepth.ALL && isLeaf(view, read)) {
+      covering = covering(view, read, SyncDepth.CHILDREN);
+      reason = reason(view, read, SyncDepth.CHILDREN, covering, now);
+    }
+    if (compared != null && !isDueAfterLoad(read, covering, reason)) {
+      return Verdict.FRESH;
+    }
+    PathState state = new PathState(view.stateIndex(), read, covering);
+    MountPoint mount = read.mount().mount();
+    if (mount.inactive()) {
+      return new Verdict(List.of(), true, InactiveMounts.condition(mount), state, List.of());
+    }
+    boolean loaded = read.exists() && (depth == SyncDepth.SELF || covering.exists());
+    if (reason != null && !isKnownAbsent(view, read, covering, now)) {
+      return new Verdict(List.of(new Due(query, read, reason)), loaded, "", state, List.of());
+    }
+    return new Verdict(List.of(), loaded, rules.staleReason(mount), state, covered(view, read));
+  }
+
+  /** A directory without subdirectories is covered by its listing. */
+  private static boolean isLeaf(AppliedView view, Read read) {
+    return read.isDirectory()
+        && view.hasTotals()
+        && view.totals(read.target().id()).directories() == 0;
+  }
+
+  /** A load compares no known entry, but a rename may have brought in entries that are due. */
+  private static boolean isDueAfterLoad(Read read, Covering covering, Reason reason) {
+    // By finding a new _SUCCESS, or a new directory below an older mark.
+    boolean outdatesItself = read.depth() == SyncDepth.SELF || read.loadType() == LoadType.ALWAYS;
+    return reason != null
+        && reason != Reason.LOAD
+        && read.target() != null
+        && (!outdatesItself || covering.invalidated());
+  }
+
+  private Covering covering(AppliedView view, Read read, SyncDepth depth) {
+    if (read.target() != null) {
+      return marks.forRead(view, read).covering(view, read.target(), read.mountPoint(), depth);
+    }
+    // A path below a file has no marks, but it is due if that file is invalid or outdated.
+    Resolution file = null;
+    for (NamespacePath above = read.path().parent(); file == null; above = above.parent()) {
+      file = rules.resolve(view, above).orElse(null);
+    }
+    Covering covering = marks.covering(view, file, read.mountPoint(), SyncDepth.SELF);
+    return covering.uncovered() == Invalid.NOTHING ? Marks.NEVER : covering;
+  }
+
+  /** Why a read needs the store; null if it does not. */
+  private Reason reason(AppliedView view, Read read, SyncDepth depth, Covering covering, long now) {
+    if (read.interval() == 0 && covering.isOld(0, now)) {
+      return WriteLeases.isHeld(view, read.path()) ? Reason.UPLOAD : Reason.EVERY_ACCESS;
+    }
+    if (covering.invalidated() || (covering.isOutdated() && !ignoresEvidence(view, read, depth))) {
+      return Reason.OVERRIDDEN;
+    }
+    if (covering.isOld(read.interval(), now)) {
+      return Reason.EXPIRED;
+    }
+    boolean known = depth == SyncDepth.SELF && read.exists();
+    boolean loads =
+        switch (read.loadType()) {
+          case NEVER -> false;
+          case ALWAYS -> !known;
+          // Without an interval, nothing shows that the parent's listing is recent enough.
+          default -> read.exists() ? !known && !covering.exists() : read.interval() < 0;
+        };
+    if (loads
+        && depth == SyncDepth.ALL
+        && rules.hasIntervalBelow(view, read.path(), read.options())) {
+      return Reason.EXPIRED;
+    }
+    return loads ? Reason.LOAD : null;
+  }
+
+  /** Load type NEVER does, but it must not keep access that the store's ACL denies. */
+  private boolean ignoresEvidence(AppliedView view, Read read, SyncDepth depth) {
+    return read.loadType() == LoadType.NEVER
+        && !(read.exists()
+            && marks
+                .forRead(view, read)
+                .mayLackAcls(view, read.target(), read.mountPoint(), depth));
+  }
+
+  private boolean isKnownAbsent(AppliedView view, Read read, Covering covering, long now) {
+    return mayBeKnownAbsent(read) && absent.covers(view, read, covering.since(), now);
+  }
+
+  private boolean mayBeKnownAbsent(Read read) {
+    return absent != null
+        && read.target() != null
+        && !read.exists()
+        && read.interval() != 0
+        && read.loadType() != LoadType.ALWAYS;
+  }
+
+  /** A read that never loads anything accepts any state. */
+  private static List<Coverage> covered(AppliedView view, Read read) {
+    long id = read.isDirectory() ? read.target().id() : 0;
+    return read.loadType() == LoadType.NEVER && read.interval() < 0
+        ? List.of()
+        : List.of(new Coverage(read.path(), view.stateIndex(), id));
+  }
+
+  /** Whether a read of this depth may be answered from a view. */
+  public boolean holds(AppliedView view, Coverage coverage, SyncDepth depth) {
+    return coverage.index() == view.stateIndex()
+        || coverage.holds(view, marks, rules.resolve(view, coverage.path()).orElse(null), depth);
+  }
+
+  /** The state of a path that a read has resolved in this view. */
+  public PathState state(AppliedView view, MountResolution mount, Resolution target) {
+    Read read = rules.configured(view, mount, target);
+    return new PathState(view.stateIndex(), read, covering(view, read, SyncDepth.SELF));
+  }
+
+  /** The verdict on the next `stat` of a path with the configured settings, in words. */
+  public String explain(AppliedView view, PathState state, long now) {
+    Read read = rules.configured(view, state.read().mount(), state.read().target());
+    Covering covering = state.covering();
+    if (read.mount().mount().inactive()) {
+      return "not due: its mount is inactive";
+    }
+    Optional<AbsentPathCache.Check> missing =
+        mayBeKnownAbsent(read) ? absent.find(view, read, covering.since(), now) : Optional.empty();
+    if (missing.isPresent()) {
+      return "not due: the store reported it absent " + (now - missing.get().millis()) + " ms ago";
+    }
+    Reason reason = reason(view, read, SyncDepth.SELF, covering, now);
+    if (reason == null) {
+      return read.interval() < 0
+          ? "not due: the sync interval is -1 (never)"
+          : "not due: " + age("less", read, covering);
+    }
+    return "due: "
+        + switch (reason) {
+          case UPLOAD -> "a client is uploading it";
+          case EVERY_ACCESS -> "the sync interval is 0";
+          case OVERRIDDEN -> covering.why(read.path());
+          case EXPIRED -> age("more", read, covering);
+          case LOAD -> "it is not loaded, and the load type is " + read.loadType();
+        };
+  }
+
+  private static String age(String comparison, Read read, Covering covering) {
+    String why = covering.why(read.path());
+    return covering.exists() && covering.uncovered() == Invalid.NOTHING
+        ? comparison + " than " + DurationType.text(read.interval()) + " has passed since " + why
+        : why;
   }
 
   /**
-   * When a directory's entries were last compared, in cluster time, whether or not single entries
-   * have been invalidated since; 0 if they never were.
-   */
-  public long listedMillis(AppliedView view, Resolution directory, NamespacePath mountPoint) {
-    Found found = find(view, directory, mountPoint, SyncDepth.CHILDREN);
-    return freshest(found.marks, found.all).comparedMillis();
-  }
-
-  /** Whether a directory was ever loaded to this depth, whatever has happened since. */
-  public boolean wasLoaded(
-      AppliedView view, Resolution directory, NamespacePath mountPoint, SyncDepth depth) {
-    return !find(view, directory, mountPoint, depth).marks.isEmpty();
-  }
-
-  /** A directory's own CHILDREN mark, valid or not. */
-  public Covering listing(AppliedView view, long directoryId) {
-    return children(facts.state(view, directoryId), directoryId, 0);
-  }
-
-  /** Collects what the path and its ancestors record, but nothing from inside the path. */
-  private Found find(
-      AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
-    Found found = new Found();
-    long reparented = 0;
-    boolean listed = true;
-    NamespacePath path = target.path();
-    if (target.exists()) {
-      Covering self = self(target);
-      found.ofEntry(self);
-      found.direct(self);
-      if (depth == SyncDepth.SELF) {
-        found.add(self);
-      }
-      if (target.isDirectory()) {
-        DirectoryState state = facts.state(view, target.id());
-        ofDirectory(found, state, target, depth);
-        listed = found.listing.exists() || depth == SyncDepth.SELF;
-        reparented = state.reparentIndex();
-      }
-    }
-    int last = target.directories().size() - 1;
-    for (int i = last; i >= mountPoint.depth(); i--) {
-      long id = target.directories().get(i).id();
-      DirectoryState state = facts.state(view, id);
-      found.all = Math.max(found.all, state.invalidatedIndex());
-      found.outdated = Math.max(found.outdated, state.outdatedSubtreeIndex());
-      if (i == last) {
-        Covering children = children(state, id, i);
-        found.ofEntry(children);
-        found.direct(children);
-        found.entry =
-            Math.max(
-                state.entriesIndex(),
-                new StaleEntries(view, marks, id, state).since(path.component(i)));
-        if (i == path.depth() - 1 && depth == SyncDepth.SELF) {
-          found.add(children);
-        }
-      }
-      Covering all = all(state, id, i);
-      if (all.index() >= reparented) {
-        found.ofEntry(all);
-        if (listed) {
-          found.add(all);
-        }
-      }
-      reparented = Math.max(reparented, state.reparentIndex());
-    }
-    return found;
-  }
-
-  private void ofDirectory(Found found, DirectoryState state, Resolution target, SyncDepth depth) {
-    found.listing = children(state, target.id(), target.path().depth());
-    if (depth != SyncDepth.ALL) {
-      found.add(found.listing);
-    }
-    found.direct(found.listing);
-    found.subtree = all(state, target.id(), target.path().depth());
-    found.add(found.subtree);
-    found.all = state.invalidatedIndex();
-    if (depth == SyncDepth.CHILDREN) {
-      found.all = Math.max(found.all, state.entriesIndex());
-      found.outdated = state.outdatedListingIndex();
-    } else if (depth == SyncDepth.ALL) {
-      found.outdated = state.outdatedSubtreeIndex();
-    }
-  }
-
-  /**
-   * The freshest mark that no invalidation overrides, or else what is invalid.
+   * What the run for a due read must compare. Each directory follows its own settings.
    *
-   * @param one whether the request is about a single entry
-   * @param anywhere the newest invalidation of format level 3, which ancestors do not record
+   * @param nowMillis the cluster time at which the last of the run's callers began
    */
-  private static Covering best(Found found, boolean one, long anywhere) {
-    Covering standing = freshest(found.marks, found.all);
-    long entry = found.entry > found.entryCompared ? found.entry : 0;
-    if ((found.all > 0 && !standing.compared()) || (one && entry > 0)) {
-      return standing.withInvalid(Invalid.ALL, Math.max(found.all, entry));
+  public Demand demand(AppliedView view, Read read, long nowMillis) {
+    boolean recursive = read.depth() == SyncDepth.ALL;
+    if ((read.interval() == 0 || read.loadType() == LoadType.ALWAYS)
+        && !(recursive && rules.differsBelow(view, read.path(), read.options()))) {
+      return Demand.EVERYTHING;
     }
-    long inside = Math.max(found.inside, anywhere);
-    Covering sure = freshest(found.marks, Math.max(found.all, inside));
-    if (entry == 0 && (inside == 0 || sure.compared())) {
-      return sure;
-    }
-    if (standing.exists()) {
-      return standing.withInvalid(Invalid.INSIDE, Math.max(inside, entry));
-    }
-    // A plain load would not compare the known entries.
-    return found.inside > 0 || entry > 0
-        ? standing.withInvalid(Invalid.ALL, Math.max(found.inside, entry))
-        : standing;
-  }
-
-  private static Covering freshest(List<Covering> found, long broken) {
-    Covering best = NEVER;
-    for (Covering covering : found) {
-      if (covering.index() >= broken) {
-        best = best.fresher(covering);
+    Marks valid = marks.forRead(view, read);
+    // Otherwise a watcher would list directories of different ages one by one, as each expires.
+    boolean early =
+        recursive
+            && read.isDirectory()
+            && read.mount().mount().isBucket()
+            && valid.wasLoaded(view, read.target(), read.mountPoint(), SyncDepth.ALL)
+            && covering(view, read, SyncDepth.ALL).isOld(read.interval(), nowMillis);
+    return (current, directory) -> {
+      NamespacePath path = directory.path();
+      if (rules.loadType(current, path, read.options()) == LoadType.ALWAYS) {
+        return Demand.Need.LISTING;
       }
+      long interval = rules.interval(current, path, read.options());
+      long age = early && interval > 0 ? interval / 2 : interval;
+      return valid.need(
+          current,
+          directory,
+          read.mountPoint(),
+          recursive && !rules.differsBelow(current, path, read.options()),
+          mark -> !mark.isOld(age, nowMillis));
+    };
+  }
+
+  /**
+   * What a load must compare that was requested at this state index and time. Both are needed,
+   * because a mark has the index at which it was found valid, which can be later than its
+   * comparison. For a load that is not forced, the mark of a load is enough.
+   */
+  public Demand demandSince(NamespacePath mountPoint, long index, long millis, boolean force) {
+    Predicate<Covering> recent =
+        mark ->
+            mark.uncovered() == Invalid.NOTHING
+                && mark.index() >= index
+                && (mark.millis() >= millis || (!force && mark.millis() == Marks.LOADED_MILLIS));
+    return (view, directory) -> marks.need(view, directory, mountPoint, false, recent);
+  }
+
+  /**
+   * The cluster time at which a path's whole subtree was last compared, or 0 if it never was or
+   * must be compared again. For a missing path, the time at which the store reported it absent
+   * applies too.
+   */
+  public long comparedMillis(AppliedView view, NamespacePath path) {
+    Read read = atAnyAge(view, path).orElse(null);
+    if (read == null) {
+      return 0;
     }
-    return best;
+    boolean file = read.exists() && !read.isDirectory();
+    Covering covering = covering(view, read, file ? SyncDepth.SELF : SyncDepth.ALL);
+    return Math.max(covering.comparedMillis(), absentMillis(view, read, covering));
   }
 
-  private Covering self(Resolution target) {
-    Covering own =
-        new Covering(
-            InodeRow.syncedMillis(target.row()),
-            InodeRow.syncedIndex(target.row()),
-            0,
-            SyncDepth.SELF,
-            target.path().depth());
-    return newer(own, target.id(), PutSyncMark.Depth.SELF);
+  /**
+   * Whether some read shows this path, or its absence, without a request to the store. False for an
+   * invalid path, and for a missing path whose directory was never listed.
+   */
+  public boolean isAnswered(AppliedView view, NamespacePath path) {
+    Read read = atAnyAge(view, path).orElse(null);
+    if (read == null) {
+      return false;
+    }
+    Covering covering = covering(view, read, SyncDepth.SELF);
+    return (covering.uncovered() == Invalid.NOTHING && (read.exists() || covering.exists()))
+        || absentMillis(view, read, covering) > 0;
   }
 
-  private Covering children(DirectoryState state, long id, int level) {
-    return newer(
-        new Covering(state.childrenMillis(), state.childrenIndex(), 0, SyncDepth.CHILDREN, level),
-        id,
-        PutSyncMark.Depth.CHILDREN);
+  private Optional<Read> atAnyAge(AppliedView view, NamespacePath path) {
+    SyncOptions any = SyncOptions.newBuilder().setIntervalMillis(-1).build();
+    return rules
+        .read(view, new Query(path, SyncDepth.SELF, any))
+        .filter(read -> read.target() != null);
   }
 
-  private Covering all(DirectoryState state, long id, int level) {
-    return newer(
-        new Covering(
-            state.allMillis(), state.allIndex(), state.completeIndex(), SyncDepth.ALL, level),
-        id,
-        PutSyncMark.Depth.ALL);
-  }
-
-  private Covering newer(Covering journaled, long id, PutSyncMark.Depth depth) {
-    MarkBuffer.Mark waiting = marks == null ? null : marks.find(id, depth);
-
-    return waiting == null || waiting.index() < journaled.index()
-        ? journaled
-        : new Covering(
-            waiting.millis(),
-            waiting.index(),
-            waiting.completeIndex(),
-            journaled.depth(),
-            journaled.level());
+  private long absentMillis(AppliedView view, Read read, Covering covering) {
+    return read.exists()
+        ? 0
+        : absent
+            .find(view, read, covering.since(), 0)
+            .map(AbsentPathCache.Check::millis)
+            .orElse(0L);
   }
 }

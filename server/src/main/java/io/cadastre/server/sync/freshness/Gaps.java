@@ -11,30 +11,15 @@ import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.transaction.Resolution;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Finds the subtrees that a sync cannot have covered, because they have arrived or become outdated
  * since a state index. It descends only where {@link Evidence#arrivalIndex} is newer, stays on one
  * mount, and sends no request to a store. Used by one thread.
+ *
+ * @param found receives the top of each gap
  */
-public final class Gaps {
-  private final AppliedView view;
-  private final long since;
-  private final LongPredicate isListed;
-  private final Consumer<NamespacePath> found;
-
-  /**
-   * @param isListed whether a directory without a mark in this view has been listed after all
-   * @param found receives the top of each gap
-   */
-  public Gaps(AppliedView view, long since, LongPredicate isListed, Consumer<NamespacePath> found) {
-    this.view = view;
-    this.since = since;
-    this.isListed = isListed;
-    this.found = found;
-  }
-
+public record Gaps(AppliedView view, Marks marks, long since, Consumer<NamespacePath> found) {
   /** Searches what a request of this depth shows of a directory; returns the number of gaps. */
   public long of(Resolution directory, SyncDepth depth) {
     if (isOutdated(directory.id())
@@ -68,7 +53,7 @@ public final class Gaps {
     SyncRow sync = SyncRow.of(view, id);
     boolean gap =
         sync.evidence().subtreeIndex() > since
-            || (sync.childrenIndex() == 0 && !isListed.test(id))
+            || !marks.isListed(view, id)
             || (InodeRow.changeIndex(row) > since && wasMoved(id));
     if (!gap && sync.evidence().arrivalIndex() <= since) {
       return 0;

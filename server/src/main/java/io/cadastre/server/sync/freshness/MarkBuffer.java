@@ -56,7 +56,7 @@ public final class MarkBuffer {
    * @param completeIndex of an ALL mark, the index up to which it covers arrivals; else 0
    * @param keys of a KEYS mark; otherwise null
    */
-  public record Mark(
+  record Mark(
       long millis, long index, long completeIndex, long parentId, String name, KeyMark keys) {
     Mark(long millis, long index, long completeIndex, long parentId, String name) {
       this(millis, index, completeIndex, parentId, name, null);
@@ -139,7 +139,7 @@ public final class MarkBuffer {
   }
 
   /** The mark of exactly this depth that is not applied yet, or null. */
-  public Mark find(long inodeId, PutSyncMark.Depth depth) {
+  Mark find(long inodeId, PutSyncMark.Depth depth) {
     return find(new Key(inodeId, depth));
   }
 

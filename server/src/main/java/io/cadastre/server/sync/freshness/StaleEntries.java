@@ -2,7 +2,6 @@ package io.cadastre.server.sync.freshness;
 
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -30,14 +29,8 @@ public record StaleEntries(
   /** One lookup takes about as long as listing this many entries. */
   private static final int ENTRIES_PER_LOOKUP = 100;
 
-  public static StaleEntries of(AppliedView view, MarkBuffer marks, long directoryId) {
-    return new StaleEntries(view, marks, directoryId, DirectoryState.read(view, directoryId));
-  }
-
-  /** Whether listing a directory costs less than looking up its invalid entries. */
-  public static boolean areMany(AppliedView view, Resolution directory) {
-    int names = of(view, null, directory.id()).state().staleNames();
-    return areMany(names, directory);
+  private static StaleEntries journaled(AppliedView view, long directoryId) {
+    return new StaleEntries(view, null, directoryId, DirectoryState.read(view, directoryId));
   }
 
   /** Whether listing a directory costs less than looking up this many of its entries. */
@@ -47,13 +40,13 @@ public record StaleEntries(
 
   /** Whether anything was ever invalidated. */
   public static boolean areAnywhere(AppliedView view) {
-    return SyncRow.decode(view.get(Family.SYNC, KeyLayout.id(InodeRow.ROOT_ID))).belowIndex() > 0;
+    return SyncRow.of(view, InodeRow.ROOT_ID).belowIndex() > 0;
   }
 
   /** Whether this entry was invalidated by name, or as part of a named entry above it. */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
-    StaleEntries entries = of(view, null, directoryId);
-    if (entries.since(name) > 0 || entries.state.entriesIndex() > entries.state.childrenIndex()) {
+    StaleEntries entries = journaled(view, directoryId);
+    if (entries.since(name) > 0 || Marks.areAllEntriesInvalid(entries.state)) {
       return true;
     }
     long id = directoryId;
@@ -64,7 +57,7 @@ public record StaleEntries(
         return false;
       }
       DirectoryRow directory = DirectoryRow.decode(row);
-      StaleEntries above = of(view, null, directory.parentId());
+      StaleEntries above = journaled(view, directory.parentId());
       long since = above.since(KeyLayout.text(directory.name()));
       if (since > 0 && since == below) {
         return true;
@@ -82,13 +75,15 @@ public record StaleEntries(
     }
     byte[] key = KeyLayout.child(directoryId, name.getBytes(StandardCharsets.UTF_8));
     byte[] since = view.get(Family.STALE, key);
-    return since == null || isCompared(name, KeyLayout.idOf(since)) ? 0 : KeyLayout.idOf(since);
+    return since == null || Marks.isCompared(this, name, KeyLayout.idOf(since))
+        ? 0
+        : KeyLayout.idOf(since);
   }
 
   /** Like {@link #since}, but includes the invalidation that many entries were merged into. */
   public long sinceOrMerged(String name) {
     long merged = state.entriesIndex();
-    return Math.max(since(name), isCompared(name, merged) ? 0 : merged);
+    return Math.max(since(name), Marks.isCompared(this, name, merged) ? 0 : merged);
   }
 
   /** Returns the state index of the newest invalid entry, or 0 if there is none. */
@@ -116,23 +111,10 @@ public record StaleEntries(
       for (; rows.valid(); rows.next()) {
         String name = KeyLayout.nameOf(rows.key());
         long since = KeyLayout.idOf(rows.value());
-        if (!isCompared(name, since)) {
+        if (!Marks.isCompared(this, name, since)) {
           entries.accept(name, since);
         }
       }
     }
-  }
-
-  /** Whether a listing or a buffered mark shows that the entry was compared since this index. */
-  private boolean isCompared(String name, long since) {
-    if (state.childrenMillis() > SyncRow.LOADED_MILLIS && state.childrenIndex() >= since) {
-      return true;
-    }
-    if (marks == null) {
-      return false;
-    }
-    MarkBuffer.Mark listed = marks.find(directoryId, PutSyncMark.Depth.CHILDREN);
-    return marks.isCompared(directoryId, name, since)
-        || (listed != null && listed.millis() > SyncRow.LOADED_MILLIS && listed.index() >= since);
   }
 }

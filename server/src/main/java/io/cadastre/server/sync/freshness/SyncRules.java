@@ -6,28 +6,47 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.mount.StaleMounts;
+import io.cadastre.server.sync.table.TableRule;
+import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.PathResolver;
+import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Finds the sync interval and load type of a path, and decides what a request needs from them.
- * Sends no request to a store. Thread-safe.
+ * Finds the settings that are in force for a path: its sync interval and load type, and the rules
+ * for tables and uploads. Reads no marks, and sends no request to a store. Thread-safe.
  */
 public final class SyncRules {
   private static final int MAX_PARSED_INTERVALS = 1_000;
+  private static final String INTERVAL = ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name();
+  private static final String LOAD_TYPE = ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.name();
 
   // Keyed by the text of a policy's value, so that a read does not parse it again.
   private final Cache<String, Long> parsedIntervals =
       Caffeine.newBuilder().maximumSize(MAX_PARSED_INTERVALS).executor(Runnable::run).build();
+  private final PathResolver resolver;
+  private final Caller system;
+  private final TableRule tables;
+  private final StaleMounts staleMounts;
   private final long defaultInterval;
   private final LoadType defaultLoadType;
-  private final StaleMounts staleMounts;
   private final long silentInterval;
 
-  public SyncRules(Configuration configuration, StaleMounts staleMounts) {
+  public SyncRules(Configuration configuration, PathResolver resolver, StaleMounts staleMounts) {
+    this.resolver = resolver;
+    this.system = Caller.system(configuration.get(ConfigKeys.SECURITY_SUPERUSER));
+    this.tables = new TableRule(resolver.facts());
     this.staleMounts = staleMounts;
     this.silentInterval = configuration.get(ConfigKeys.CLUSTERS_SILENT_SYNC_INTERVAL).toMillis();
     this.defaultInterval =
@@ -36,47 +55,133 @@ public final class SyncRules {
         LoadType.valueOf(configuration.get(ConfigKeys.USER_FILE_METADATA_LOAD_TYPE).name());
   }
 
+  /** Resolves a path without permission checks; empty if it is below a file. */
+  public Optional<Resolution> resolve(AppliedView view, NamespacePath path) {
+    return resolver.resolveUnlessBelowFile(view, path, system);
+  }
+
   /**
-   * Empty if a request needs nothing from the store. Otherwise true for a sync, and false for a
-   * load of the missing entries.
-   *
-   * @param known whether the namespace has the path
+   * @throws MetadataException NOT_FOUND or NOT_A_DIRECTORY
    */
-  static Optional<Boolean> needed(
-      long interval,
-      Freshness.Covering covering,
-      boolean known,
-      SyncDepth depth,
-      LoadType type,
-      long nowMillis) {
-    if (covering.invalidated()
-        || isOld(interval, covering, nowMillis)
-        || (covering.isOutdated() && type != LoadType.NEVER)) {
-      return Optional.of(true);
+  public Resolution require(AppliedView view, NamespacePath path) {
+    Resolution found = resolver.resolve(view, path, system);
+    found.existing();
+    return found;
+  }
+
+  /** The user that syncs act as. */
+  public String superuser() {
+    return system.user();
+  }
+
+  /** Empty unless the path is a directory. */
+  public Optional<Resolution> directory(AppliedView view, NamespacePath path) {
+    return resolve(view, path).filter(Resolution::isDirectory);
+  }
+
+  /** Resolves a query's path and settings; empty if the path is on no mount. */
+  public Optional<Read> read(AppliedView view, Query query) {
+    NamespacePath path = query.path();
+    Optional<MountResolution> mount = view.mounts().resolve(path);
+    if (mount.isEmpty()) {
+      return Optional.empty();
     }
-    return switch (type) {
-      case NEVER -> Optional.empty();
-      case ALWAYS -> depth == SyncDepth.SELF && known ? Optional.empty() : Optional.of(false);
-      default -> {
-        if (!known) {
-          // Without an interval, nothing shows that the parent's listing is recent enough.
-          yield interval > 0 ? Optional.empty() : Optional.of(false);
-        }
-        yield covering.exists() || depth == SyncDepth.SELF ? Optional.empty() : Optional.of(false);
-      }
-    };
+    Resolution target = resolver.resolveMounted(view, path, system).orElse(null);
+    boolean recursive = query.depth() == SyncDepth.ALL;
+    SyncOptions options =
+        tables.options(view, mount.get().mount().path(), path, target, recursive, query.options());
+    return Optional.of(read(view, mount.get(), path, target, query.depth(), options));
   }
 
-  /** Whether a mark is too old for this interval, or is overridden. */
-  public static boolean isDue(long interval, Freshness.Covering covering, long nowMillis) {
-    return covering.uncovered() != Freshness.Invalid.NOTHING
-        || isOld(interval, covering, nowMillis);
+  /** A `stat` without options of its own. */
+  Read configured(AppliedView view, MountResolution mount, Resolution target) {
+    return read(
+        view, mount, target.path(), target, SyncDepth.SELF, SyncOptions.getDefaultInstance());
   }
 
-  /** Whether a mark is too old for this interval. */
-  public static boolean isOld(long interval, Freshness.Covering covering, long nowMillis) {
-    return interval == 0
-        || (interval > 0 && (!covering.exists() || covering.millis() + interval <= nowMillis));
+  private Read read(
+      AppliedView view,
+      MountResolution mount,
+      NamespacePath path,
+      Resolution target,
+      SyncDepth depth,
+      SyncOptions given) {
+    SyncOptions options = WriteLeases.isHeld(view, path) ? WriteLeases.due(given) : given;
+    long interval = interval(view, path, options);
+    return new Read(mount, path, target, depth, options, interval, loadType(view, path, options));
+  }
+
+  /** The policies and uploads below a query's path, which may be due although the path is not. */
+  List<Query> partsInside(AppliedView view, Query query) {
+    List<Query> parts = new ArrayList<>(0);
+    SyncOptions options = query.options();
+    boolean recursive = query.depth() == SyncDepth.ALL;
+    if (recursive) {
+      policiesBelow(view, query.path(), options)
+          .filter(path -> !view.mounts().isMountPoint(path) && isStricter(view, path, options))
+          .forEach(path -> parts.add(new Query(path, SyncDepth.ALL, options)));
+    }
+    if (query.uploads()) {
+      WriteLeases.in(view, query.path(), recursive)
+          .forEach((directory, files) -> addUploads(view, directory, files, options, parts));
+    }
+    return parts;
+  }
+
+  /** Whether a path can be due while a mark on its parent is fresh. */
+  private boolean isStricter(AppliedView view, NamespacePath path, SyncOptions options) {
+    long own = interval(view, path, options);
+    long above = interval(view, path.parent(), options);
+    LoadType type = loadType(view, path, options);
+    return (own >= 0 && (above < 0 || own < above))
+        || (type != LoadType.NEVER && type != loadType(view, path.parent(), options));
+  }
+
+  private void addUploads(
+      AppliedView view,
+      NamespacePath directory,
+      List<NamespacePath> files,
+      SyncOptions options,
+      List<Query> parts) {
+    // At interval 0 the directory is listed anyway.
+    if (interval(view, directory, options) == 0) {
+      return;
+    }
+    SyncOptions due = WriteLeases.due(options);
+    if (directory(view, directory)
+        .filter(found -> StaleEntries.areMany(files.size(), found))
+        .isPresent()) {
+      parts.add(new Query(directory, SyncDepth.CHILDREN, due));
+    } else {
+      files.forEach(file -> parts.add(new Query(file, SyncDepth.SELF, due)));
+    }
+  }
+
+  /** Whether a policy below a path has a setting that the call does not override. */
+  boolean differsBelow(AppliedView view, NamespacePath path, SyncOptions options) {
+    return policiesBelow(view, path, options).findAny().isPresent();
+  }
+
+  /** Whether a policy below a path limits the age of its directories. */
+  boolean hasIntervalBelow(AppliedView view, NamespacePath path, SyncOptions options) {
+    return policiesBelow(view, path, options)
+        .anyMatch(below -> interval(view, below, options) >= 0);
+  }
+
+  private static Stream<NamespacePath> policiesBelow(
+      AppliedView view, NamespacePath path, SyncOptions options) {
+    return view.policies().under(path).entrySet().stream()
+        .filter(
+            policy ->
+                (!options.hasIntervalMillis() && policy.getValue().containsKey(INTERVAL))
+                    || (!isSet(options.getLoadType()) && policy.getValue().containsKey(LOAD_TYPE)))
+        .map(Map.Entry::getKey)
+        .filter(below -> !below.equals(path));
+  }
+
+  /** Why a mount's known entries may be stale: its guard, or missing events; otherwise empty. */
+  public String staleReason(MountPoint mount) {
+    return mount.guarded() ? "GUARDED: " + mount.guardReason() : staleMounts.of(mount.mountId());
   }
 
   /**
@@ -89,12 +194,12 @@ public final class SyncRules {
       return options.getIntervalMillis();
     }
     long configured = configuredInterval(view, path, options);
-    return configured < 0 && silentInterval >= 0 && lacksNews(view, path)
+    return configured < 0 && silentInterval >= 0 && isSilent(view, path)
         ? silentInterval
         : configured;
   }
 
-  private boolean lacksNews(AppliedView view, NamespacePath path) {
+  private boolean isSilent(AppliedView view, NamespacePath path) {
     return !staleMounts.all().isEmpty()
         && view.mounts()
             .resolve(path)
@@ -103,8 +208,7 @@ public final class SyncRules {
   }
 
   private long configuredInterval(AppliedView view, NamespacePath path, SyncOptions options) {
-    Optional<PolicyTable.Effective> policy =
-        view.policies().effective(path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name());
+    Optional<PolicyTable.Effective> policy = view.policies().effective(path, INTERVAL);
     if (policy.isPresent()) {
       return parsedIntervals.get(policy.get().value(), text -> parseInterval(policy.get()));
     }
@@ -121,33 +225,21 @@ public final class SyncRules {
 
   /** Returns the first load type that is set by the call, a policy, the client or the master. */
   public LoadType loadType(AppliedView view, NamespacePath path, SyncOptions options) {
-    if (isSaid(options.getLoadType())) {
+    if (isSet(options.getLoadType())) {
       return options.getLoadType();
     }
     return view.policies()
-        .effective(path, ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.name())
+        .effective(path, LOAD_TYPE)
         .map(
             policy ->
                 ConfigKeys.USER_FILE_METADATA_LOAD_TYPE.parse(
                     policy.value(), "policy " + policy.origin()))
         .map(type -> LoadType.valueOf(type.name()))
         .orElse(
-            isSaid(options.getDefaultLoadType()) ? options.getDefaultLoadType() : defaultLoadType);
+            isSet(options.getDefaultLoadType()) ? options.getDefaultLoadType() : defaultLoadType);
   }
 
-  private static boolean isSaid(LoadType type) {
+  private static boolean isSet(LoadType type) {
     return type != LoadType.LOAD_TYPE_DEFAULT && type != LoadType.UNRECOGNIZED;
-  }
-
-  /** Whether a policy below a path has an interval of its own, and the call has none. */
-  public boolean differsBelow(AppliedView view, NamespacePath path, SyncOptions options) {
-    return !options.hasIntervalMillis()
-        && view.policies().under(path).entrySet().stream()
-            .filter(policy -> !policy.getKey().equals(path))
-            .anyMatch(
-                policy ->
-                    policy
-                        .getValue()
-                        .containsKey(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL.name()));
   }
 }

@@ -1,13 +1,8 @@
 /**
- * Decides whether a path must be compared with its store. Open {@link
- * io.cadastre.server.sync.freshness.StoreNeeds} first: it combines the interval and load type in
- * force ({@link io.cadastre.server.sync.freshness.SyncRules}), the time of the last comparison
- * ({@link io.cadastre.server.sync.freshness.Freshness}) and the paths known to be absent ({@link
- * io.cadastre.server.sync.freshness.AbsentPathCache}). {@link
- * io.cadastre.server.sync.freshness.MarkBuffer} holds the sync marks that are not yet in the
- * journal.
+ * Decides whether a path must be compared with its store. Open {@code Freshness} first: it gives
+ * the verdict on a read, from the settings in force ({@code SyncRules}), the last comparisons
+ * ({@code Marks}) and the paths that are known to be absent ({@code AbsentPathCache}).
  *
- * <p>Of the other stages of the sync, it imports only `table`. Invariant: nothing here sends a
- * request to a store.
+ * <p>Invariants: only {@code Marks} reads marks, and nothing here sends a request to a store.
  */
 package io.cadastre.server.sync.freshness;

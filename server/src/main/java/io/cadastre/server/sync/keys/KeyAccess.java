@@ -5,7 +5,8 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.mount.LoadedOwnership;
-import io.cadastre.server.sync.flat.KnownChildren.Known;
+import io.cadastre.server.sync.plan.KnownChildren;
+import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Permissions;
@@ -18,7 +19,6 @@ import java.util.Optional;
  */
 public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) {
   static final int LIST = Permissions.READ | Permissions.EXECUTE;
-  private static final int CHUNK_ROWS = 256;
 
   /** Resolves a path, or else the file above it. Checks that the caller may reach it. */
   public Resolution resolve(NamespacePath path) {
@@ -116,7 +116,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     if (!mayBeClosedBelow(id)) {
       return;
     }
-    KeyCursor entries = new KeyCursor(view, id, range, CHUNK_ROWS);
+    KeyCursor entries = new KeyCursor(view, id, range, KnownChildren.CHUNK_ROWS);
     for (Known entry = entries.next(); entry != null; entry = entries.next()) {
       String key = range.directory() + entry.key();
       if (last != null && NamespacePath.compareNames(key, last) > 0) {

@@ -5,8 +5,8 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.sync.flat.KnownChildren;
-import io.cadastre.server.sync.flat.KnownChildren.Known;
+import io.cadastre.server.sync.plan.KnownChildren;
+import io.cadastre.server.sync.plan.KnownChildren.Known;
 
 /**
  * Reads the entries of one directory that can hold keys of a range, in key order. Used by one
@@ -46,33 +46,18 @@ final class KeyCursor {
       first = find(view, directoryId, start.substring(0, slash), true);
       start = start.substring(0, slash + 1);
     }
-    children = new KnownChildren(() -> retained(view), directoryId, start, chunkRows);
-  }
-
-  private static AppliedView retained(AppliedView view) {
-    if (!view.retain()) {
-      throw new IllegalStateException("the view is closed");
-    }
-    return view;
+    children = new KnownChildren(view, directoryId, start, chunkRows);
   }
 
   private static Known find(AppliedView view, long directoryId, String name, boolean directory) {
     byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
-    return row != null && InodeRow.isDirectory(row) == directory
-        ? new Known(name, row, directory, false)
-        : null;
+    return row != null && InodeRow.isDirectory(row) == directory ? new Known(name, row) : null;
   }
 
   /** Returns null at the end of the range. */
   Known next() {
-    Known next = first != null ? first : children.peek();
-    if (passed || next == null || !next.name().startsWith(namePrefix)) {
-      return null;
-    }
-    if (first == null) {
-      children.take(next);
-    }
+    Known next = first != null || passed ? first : children.next();
     first = null;
-    return next;
+    return passed || next == null || !next.name().startsWith(namePrefix) ? null : next;
   }
 }

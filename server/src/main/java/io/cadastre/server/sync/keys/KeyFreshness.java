@@ -10,20 +10,16 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.record.proto.DirectoryKeys;
 import io.cadastre.journal.record.proto.KeyMark;
-import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.sync.freshness.MarkBuffer;
-import io.cadastre.server.sync.freshness.PathState;
-import io.cadastre.server.sync.freshness.StoreNeed;
-import io.cadastre.server.sync.freshness.StoreNeeds;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
-import io.cadastre.server.sync.freshness.SyncRules;
+import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.WriteLeases;
 import java.util.List;
@@ -33,19 +29,9 @@ import java.util.Optional;
  * Decides whether the rows of a directory equal the bucket's listing. They do if the directory is
  * fresh by the usual rules, and nothing has changed or outdated it since its {@link KeyMark}. Reads
  * one view.
- *
- * @param marks null on a follower
  */
 public record KeyFreshness(
-    AppliedView view,
-    SyncOptions options,
-    long nowMillis,
-    StoreNeeds needs,
-    SyncRules rules,
-    Freshness freshness,
-    MarkBuffer marks,
-    DirectoryFacts facts) {
-
+    AppliedView view, SyncOptions options, long nowMillis, Freshness freshness) {
   /**
    * A sync that a page needs.
    *
@@ -58,53 +44,56 @@ public record KeyFreshness(
    *
    * @param due null unless a sync can make the directory servable
    */
-  record Verdict(KeyPage.Outcome outcome, KeyMark mark, Due due) {}
+  record State(KeyPage.Outcome outcome, KeyMark mark, Due due) {}
 
-  Verdict of(NamespacePath path) {
-    StoreNeeds.Read read = needs.read(view, path, SyncDepth.CHILDREN, options).orElseThrow();
+  private Verdict check(NamespacePath path, SyncDepth depth) {
+    // A cached absence says nothing about markers and odd keys.
+    return freshness
+        .withoutAbsentPaths()
+        .check(view, new Query(path, depth, options, false), nowMillis);
+  }
+
+  private DirectoryState state(long directoryId) {
+    return freshness.marks().facts().state(view, directoryId);
+  }
+
+  State of(NamespacePath path) {
+    Verdict verdict = check(path, SyncDepth.CHILDREN);
+    Read read = verdict.state().read();
     Resolution directory = read.target();
     DirectoryKeys row = KeyRows.of(view, directory.id());
-    KeyMark mark = newestMark(directory.id(), row);
+    KeyMark mark = freshness.marks().keys(directory.id(), row);
     if (view.mounts().holdsMountBelow(path)) {
-      return new Verdict(KeyPage.Outcome.INEXACT, mark, null);
+      return new State(KeyPage.Outcome.INEXACT, mark, null);
     }
-    StoreNeed need = needs.of(view, read, freshness, null, nowMillis);
-    if (!need.needed()
+    if (verdict.isFresh()
         && mark.getStateIndex() >= Math.max(row.getChangedIndex(), outdatedIndex(read))
-        && mark.getMillis() >= need.state().covering().comparedMillis()
+        && mark.getMillis() >= verdict.state().comparedMillis()
         && matchesRows(mark, directory)) {
-      return new Verdict(
+      return new State(
           mark.getInexact() ? KeyPage.Outcome.INEXACT : KeyPage.Outcome.SERVED, mark, null);
     }
     return holdsIncompleteFile(directory.id())
-        ? new Verdict(KeyPage.Outcome.WRITING, mark, null)
-        : new Verdict(KeyPage.Outcome.DUE, mark, due(read, need, mark));
+        ? new State(KeyPage.Outcome.WRITING, mark, null)
+        : new State(KeyPage.Outcome.DUE, mark, due(read, verdict, mark));
   }
 
   /**
    * The newest state index at which the directory, or a subtree around it, was invalidated or
    * moved.
    */
-  private long outdatedIndex(StoreNeeds.Read read) {
-    DirectoryState own = facts.state(view, read.target().id());
+  private long outdatedIndex(Read read) {
+    DirectoryState own = state(read.target().id());
     long index = Math.max(subtreeIndex(own), own.outdatedListingIndex());
     List<DirectoryEntry> above = read.target().directories();
     for (int i = read.mount().mount().path().depth(); i < above.size(); i++) {
-      index = Math.max(index, subtreeIndex(facts.state(view, above.get(i).id())));
+      index = Math.max(index, subtreeIndex(state(above.get(i).id())));
     }
     return index;
   }
 
-  private KeyMark newestMark(long directoryId, DirectoryKeys row) {
-    MarkBuffer.Mark buffered =
-        marks == null ? null : marks.find(directoryId, PutSyncMark.Depth.KEYS);
-    return buffered != null && buffered.index() >= row.getMark().getStateIndex()
-        ? buffered.keys()
-        : row.getMark();
-  }
-
-  private boolean isAlwaysDue(StoreNeeds.Read read) {
-    return read.interval() == 0 || rules.loadType(view, read.path(), options) == LoadType.ALWAYS;
+  private static boolean isAlwaysDue(Read read) {
+    return read.interval() == 0 || read.loadType() == LoadType.ALWAYS;
   }
 
   private static long subtreeIndex(DirectoryState state) {
@@ -118,7 +107,7 @@ public record KeyFreshness(
         && mark.getAppliedIndex() <= view.stateIndex()
         && (mark.getInexact()
             || (mark.getEntries() == InodeRow.childCount(directory.row())
-                && facts.state(view, directory.id()).removalIndex() <= mark.getAppliedIndex()));
+                && state(directory.id()).removalIndex() <= mark.getAppliedIndex()));
   }
 
   private boolean holdsIncompleteFile(long directoryId) {
@@ -131,15 +120,16 @@ public record KeyFreshness(
     }
   }
 
-  private Due due(StoreNeeds.Read read, StoreNeed need, KeyMark mark) {
+  private Due due(Read read, Verdict verdict, KeyMark mark) {
 
     boolean marked = mark.getStateIndex() > 0;
     // A log is always due, but its first listing makes its table known.
-    if (marked ? isAlwaysDue(read) : rules.loadType(view, read.path(), options) == LoadType.NEVER) {
+    if (marked ? isAlwaysDue(read) : read.loadType() == LoadType.NEVER) {
       return null;
     }
     // With the caller's own interval, the sync may read the next directories ahead.
-    boolean expired = SyncRules.isOld(read.interval(), need.state().covering(), nowMillis);
+    boolean expired =
+        verdict.due().stream().anyMatch(due -> due.reason() == Verdict.Reason.EXPIRED);
     Resolution directory = read.target();
     return new Due(
         read.path(),
@@ -152,31 +142,32 @@ public record KeyFreshness(
    * lacks; empty if none is allowed.
    */
   public Optional<SyncOptions> lookup(NamespacePath path) {
-    if (rules.loadType(view, path, options) == LoadType.NEVER) {
-      return Optional.empty();
-    }
-    StoreNeeds.Read read = needs.read(view, path, SyncDepth.SELF, options).orElseThrow();
-    StoreNeed need = needs.of(view, read, freshness, null, nowMillis);
-    boolean forced = !need.needed() && (need.state() == null || mayHideKeys(need.state()));
-    return Optional.of(forced ? WriteLeases.due(options) : options);
+    Verdict verdict = check(path, SyncDepth.SELF);
+    boolean forced =
+        verdict.isFresh() && (verdict.state().target() == null || mayHideKeys(verdict.state()));
+    return verdict.state().read().loadType() == LoadType.NEVER
+        ? Optional.empty()
+        : Optional.of(forced ? WriteLeases.due(options) : options);
   }
 
   /** A mark proves no absence if an entry was since removed, perhaps only from the namespace. */
-  private boolean mayHideKeys(PathState state) {
-    List<DirectoryEntry> above = state.target().directories();
-    return facts.state(view, above.get(above.size() - 1).id()).removalIndex()
-        > state.covering().index();
+  private boolean mayHideKeys(Verdict.PathState path) {
+    List<DirectoryEntry> above = path.target().directories();
+    return state(above.get(above.size() - 1).id()).removalIndex() > path.markIndex();
   }
 
   /** Whether a page can have shown this file, and no change of it has been announced since. */
   public boolean mayHaveServed(MountPoint mount, Resolution file) {
-    KeyMark mark = newestMark(file.parentId(), KeyRows.of(view, file.parentId()));
+    KeyMark mark = freshness.marks().keys(file.parentId(), KeyRows.of(view, file.parentId()));
     return mark.getStateIndex() > 0
         && !mark.getInexact()
         && !isAlwaysDue(
-            needs.read(view, file.path().parent(), SyncDepth.CHILDREN, options).orElseThrow())
+            freshness
+                .rules()
+                .read(view, new Query(file.path().parent(), SyncDepth.CHILDREN, options))
+                .orElseThrow())
         && !file.body().getIncomplete()
         && !WriteLeases.isHeld(view, file.path())
-        && !freshness.covering(view, file, mount.path(), SyncDepth.SELF).invalidated();
+        && !freshness.marks().isInvalid(view, file, mount.path());
   }
 }

@@ -7,7 +7,8 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
-import io.cadastre.server.sync.flat.KnownChildren.Known;
+import io.cadastre.server.sync.plan.KnownChildren;
+import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,6 @@ import java.util.List;
 public final class KeyWalk {
   /** More due directories than this are compared by one flat listing. */
   public static final int MAX_DUE = 8;
-
-  private static final int CHUNK_ROWS = 256;
 
   private final KeyAccess access;
   private final KeyFreshness freshness;
@@ -73,7 +72,7 @@ public final class KeyWalk {
   }
 
   private void enter(NamespacePath path, long id, KeyCursor.Range range) {
-    KeyFreshness.Verdict verdict = freshness.of(path);
+    KeyFreshness.State verdict = freshness.of(path);
     if (verdict.due() != null) {
       outcome = KeyPage.Outcome.DUE;
       due.add(verdict.due());
@@ -97,7 +96,7 @@ public final class KeyWalk {
 
   private void entries(NamespacePath path, long id, KeyCursor.Range range) {
     KeyCursor entries =
-        new KeyCursor(access.view(), id, range, (int) Math.min(CHUNK_ROWS, room + 2));
+        new KeyCursor(access.view(), id, range, (int) Math.min(KnownChildren.CHUNK_ROWS, room + 2));
     for (Known entry = entries.next(); entry != null && !ended; entry = entries.next()) {
       String key = range.directory() + entry.key();
       if (!entry.directory()) {

@@ -2,57 +2,27 @@ package io.cadastre.server.sync.pool;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.transaction.MetadataExceptions;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
-/** What the stores of several mounts say of one answer. Stateless. */
+/** Combines the results of the mounts that one read shows. Stateless. */
 public final class MountAnswers {
   private static final int MAX_NAMED = 3;
 
   private MountAnswers() {}
 
-  /**
-   * Why the answer may be stale; empty if it is not.
-   *
-   * @param answers of the mounts, all done
-   * @throws MetadataException if one of them failed
-   */
-  public static String together(List<CompletableFuture<String>> answers) {
-    List<String> stale = new ArrayList<>();
-    List<MetadataException> failures = new ArrayList<>();
-    for (CompletableFuture<String> answer : answers) {
-      try {
-        stale.add(answer.join());
-      } catch (CompletionException e) {
-        failures.add(MetadataExceptions.unwrap(e));
-      }
-    }
-    if (!failures.isEmpty()) {
-      throw failure(failures);
-    }
-    stale.removeIf(String::isEmpty);
-    return named(stale);
-  }
-
-  /** One for all; that this master does not lead any more explains whatever else failed. */
+  /** One failure for all. A lost leadership explains all others. */
   public static MetadataException failure(List<MetadataException> failures) {
+    MetadataException first = failures.get(0);
+    String all = named(failures.stream().map(MetadataException::getMessage).toList());
     return failures.stream()
-        .filter(failure -> failure.code() == ErrorCode.NOT_LEADER)
+        .filter(failure -> failures.size() == 1 || failure.code() == ErrorCode.NOT_LEADER)
         .findFirst()
-        .orElseGet(
-            () ->
-                failures.size() == 1
-                    ? failures.get(0)
-                    : new MetadataException(
-                        failures.get(0).code(),
-                        named(failures.stream().map(MetadataException::getMessage).toList()),
-                        failures.get(0)));
+        .orElseGet(() -> new MetadataException(first.code(), all, first));
   }
 
-  private static String named(List<String> reasons) {
+  /** Joins the first few distinct reasons. Empty ones are left out. */
+  public static String named(List<String> all) {
+    List<String> reasons = all.stream().filter(reason -> !reason.isEmpty()).distinct().toList();
     String first = String.join("; ", reasons.subList(0, Math.min(MAX_NAMED, reasons.size())));
     return reasons.size() <= MAX_NAMED
         ? first

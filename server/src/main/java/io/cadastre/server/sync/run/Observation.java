@@ -4,7 +4,6 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsFlatListing;
-import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Optional;
@@ -52,41 +51,18 @@ public final class Observation {
   }
 
   /**
-   * A page of a directory's listing.
+   * A page of a listing.
    *
-   * @param after the last name of the pages before it; empty for the first
+   * @param flat false if its keys are the names of the directory's entries
+   * @param upTo its last key; null if it has no end
    */
-  public static Observation ofPage(NamespacePath directory, String after, UfsListing.Page page) {
-    List<UfsFlatListing.Entry> entries =
-        page.entries().stream().map(one -> new UfsFlatListing.Entry(one.name(), one)).toList();
-    return new Observation(
-        directory,
-        directory,
-        false,
-        after + '\0',
-        page.last() ? null : lastKey(entries, after),
-        entries);
-  }
-
-  /**
-   * A page of a flat listing.
-   *
-   * @param after the last key of the pages before it, or the start of the range
-   * @param endAt the end of the range; null if it has none
-   */
-  public static Observation ofKeys(
-      NamespacePath top, String after, String endAt, UfsFlatListing.Page page) {
-    return new Observation(
-        top,
-        top,
-        true,
-        after + '\0',
-        page.last() ? endAt : lastKey(page.entries(), after),
-        page.entries());
-  }
-
-  private static String lastKey(List<UfsFlatListing.Entry> entries, String ifEmpty) {
-    return entries.isEmpty() ? ifEmpty : entries.get(entries.size() - 1).key();
+  public static Observation ofPage(
+      NamespacePath directory,
+      boolean flat,
+      String after,
+      String upTo,
+      List<UfsFlatListing.Entry> entries) {
+    return new Observation(directory, directory, flat, after + '\0', upTo, entries);
   }
 
   /** The directory that the keys are relative to. */

@@ -43,7 +43,7 @@ public final class Observations {
   }
 
   /** A running sync, and the number of the first response that was received after its start. */
-  private record Running(NamespacePath path, long first) {}
+  private record Running(NamespacePath path, boolean lists, long first) {}
 
   private final int maxEntries;
   private final int maxResponses;
@@ -67,9 +67,23 @@ public final class Observations {
     this.maxResponses = maxResponses;
   }
 
-  /** A run is about to send its first request. */
-  public synchronized void begin(Object run, NamespacePath path) {
-    running.put(run, new Running(path, next));
+  /**
+   * A run is about to send its first request.
+   *
+   * @param lists whether it may list directories
+   */
+  public synchronized void begin(Object run, NamespacePath path, boolean lists) {
+    running.put(run, new Running(path, lists, next));
+  }
+
+  /** Whether another run may be listing a directory. */
+  public synchronized boolean isListing(Object run, NamespacePath directory) {
+    return running.entrySet().stream()
+        .anyMatch(
+            other ->
+                !other.getKey().equals(run)
+                    && other.getValue().lists()
+                    && other.getValue().path().isPrefixOf(directory));
   }
 
   public synchronized void end(Object run) {

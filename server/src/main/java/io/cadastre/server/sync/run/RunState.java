@@ -1,7 +1,9 @@
 package io.cadastre.server.sync.run;
 
 import io.cadastre.core.path.NamespacePath;
-import java.util.Optional;
+import io.cadastre.server.transaction.SteppedIntent;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -11,20 +13,26 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class RunState {
   private volatile long beginIndex;
   private volatile long beginMillis;
-  private volatile boolean listsAll;
-  private volatile boolean displaced;
-  private volatile boolean rushed;
-  private final AtomicReference<NamespacePath> returned = new AtomicReference<>();
 
-  /**
-   * Called before the first request to the store.
-   *
-   * @param everyDirectory whether the run lists a whole subtree and skips nothing
-   */
-  public void begin(long index, long millis, boolean everyDirectory) {
+  /** Whether the run lists a whole subtree and skips nothing. */
+  public volatile boolean listsAll;
+
+  /** A decision was dropped, because its directory was renamed or deleted meanwhile. */
+  public volatile boolean displaced;
+
+  /** A request was left too little of the caller's time for a healthy store to respond. */
+  volatile boolean rushed;
+
+  /** The last directory that was absent and then present, and so has to be compared again. */
+  public final AtomicReference<NamespacePath> returned = new AtomicReference<>();
+
+  /** The sources of the lengthy renames and deletes that the run has seen. */
+  public final Set<NamespacePath> lengthySources = new ConcurrentSkipListSet<>();
+
+  /** Sets the state index and cluster time from before the first request to the store. */
+  public void begin(long index, long millis) {
     beginIndex = index;
     beginMillis = millis;
-    listsAll = everyDirectory;
   }
 
   public long beginIndex() {
@@ -35,35 +43,7 @@ public final class RunState {
     return beginMillis;
   }
 
-  public boolean listsAll() {
-    return listsAll;
-  }
-
-  /** A request was left too little of the caller's time for a healthy store to respond. */
-  void rush() {
-    rushed = true;
-  }
-
-  public boolean isRushed() {
-    return rushed;
-  }
-
-  /** A decision was dropped, because its directory was renamed or deleted meanwhile. */
-  public void displace() {
-    displaced = true;
-  }
-
-  /** A directory was absent and then present, so it has to be compared again. */
-  public void returned(NamespacePath directory) {
-    returned.set(directory);
-  }
-
-  /** The last such directory since the previous call. */
-  public Optional<NamespacePath> takeReturned() {
-    return Optional.ofNullable(returned.getAndSet(null));
-  }
-
-  public boolean isDisplaced() {
-    return displaced;
+  public void overlaps(SteppedIntent change) {
+    lengthySources.add(NamespacePath.of(change.intent().getPaths(0)));
   }
 }

@@ -7,16 +7,15 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
-import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
+import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.PathResolver;
+import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -28,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The state and services that all parts of one run share.
  *
+ * @param buffer the marks that are not journaled yet
  * @param how the run's mode and deadline
- * @param caller the system user, because a sync sees everything
  * @param pool supplies the run's helper threads
  * @param listings holds the prefetched pages
  * @param pace throttles recursive runs
@@ -40,14 +39,12 @@ import java.util.concurrent.TimeUnit;
  */
 public record SyncContext(
     Leadership leadership,
-    PathResolver resolver,
     MountedFileSystems stores,
-    MarkBuffer marks,
-    AbsentPathCache absent,
+    Freshness freshness,
+    MarkBuffer buffer,
     SyncProgress progress,
     SyncSettings settings,
     How how,
-    Caller caller,
     SyncPool pool,
     ListingsAhead listings,
     SyncPace pace,
@@ -67,59 +64,131 @@ public record SyncContext(
    *     missing ones
    * @param dryRun whether differences are only reported
    * @param overrideGuard whether deletes bypass the mass-delete guard
-   * @param knownOnly whether a dry run stays out of directories that only the store has
-   * @param onAccess whether a read or a mutation waits for the run, which exempts it from back
-   *     pressure
    * @param deadlineNanos when the caller stops waiting; bounds each request to the store
    */
   public record How(
-      boolean refresh,
-      boolean dryRun,
-      boolean overrideGuard,
-      boolean knownOnly,
-      boolean onAccess,
-      long deadlineNanos) {
+      Origin origin, boolean refresh, boolean dryRun, boolean overrideGuard, long deadlineNanos) {
+    /** In effect, no deadline. Only the run's requests to the store time out. */
+    public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
 
-    /** A run that journals the differences, subject to the mass-delete guard. */
-    public static How changing(boolean refresh, long deadlineNanos) {
-      return new How(refresh, false, false, false, false, deadlineNanos);
+    /** What has requested a run. */
+    public enum Origin {
+      /** A read or a mutation that waits, which exempts the run from back pressure. */
+      ACCESS,
+      /** Pages of keys, which go to the store until the run has ended. */
+      KEY_PAGES,
+      /** A command, a task, a schedule or an invalidation. */
+      LOAD,
+      /** A dry run that stays out of the directories that only the store has. */
+      AUDIT
     }
 
-    /** Like {@link #changing}, for a read or a mutation that waits. */
     public static How accessing(boolean refresh, long deadlineNanos) {
-      return new How(refresh, false, false, false, true, deadlineNanos);
+      return new How(Origin.ACCESS, refresh, false, false, deadlineNanos);
     }
 
-    /** A dry run that reports the differences in the directories that the namespace has. */
-    public static How auditing(long deadlineNanos) {
-      return new How(true, true, false, true, false, deadlineNanos);
+    /** A comparison without a deadline. */
+    public static How background(Origin origin) {
+      return new How(origin, true, false, false, withoutEnd());
     }
 
-    public How withDryRun(boolean newDryRun) {
-      return new How(refresh, newDryRun, overrideGuard, knownOnly, onAccess, deadlineNanos);
+    public static long withoutEnd() {
+      return System.nanoTime() + WITHOUT_END_NANOS;
     }
 
-    public How withOverrideGuard(boolean newOverrideGuard) {
-      return new How(refresh, dryRun, newOverrideGuard, knownOnly, onAccess, deadlineNanos);
+    public boolean onAccess() {
+      return origin == Origin.ACCESS;
+    }
+
+    /** Whether the run's requests count as the cost of a read. */
+    public boolean isForCaller() {
+      return onAccess() || origin == Origin.KEY_PAGES;
     }
   }
 
-  /** Decides freshness with the marks of this leadership. */
-  public Freshness freshness() {
-    return new Freshness(resolver.facts(), marks, failpoints);
+  /** The same run, which also compares known entries. */
+  public SyncContext refreshing() {
+    How compares =
+        new How(how.origin(), true, how.dryRun(), how.overrideGuard(), how.deadlineNanos());
+    return new SyncContext(
+        leadership,
+        stores,
+        freshness,
+        buffer,
+        progress,
+        settings,
+        compares,
+        pool,
+        listings,
+        pace,
+        throttle,
+        unsettled,
+        retries,
+        observations,
+        run,
+        failpoints);
+  }
+
+  public Marks marks() {
+    return freshness.marks();
+  }
+
+  /** The newest state index. */
+  public long stateIndex() {
+    try (AppliedView view = leadership.view()) {
+      return view.stateIndex();
+    }
+  }
+
+  /** Empty if the path is below a file. */
+  public Optional<Resolution> resolve(AppliedView view, NamespacePath path) {
+    return freshness.rules().resolve(view, path);
+  }
+
+  /** Empty unless the path is a directory. */
+  public Optional<Resolution> directory(AppliedView view, NamespacePath path) {
+    return freshness.rules().directory(view, path);
+  }
+
+  public Optional<Long> directoryId(NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      return directory(view, path).map(Resolution::id);
+    }
+  }
+
+  /** Whether a path still belongs to its mount. */
+  public boolean isOnMount(SyncTarget target) {
+    try (AppliedView view = leadership.view()) {
+      return target.isOn(view.mounts());
+    }
+  }
+
+  /** Whether a sync keeps a directory that the store lacks, for a mount below it. */
+  public boolean isKept(SyncTarget directory) {
+    try (AppliedView view = leadership.view()) {
+      return how.refresh()
+          && directory.isOn(view.mounts())
+          && view.mounts().holdsMountBelow(directory.path());
+    }
+  }
+
+  /** Whether the store seemed to fail only because the caller's time was over. */
+  public boolean ranOutOfTime() {
+    return run.rushed
+        && progress.isBlocked()
+        && progress.blockedCode() == ErrorCode.STORE_UNAVAILABLE
+        && System.nanoTime() - how.deadlineNanos() >= 0;
   }
 
   /** Shows a response to the other runs. Call it before comparing the response with any row. */
   public void publish(Observation observation) {
-    try (AppliedView view = leadership.view()) {
-      observations.add(run, observation, view.stateIndex());
-    }
+    observations.add(run, observation, stateIndex());
   }
 
   /** Deadline of one request to a store. */
   public StoreDeadline storeDeadline() {
     if (how.deadlineNanos() - System.nanoTime() < FAIR_REQUEST_NANOS) {
-      run.rush();
+      run.rushed = true;
     }
     return stores.deadline(how.deadlineNanos());
   }
@@ -141,15 +210,12 @@ public record SyncContext(
   /** Reports a directory that was replaced faster than the run could compare it. */
   public void failReplaced(NamespacePath path) {
     progress.fail(
-        path.toString(),
-        ErrorCode.BUSY.name(),
-        "The directory was replaced during the sync; sync it again");
+        path, ErrorCode.BUSY, "The directory was replaced during the sync; sync it again");
   }
 
   /** Reports a path whose lookup has failed. */
   public void fail(NamespacePath path, StoreLookup.Unknown unknown) {
-    String code = unknown.cause().kind().errorCode().name();
-    progress.fail(path.toString(), code, unknown.reason());
+    progress.fail(path, unknown.cause().kind().errorCode(), unknown.reason());
   }
 
   /**
@@ -205,6 +271,7 @@ public record SyncContext(
   public boolean skipsForLengthyChange(NamespacePath path) {
     Optional<SteppedIntent> holder =
         leadership().intents().lengthyHolder(LockRequest.forWrite(path));
+    holder.ifPresent(run::overlaps);
     if (holder.isPresent() && holder.get().isFrozen()) {
       progress()
           .unreadable(

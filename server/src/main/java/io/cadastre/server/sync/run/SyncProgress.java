@@ -4,13 +4,14 @@ import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +61,8 @@ public final class SyncProgress {
   private volatile boolean missedAny;
   private List<String> differences = new ArrayList<>();
   private volatile String condition = "";
-  private long blocking;
-  private final Set<String> blockingCodes = new HashSet<>();
+
+  private final Set<ErrorCode> blockingCodes = EnumSet.noneOf(ErrorCode.class);
   private final DifferenceListener listener;
   private volatile boolean cancelled;
   private volatile long expectedDirectories;
@@ -181,11 +182,6 @@ public final class SyncProgress {
     return requests;
   }
 
-  /** The estimated price of those requests; 0 if it is unknown. */
-  double priceDollars() {
-    return uses.stream().mapToDouble(StoreUse::dollars).sum();
-  }
-
   /** Sets the number of directories, or key ranges, that are waiting to be compared. */
   public void queue(long waiting) {
     queued.add(waiting - lastQueued.getAndSet(waiting));
@@ -219,22 +215,17 @@ public final class SyncProgress {
     }
   }
 
-  /** The number of unchanged entries that were not compared. */
-  long notCompared() {
-    return notCompared.sum();
-  }
-
   /** Records a path that could not be read, or whose change could not be applied. */
-  public void fail(String path, String code, String message) {
+  public void fail(NamespacePath path, ErrorCode code, String message) {
     failed.increment();
-    for (SyncProgress told = this; told != null; told = told.whole) {
-      told.block(code);
-      told.name(told.failures, path, code, message);
+    for (SyncProgress each = this; each != null; each = each.whole) {
+      each.block(code);
+      each.name(each.failures, path.toString(), code.name(), message);
     }
   }
 
-  private synchronized void block(String code) {
-    blocking++;
+  private synchronized void block(ErrorCode code) {
+
     blockingCodes.add(code);
   }
 
@@ -248,8 +239,8 @@ public final class SyncProgress {
     if (!lasting) {
       missedAny = true;
     }
-    for (SyncProgress told = this; told != null; told = told.whole) {
-      told.name(told.odd, path, code, message);
+    for (SyncProgress each = this; each != null; each = each.whole) {
+      each.name(each.odd, path, code, message);
     }
   }
 
@@ -262,13 +253,13 @@ public final class SyncProgress {
 
   /** Whether the requested path could not be compared, as opposed to single unreadable entries. */
   public synchronized boolean isBlocked() {
-    return blocking > 0;
+    return !blockingCodes.isEmpty();
   }
 
   /** The error for a caller whose path could not be compared. */
   public synchronized ErrorCode blockedCode() {
     for (ErrorCode code : SPECIFIC) {
-      if (blockingCodes.equals(Set.of(code.name()))) {
+      if (blockingCodes.equals(Set.of(code))) {
         return code;
       }
     }
@@ -369,10 +360,6 @@ public final class SyncProgress {
         && unchanged.sum() + skipped.sum() == 0;
   }
 
-  long elapsedMillis() {
-    return (System.nanoTime() - startNanos) / 1_000_000;
-  }
-
   /** Returns the progress message for the caller. */
   public LoadMetadataProgress.Builder toProto() {
     LoadMetadataProgress.Builder proto =
@@ -395,9 +382,9 @@ public final class SyncProgress {
             .setExpectedFiles(expectedFiles)
             .setRetryReason(retryReason)
             .setTaskId(taskId)
-            .setElapsedMillis(elapsedMillis())
+            .setElapsedMillis((System.nanoTime() - startNanos) / 1_000_000)
             .putAllRequests(requests())
-            .setPriceDollars(priceDollars());
+            .setPriceDollars(uses.stream().mapToDouble(StoreUse::dollars).sum());
     return proto.addAllFailures(failures());
   }
 }

@@ -17,12 +17,16 @@ public record SyncTarget(MountPoint mount, UnderFileSystem store, NamespacePath 
     return new SyncTarget(mount, store, other);
   }
 
-  /**
-   * How many of its directories are worked on at once: as many as are allowed, unless the store
-   * costs nothing but processor time, which whoever waits for an answer needs too.
-   *
-   * @param onThisHost most of a store that is {@link UnderFileSystem#isOnThisHost on this host}
-   */
+  /** The directory with this key, which is relative to the path. */
+  public SyncTarget below(String key) {
+    NamespacePath below = path;
+    for (String name : key.split("/", -1)) {
+      below = name.isEmpty() ? below : below.child(name);
+    }
+    return at(below);
+  }
+
+  /** Limits the concurrency for a store on this host, whose requests cost only processor time. */
   public int atOnce(int allowed, int onThisHost) {
     return store.isOnThisHost() ? Math.min(allowed, Math.max(1, onThisHost)) : allowed;
   }
@@ -43,7 +47,7 @@ public record SyncTarget(MountPoint mount, UnderFileSystem store, NamespacePath 
     return path.equals(mount.path());
   }
 
-  /** Whether the path belongs to this mount by that table: no other one hangs at or above it. */
+  /** Whether the path belongs to this mount by that table, and not to a mount inside it. */
   public boolean isOn(MountTable mounts) {
     return mounts
         .resolve(path)

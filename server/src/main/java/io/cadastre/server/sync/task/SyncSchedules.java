@@ -14,6 +14,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.Loads;
 import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
@@ -121,7 +122,7 @@ public final class SyncSchedules implements LeaderTask {
     List<Due> due = new ArrayList<>();
     long late = 0;
     for (ScheduleBook.Target target : targets) {
-      long compared = sync.comparedMillis(leadership, view, target.path());
+      long compared = sync.freshness(leadership).comparedMillis(view, target.path());
       late = Math.max(late, book.late(target.path(), compared, now));
       // A run outlives a schedule that was taken away and set again.
       if (!running.containsKey(target.path()) && book.isDue(target.path(), compared, now)) {
@@ -171,7 +172,7 @@ public final class SyncSchedules implements LeaderTask {
     book.begun(path, due.comparedMillis(), now);
     Loads.Load load;
     try {
-      load = sync.loads().scheduled(leadership, path);
+      load = sync.loads().subtree(leadership, path, SyncContext.How.Origin.LOAD);
     } catch (MetadataException e) {
       book.ended(path, e.code().name(), now);
       return;
@@ -218,7 +219,7 @@ public final class SyncSchedules implements LeaderTask {
   }
 
   private Standing standing(Leadership leadership, AppliedView view, ScheduleBook.Target target) {
-    long compared = sync.comparedMillis(leadership, view, target.path());
+    long compared = sync.freshness(leadership).comparedMillis(view, target.path());
     return new Standing(
         target,
         compared,

@@ -9,11 +9,9 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
-import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
-import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -186,8 +184,7 @@ final class DecisionRecords {
       return List.of(Records.inheritInvalidation(parentId, name.getBytes(StandardCharsets.UTF_8)));
     }
     // Below that level, an event that is applied between this view and the create is missed.
-    DirectoryState parent = context.resolver().facts().state(view, parentId);
-    long since = new StaleEntries(view, context.marks(), parentId, parent).sinceOrMerged(name);
+    long since = context.marks().stale(view, parentId).sinceOrMerged(name);
     return since == 0
         ? List.of()
         : List.of(Records.mark(PutSyncMark.Depth.SUBTREE, InodeRow.id(row), 0, since));
@@ -219,7 +216,7 @@ final class DecisionRecords {
           LoadedOwnership.isInherited(directory.mount())
               ? Optional.of(
                   InodeAccess.of(
-                      context.resolver().resolve(view, directory.path(), context.caller()).body()))
+                      context.freshness().rules().require(view, directory.path()).body()))
               : Optional.empty();
       parentId = pending.directoryId();
     }
@@ -246,7 +243,7 @@ final class DecisionRecords {
 
   private void lookUpMountPoint(NamespacePath path) {
     try (AppliedView view = context.leadership().view()) {
-      Resolution found = context.resolver().resolve(view, path, context.caller());
+      Resolution found = context.freshness().rules().require(view, path);
       mountPoint = found.body();
       if (mountPoint.getOwner().isEmpty()) {
         mountPoint = ownedAsAbove(found);
@@ -266,7 +263,7 @@ final class DecisionRecords {
   private InodeBody ownedAsAbove(Resolution found) {
     InodeAccess above = found.parent().access();
     return found.body().toBuilder()
-        .setOwner(above.owner().isEmpty() ? context.caller().user() : above.owner())
+        .setOwner(above.owner().isEmpty() ? context.freshness().rules().superuser() : above.owner())
         .setGroup(above.group())
         .build();
   }

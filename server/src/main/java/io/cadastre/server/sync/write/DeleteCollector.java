@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.write;
 
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
@@ -9,18 +10,16 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.sync.buffer.SpillQueue;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.MetadataExceptions;
-import io.cadastre.server.transaction.OpenIntents;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.server.transaction.WriteLeases;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -33,23 +32,30 @@ import java.util.function.Predicate;
  */
 public final class DeleteCollector implements AutoCloseable {
   private final SyncContext context;
-  private final SyncWriter writer;
   private final SyncTarget target;
   private final MountPoint mount;
-  private final DeleteSpill deletes;
-  // The held deletes of invalid entries. Guarded by this.
-  private final List<Pending> toMark = new ArrayList<>();
+  private final SpillQueue<Pending> deletes;
   private long entries;
+
+  /** Tests a delete, and may consume it. */
+  private interface Filter<E extends Exception> {
+    boolean removes(Pending delete) throws E;
+  }
 
   /**
    * @param target what the run compares
    */
-  public DeleteCollector(SyncContext context, SyncWriter writer, SyncTarget target) {
+  public DeleteCollector(SyncContext context, SyncTarget target) {
     this.context = context;
-    this.writer = writer;
     this.target = target;
     this.mount = target.mount();
-    this.deletes = new DeleteSpill(target, context.settings());
+    SyncSettings settings = context.settings();
+    this.deletes =
+        new SpillQueue<>(
+            settings.spillDirectory(),
+            settings.deletesInMemory(),
+            "deletes",
+            new DeleteCodec(target));
   }
 
   /**
@@ -58,78 +64,37 @@ public final class DeleteCollector implements AutoCloseable {
    * @throws MetadataException UNAVAILABLE if there is no room for it
    */
   public synchronized void add(Pending delete) {
+    if (deletes.spilledBytes() > context.settings().deletesSpillBytes()) {
+      throw new MetadataException(
+              ErrorCode.UNAVAILABLE,
+              "The store lacks so many entries that the pending deletes do not fit in their spill"
+                  + " file; sync the mount in parts")
+          .with("bytes", context.settings().deletesSpillBytes());
+    }
     deletes.add(delete);
   }
 
-  /**
-   * Marks an invalid entry as compared once this delete is written. Past a limit, entries stay
-   * invalid, which costs one lookup each.
-   */
-  public synchronized void markAfter(Pending delete) {
-    if (toMark.size() < SyncWriter.MAX_UNSETTLED) {
-      toMark.add(delete);
-    }
-  }
-
-  /** Writes the deferred marks. Call it after all held deletes were written or dropped. */
-  public synchronized void mark() {
-    for (Pending delete : toMark) {
-      if (writer.isSettled(delete.directoryId()) && !context.how().dryRun()) {
-        context
-            .marks()
-            .entry(delete.directoryId(), delete.decision().name(), delete.listingIndex());
+  /** Visits each delete once. Those that stay keep their order. */
+  private <E extends Exception> void filter(Filter<E> filter) throws E {
+    for (long left = deletes.size(); left > 0; left--) {
+      Pending delete = deletes.poll();
+      if (!filter.removes(delete)) {
+        deletes.add(delete);
       }
     }
-    toMark.clear();
   }
 
-  /** Takes the deletes of a directory whose listing has succeeded, and empties the stage. */
-  public synchronized void take(DeleteSpill staged) throws InterruptedException {
-    if (!staged.isEmpty()) {
-      staged.forEach(0, deletes::add);
-      staged.truncate(0);
-    }
-  }
-
-  /** Drops the deletes of a directory whose listing has failed, and empties the stage. */
-  public void drop(DeleteSpill staged) throws InterruptedException {
-    staged.forEach(0, this::drop);
-    staged.truncate(0);
-  }
-
-  /**
-   * Drops staged deletes that may be wrong.
-   *
-   * @param from the position of the first staged delete that may match
-   */
-  public void drop(DeleteSpill staged, long from, Predicate<Pending> matches)
-      throws InterruptedException {
-    staged.removeIf(from, matches, this::drop);
-  }
-
-  /** Drops the deletes of these directories. */
-  public synchronized void dropOf(Set<Long> directoryIds) throws InterruptedException {
-    deletes.removeIf(0, delete -> directoryIds.contains(delete.directoryId()), this::drop);
-  }
-
-  /** Forgets the deletes in these directories, because the directories themselves are deleted. */
-  public void forgetOf(Set<Long> directoryIds) throws InterruptedException {
-    forget(delete -> directoryIds.contains(delete.directoryId()));
-  }
-
-  /** Forgets deletes that another removal includes. */
-  public synchronized void forget(Predicate<Pending> matches) throws InterruptedException {
-    deletes.removeIf(0, matches, delete -> {});
-  }
-
-  /** Drops all held deletes. */
-  public void discard() throws InterruptedException {
-    drop(deletes);
-  }
-
-  private void drop(Pending delete) {
-    context.progress().skipped.increment();
-    context.unsettled().add(delete.directoryId());
+  /** Drops the deletes that may be wrong. Their directories get no mark. */
+  public synchronized void drop(Predicate<Pending> matches) {
+    filter(
+        delete -> {
+          boolean dropped = matches.test(delete);
+          if (dropped) {
+            context.progress().skipped.increment();
+            context.unsettled().add(delete.directoryId());
+          }
+          return dropped;
+        });
   }
 
   /**
@@ -138,80 +103,51 @@ public final class DeleteCollector implements AutoCloseable {
    * @param wholeMount whether the run has compared the whole mount, and so may clear its GUARDED
    *     state
    */
-  public void finish(boolean wholeMount) throws InterruptedException {
-    write(wholeMount);
+  public void finish(SyncWriter writer, boolean wholeMount) throws InterruptedException {
+    if (deletes.size() > 0 && !context.how().overrideGuard() && !context.how().dryRun()) {
+      guard(writer, wholeMount);
+    }
+    write(writer, delete -> true);
     // A part that could not be read may contain the deletes that tripped the guard.
     if (wholeMount && mount.guarded() && !context.how().dryRun() && context.progress().isWhole()) {
       journalGuard("");
     }
   }
 
-  private void write(boolean wholeMount) throws InterruptedException {
-    if (deletes.isEmpty()) {
-      return;
-    }
-    if (!context.how().overrideGuard() && !context.how().dryRun()) {
-      if (heldByEmptyRoot()) {
-        discard();
-        return;
-      }
-      dropOwnChanges();
-      writeAnnounced();
-      if (deletes.isEmpty()) {
-        return;
-      }
-      if (held(wholeMount)) {
-        discard();
-        return;
-      }
-    }
-    deletes.forEach(0, writer::write);
-    deletes.truncate(0);
+  private void write(SyncWriter writer, Predicate<Pending> matches) throws InterruptedException {
+    filter(
+        delete -> {
+          boolean written = matches.test(delete);
+          if (written) {
+            writer.write(delete);
+          }
+          return written;
+        });
   }
 
-  /** What a rename or delete of this cluster removes from the store must not trip the guard. */
-  private void dropOwnChanges() throws InterruptedException {
-    OpenIntents intents = context.leadership().intents();
-    if (intents.stepped().stream().anyMatch(SteppedIntent::isLengthy)) {
-      deletes.removeIf(0, delete -> context.skipsForLengthyChange(delete.path()), this::drop);
+  private void guard(SyncWriter writer, boolean wholeMount) throws InterruptedException {
+    // If the mount's root is empty without explanation, an absent path below it proves nothing.
+    if (context.isListedEmpty(target.at(mount.path()))
+        && EmptyRoot.holdsDeletes(context, mount.path(), true)) {
+      drop(delete -> true);
     }
-  }
-
-  /**
-   * Writes the deletes of entries that were reported as changed. Reported deletes, however many,
-   * are no sign that the store has lost data.
-   */
-  private void writeAnnounced() throws InterruptedException {
+    // What a rename or delete of this cluster removes from the store must not trip the guard.
+    if (context.leadership().intents().stepped().stream().anyMatch(SteppedIntent::isLengthy)) {
+      drop(delete -> context.skipsForLengthyChange(delete.path()));
+    }
+    // Reported deletes, however many, are no sign that the store has lost data.
     try (AppliedView view = context.leadership().view()) {
       if (StaleEntries.areAnywhere(view) || view.leaseCount() > 0) {
-        deletes.removeIf(
-            0,
+        write(
+            writer,
             delete ->
                 StaleEntries.wasAnnounced(view, delete.directoryId(), delete.decision().name())
-                    || WriteLeases.row(view, delete.path()).keyLeases() > 0,
-            writer::write);
+                    || WriteLeases.row(view, delete.path()).keyLeases() > 0);
       }
     }
-  }
-
-  /** If the mount's root is empty without explanation, an absent path below it proves nothing. */
-  private boolean heldByEmptyRoot() throws InterruptedException {
-    if (!context.isListedEmpty(target.at(mount.path()))) {
-      return false;
+    if (deletes.size() > 0 && held(wholeMount)) {
+      drop(delete -> true);
     }
-    EmptyRoot root;
-    try (AppliedView view = context.leadership().view()) {
-      Resolution top = context.resolver().resolve(view, mount.path(), context.caller());
-      root = top.isDirectory() ? EmptyRoot.of(view, mount.path(), top.id()) : EmptyRoot.UNEXPLAINED;
-      // A directory that is kept for a mount below it may hold entries of this store.
-      if (root == EmptyRoot.EXPECTED && view.mounts().holdsMountBelow(mount.path())) {
-        root = EmptyRoot.UNEXPLAINED;
-      }
-    }
-    if (root.holdsDeletes()) {
-      root.report(context.progress(), mount.path());
-    }
-    return root.holdsDeletes();
   }
 
   private boolean held(boolean wholeMount) throws InterruptedException {
@@ -228,24 +164,32 @@ public final class DeleteCollector implements AutoCloseable {
   }
 
   /** Whether the deletes exceed both the guard's count and its share of the mount. */
-  private boolean tripped() throws InterruptedException {
+  private boolean tripped() {
     try (AppliedView view = context.leadership().view()) {
       long limit = context.settings().guardCount();
       PlaceCheck places = new PlaceCheck(context);
-      deletes.forEach(
-          0,
+      entries = 0;
+      filter(
           delete -> {
             // The cluster may have renamed or deleted the directory since it was listed.
             if (places.isInPlace(view, delete)) {
               entries += 1 + EntryCounter.below(view, delete.decision().inodeId(), Long.MAX_VALUE);
             }
+            return false;
           });
       if (entries <= limit) {
         return false;
       }
       // Only entries from before the run count, so that its creates do not offset its deletes.
       long all =
-          EntryCounter.ofMount(view, context.resolver(), context.caller(), mount.path())
+          context
+                  .directory(view, mount.path())
+                  .map(
+                      top ->
+                          EntryCounter.onMount(
+                                  view, context.freshness().rules(), top, Long.MAX_VALUE)
+                              .entries())
+                  .orElse(0L)
               - context.progress().created.sum()
               - context.progress().positions().createdEarlier(mount.mountId());
       return entries > context.settings().guardShare() * all;
@@ -290,7 +234,7 @@ public final class DeleteCollector implements AutoCloseable {
       context.leadership().append(List.of(Records.of(row))).get();
     } catch (ExecutionException e) {
       MetadataException cause = MetadataExceptions.unwrap(e);
-      context.progress().fail(path.toString(), cause.code().name(), cause.getMessage());
+      context.progress().fail(path, cause.code(), cause.getMessage());
     }
   }
 

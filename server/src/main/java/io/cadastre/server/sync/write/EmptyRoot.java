@@ -8,7 +8,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.freshness.StaleEntries;
-import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.run.SyncContext;
 
 /**
  * What it means that the root of a store is listed empty. A lost store looks the same, so the known
@@ -24,7 +24,31 @@ public enum EmptyRoot {
   /** None was: the sync fails. */
   UNEXPLAINED;
 
-  public static EmptyRoot of(AppliedView view, NamespacePath root, long rootId) {
+  /**
+   * Whether the known entries must be kept although the store lists nothing in its root. If so, the
+   * run's caller is told why.
+   *
+   * @param deleting whether the run holds deletes
+   */
+  public static boolean holdsDeletes(SyncContext context, NamespacePath root, boolean deleting) {
+    EmptyRoot state;
+    try (AppliedView view = context.leadership().view()) {
+      state =
+          context.directory(view, root).map(top -> of(view, root, top.id())).orElse(UNEXPLAINED);
+      // A directory that is kept for a mount below it may hold entries of this store.
+      if (state == EXPECTED && deleting && view.mounts().holdsMountBelow(root)) {
+        state = UNEXPLAINED;
+      }
+    }
+    if (state == PARTLY_ANNOUNCED) {
+      context.progress().condition("GUARDED: " + reason(root));
+    } else if (state == UNEXPLAINED) {
+      context.progress().fail(root, ErrorCode.STORE_ROOT_CHANGED, reason(root));
+    }
+    return state == PARTLY_ANNOUNCED || state == UNEXPLAINED;
+  }
+
+  private static EmptyRoot of(AppliedView view, NamespacePath root, long rootId) {
     boolean announced = false;
     boolean unannounced = false;
     boolean announcements = StaleEntries.areAnywhere(view);
@@ -51,20 +75,7 @@ public enum EmptyRoot {
     return announced ? ANNOUNCED : unannounced ? UNEXPLAINED : EXPECTED;
   }
 
-  public boolean holdsDeletes() {
-    return this == PARTLY_ANNOUNCED || this == UNEXPLAINED;
-  }
-
-  /** Tells the run's caller that nothing is deleted, and why. */
-  public void report(SyncProgress progress, NamespacePath root) {
-    if (this == PARTLY_ANNOUNCED) {
-      progress.condition("GUARDED: " + reason(root));
-    } else {
-      progress.fail(root.toString(), ErrorCode.STORE_ROOT_CHANGED.name(), reason(root));
-    }
-  }
-
-  public static String reason(NamespacePath root) {
+  private static String reason(NamespacePath root) {
     return "The store's root is empty, but the namespace has entries for it, so nothing was deleted."
         + " If the store was emptied on purpose, run `cadastre fs load-metadata -R -F"
         + " --override-guard "

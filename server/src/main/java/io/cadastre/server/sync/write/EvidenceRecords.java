@@ -6,11 +6,11 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,20 +54,24 @@ final class EvidenceRecords {
         rewritten = other || InodeRow.mtimeMillis(row) != update.status().mtimeMillis();
       } else if (other && !known.isEmpty()) {
         // Another program has replaced the directory.
-        records.add(subtreeOfRun(update.inodeId()));
+        records.add(subtreeOfRun(pending, update.inodeId()));
       }
     }
     if (decision.isUpdate() && !rewritten) {
       return records;
     }
     long parentId = pending.directoryId();
-    boolean listed = context.freshness().listing(view, parentId).exists();
+    // Checked first, because a run writes its marks before it ends.
+    boolean listing =
+        pending.unannounced()
+            && context.observations().isListing(context.run(), pending.directory().path());
+    boolean listed = context.marks().isListed(view, parentId);
     boolean success = decision.name().equals(SUCCESS) && !decision.removes();
     if (success && (pending.lookedUp() || isWrittenDuringRun(decision))) {
       records.add(subtree(parentId, 0));
-    } else if (success && (listed || rewritten || !isFirstListing(view, pending))) {
-      records.add(subtreeOfRun(parentId));
-    } else if (pending.unannounced() && listed) {
+    } else if (success && (listed || rewritten || holdsOlderEntry(view, parentId))) {
+      records.add(subtreeOfRun(pending, parentId));
+    } else if (listing || (pending.unannounced() && listed)) {
       records.add(Records.mark(PutSyncMark.Depth.OUTDATED_LISTING, parentId, 0, 0));
     }
     return records;
@@ -83,22 +87,25 @@ final class EvidenceRecords {
     return status != null && status.mtimeMillis() / 1_000 >= context.run().beginMillis() / 1_000;
   }
 
-  /** Whether a directory that was never listed will hold nothing older than this run. */
-  private boolean isFirstListing(AppliedView view, Pending pending) {
-
-    if (context.run().listsAll()) {
-      return true;
+  /**
+   * Whether a directory has an entry that an earlier sync has loaded, perhaps with its contents.
+   */
+  private boolean holdsOlderEntry(AppliedView view, long directoryId) {
+    try (RowCursor rows = view.children(directoryId)) {
+      for (; rows.valid(); rows.next()) {
+        if (InodeRow.changeIndex(rows.value()) <= context.run().beginIndex()
+            || InodeRow.body(rows.value()).getCreatedMillis() < context.run().beginMillis()) {
+          return true;
+        }
+      }
+      return false;
     }
-    Resolution directory =
-        context.resolver().resolve(view, pending.directory().path(), context.caller());
-    return InodeRow.childCount(directory.row()) == 0
-        || directory.body().getCreatedMillis() >= context.run().beginMillis();
   }
 
   /** A run that compares the whole subtree anyway must not outdate its own marks. */
-  private JournalRecord subtreeOfRun(long directoryId) {
-    boolean compares = context.run().listsAll() && context.how().refresh();
-    return subtree(directoryId, compares ? context.run().beginIndex() : 0);
+  private JournalRecord subtreeOfRun(Pending pending, long directoryId) {
+    boolean all = context.run().listsAll || pending.source() == Pending.Source.SUBTREE_LISTING;
+    return subtree(directoryId, all && context.how().refresh() ? context.run().beginIndex() : 0);
   }
 
   private static JournalRecord subtree(long directoryId, long index) {
@@ -114,7 +121,7 @@ final class EvidenceRecords {
       return List.of();
     }
     if (Invalidations.hasEvidence(view)) {
-      context.run().returned(path);
+      context.run().returned.set(path);
       return List.of(subtree(directoryId, 0));
     }
     context.failReplaced(path);

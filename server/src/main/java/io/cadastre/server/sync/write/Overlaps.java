@@ -8,7 +8,6 @@ import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
-import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -73,8 +72,7 @@ final class Overlaps {
       SyncTarget entry, boolean bySync, Observation observation, long index, Conflicts conflicts) {
     NamespacePath path = entry.path();
     try (AppliedView view = context.leadership().view()) {
-      Resolution known =
-          context.resolver().resolveUnlessBelowFile(view, path, context.caller()).orElse(null);
+      Resolution known = context.resolve(view, path).orElse(null);
       if (known == null
           || !known.parentExists()
           || entry.isRoot()
@@ -90,10 +88,7 @@ final class Overlaps {
             .lookups()
             .add(new Pending(entry.at(path.parent()), known.parentId(), verify, index));
       } else if (context.leadership().intents().lengthyHolder(LockRequest.forWrite(path)).isEmpty()
-          && context
-              .freshness()
-              .covering(view, known, entry.mount().path(), SyncDepth.SELF)
-              .invalidated()) {
+          && context.marks().isInvalid(view, known, entry.mount().path())) {
         // A client's change can wait long for its store, so the entry stays invalid instead. A
         // lengthy change invalidates its own paths when it ends.
         conflicts.invalidations().addAll(Invalidations.ofFile(view, known));

@@ -24,6 +24,8 @@ public record Pending(
   /** How the difference was found. */
   public enum Source {
     LISTING,
+    /** A listing that also compares everything below the entry's directory. */
+    SUBTREE_LISTING,
     /** A lookup of an entry that is invalid or being uploaded. */
     EXPECTED_LOOKUP,
     /** Any other lookup. The difference proves that the directory's listing is outdated. */
@@ -40,7 +42,7 @@ public record Pending(
   }
 
   boolean lookedUp() {
-    return source != Source.LISTING;
+    return source == Source.LOOKUP || source == Source.EXPECTED_LOOKUP;
   }
 
   boolean unannounced() {

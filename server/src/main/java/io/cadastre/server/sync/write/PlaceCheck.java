@@ -1,7 +1,5 @@
 package io.cadastre.server.sync.write;
 
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
@@ -45,9 +43,8 @@ public final class PlaceCheck {
       checkedDirectory = pending.directoryId();
       checkedListing = pending.listingIndex();
       checkedRemoval = removalIndex(view, pending.directoryId());
-    }
-    if (!there) {
-      context.run().displace();
+    } else {
+      context.run().displaced = true;
     }
     return there;
   }
@@ -62,16 +59,8 @@ public final class PlaceCheck {
     if (!directory.isOn(view.mounts())) {
       return false;
     }
-    Resolution found;
-    try {
-      found = context.resolver().resolve(view, directory.path(), context.caller());
-    } catch (MetadataException e) {
-      if (e.code() == ErrorCode.NOT_A_DIRECTORY || e.code() == ErrorCode.NOT_FOUND) {
-        return false;
-      }
-      throw e;
-    }
-    if (!found.isDirectory() || found.id() != directoryId) {
+    Resolution found = context.directory(view, directory.path()).orElse(null);
+    if (found == null || found.id() != directoryId) {
       return false;
     }
     return stayed(view, found.directories(), index) && reparentIndex(view, directoryId) <= index;

@@ -143,9 +143,7 @@ final class SecondPass {
       MetadataException cause = MetadataExceptions.unwrap(e);
       context.checkLeading(cause);
       leave(pending);
-      context
-          .progress()
-          .fail(path.toString(), cause.code().name(), "skipped: another operation holds its lock");
+      context.progress().fail(path, cause.code(), "skipped: another operation holds its lock");
       return Optional.empty();
     }
   }
@@ -184,10 +182,7 @@ final class SecondPass {
   /** Decides again from one lookup made under the entry's lock. */
   private List<JournalRecord> freshly(Pending pending) {
     NamespacePath path = pending.path();
-    long index;
-    try (AppliedView view = context.leadership().view()) {
-      index = view.stateIndex();
-    }
+    long index = context.stateIndex();
     StoreLookup lookup = context.lookup(pending.directory().at(path));
     if (lookup instanceof StoreLookup.Unknown unknown) {
       context.unsettled().add(pending.directoryId());
@@ -202,7 +197,12 @@ final class SecondPass {
       }
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), path.name()));
       Optional<SyncDecision> decision =
-          decision(view, pending, row, lookup)
+          Decider.decide(
+                  path.name(),
+                  lookup.orThrow().orElse(null),
+                  row,
+                  view.mounts().isMountPointOrAbove(path),
+                  DecisionRecords.holds(pending))
               .filter(found -> context.how().refresh() || found instanceof SyncDecision.Create);
       List<JournalRecord> made = new ArrayList<>();
       if (decision.isPresent()) {
@@ -243,18 +243,6 @@ final class SecondPass {
         && InodeRow.isDirectory(row)
         && lookup instanceof StoreLookup.Present present
         && present.status().isDirectory();
-  }
-
-  private Optional<SyncDecision> decision(
-      AppliedView view, Pending pending, byte[] row, StoreLookup lookup) {
-    NamespacePath path = pending.path();
-    boolean mount = view.mounts().isMountPointOrAbove(path);
-    if (lookup instanceof StoreLookup.Present present) {
-      return row == null
-          ? Optional.of(Decider.onlyInStore(present.status()))
-          : Decider.inBoth(present.status(), row, mount, DecisionRecords.holds(pending));
-    }
-    return row == null ? Optional.empty() : Decider.onlyInNamespace(path.name(), row, mount);
   }
 
   /** Skips an entry. Its directory must then not be marked as compared. */

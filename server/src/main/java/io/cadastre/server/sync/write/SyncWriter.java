@@ -68,16 +68,18 @@ public final class SyncWriter {
   private final SecondPass secondPass;
   private final Overlaps overlaps;
   private final EvidenceRecords evidence;
+  private final Consumer<Pending> deletes;
 
   /**
    * @param pace throttles the thread that uses this writer; null if the writer never pauses
-   * @param deletes receives the removals that a second lookup finds, for the mass-delete guard
+   * @param deletes holds removals for the mass-delete guard
    */
   public SyncWriter(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
     this.overlaps = new Overlaps(context);
     this.evidence = new EvidenceRecords(context);
     this.context = context;
     this.pace = pace;
+    this.deletes = deletes;
     this.places = new PlaceCheck(context);
     this.records = new DecisionRecords(context, evidence);
     this.inFlight =
@@ -122,8 +124,17 @@ public final class SyncWriter {
     }
   }
 
-  /** Takes a decision; journals a batch when it is full. */
-  public void write(Pending pending) throws InterruptedException {
+  /** Takes a decision. A removal is held for the mass-delete guard. */
+  public void accept(Pending pending) throws InterruptedException {
+    if (pending.decision().removes()) {
+      deletes.accept(pending);
+    } else {
+      write(pending);
+    }
+  }
+
+  /** Adds a decision to the batch, and journals the batch when it is full. */
+  void write(Pending pending) throws InterruptedException {
     if (context.how().dryRun()) {
       report(pending);
       return;
@@ -143,27 +154,13 @@ public final class SyncWriter {
   /** Pauses if the pace requires it, after waiting for the entries in flight. */
   public void rest() throws InterruptedException {
     if (pace != null) {
-      pace.worked(this::drain);
+      pace.worked(inFlight::drain);
     }
-  }
-
-  /** Waits until the entries in flight are applied. Does not flush the current batch. */
-  public void drain() throws InterruptedException {
-    inFlight.drain();
   }
 
   /** Whether anything was journaled since the last call. */
   public boolean takeWritten() {
     return inFlight.takeWritten();
-  }
-
-  /** Whether every decision about this directory is written or superseded. */
-  public boolean isSettled(long directoryId) {
-    return !context.unsettled().contains(directoryId);
-  }
-
-  public boolean isAllSettled() {
-    return context.unsettled().isEmpty();
   }
 
   private void report(Pending pending) throws InterruptedException {

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.config.Configuration;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.cache.DirectoryCache;
+import io.cadastre.server.mount.StaleMounts;
+import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.testing.Lookups;
 import io.cadastre.server.testing.TestMaster;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.ufs.testing.MemoryStore;
 import java.nio.file.Path;
@@ -42,13 +44,17 @@ class EntryCounterTest {
       }
       long file = client.getStatus("/m/d2/f").value().getId();
       long top = client.getStatus("/m").value().getId();
-      PathResolver resolver = new PathResolver(new DirectoryCache(0));
+      SyncRules rules =
+          new SyncRules(
+              Configuration.defaults(), new PathResolver(new DirectoryCache(0)), new StaleMounts());
 
       try (AppliedView view = master.view()) {
         assertThat(view.hasTotals()).isEqualTo(level == FormatVersion.TOTALS);
         for (String path : MOUNTS) {
           assertThat(
-                  EntryCounter.ofMount(view, resolver, Caller.system("a"), NamespacePath.of(path)))
+                  EntryCounter.onMount(
+                          view, rules, rules.require(view, NamespacePath.of(path)), Long.MAX_VALUE)
+                      .entries())
               .as(path)
               .isEqualTo(2 * DIRECTORIES);
         }
@@ -56,7 +62,8 @@ class EntryCounterTest {
             .isEqualTo(4 * 2 * DIRECTORIES + 3);
         assertThat(EntryCounter.below(view, top, 5)).isEqualTo(5);
         assertThat(EntryCounter.below(view, file, 5)).isZero();
-        assertThat(EntryCounter.directories(view, top, 1_000)).isEqualTo(4 * DIRECTORIES + 4);
+        assertThat(EntryCounter.size(view, top, 1_000).directories())
+            .isEqualTo(4 * DIRECTORIES + 4);
         if (view.hasTotals()) {
           new Lookups(master.raft().store()::viewReads)
               .assertAtMost(1, () -> EntryCounter.below(view, top, Long.MAX_VALUE));

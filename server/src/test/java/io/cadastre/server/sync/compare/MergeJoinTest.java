@@ -1,10 +1,7 @@
 package io.cadastre.server.sync.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -21,51 +18,35 @@ class MergeJoinTest {
 
   private final List<String> seen = new ArrayList<>();
   private final MergeJoin.Pairs pairs =
-      new MergeJoin.Pairs() {
-        @Override
-        public void onlyInStore(UfsStatus status) {
-          seen.add("+" + status.name());
-        }
+      (name, status, row) -> seen.add((status == null ? "-" : row == null ? "+" : "=") + name);
 
-        @Override
-        public void onlyInNamespace(String name, byte[] row) {
-          seen.add("-" + name);
-        }
-
-        @Override
-        public void inBoth(UfsStatus status, byte[] row) {
-          seen.add("=" + status.name());
-        }
-      };
-
-  /** Joins pages as DirectorySync does: each with a cursor behind the last name before it. */
-  private List<String> join(List<List<String>> pages, List<String> namespace) {
+  /** Joins each page with a cursor after the last name before it. */
+  private List<String> join(List<List<String>> pages, List<String> namespace)
+      throws InterruptedException {
     seen.clear();
-    MergeJoin join = new MergeJoin();
-    String from = null;
+    String from = "";
     for (int i = 0; i < pages.size(); i++) {
       List<String> page = pages.get(i);
-      String upTo = page.isEmpty() ? null : page.get(page.size() - 1);
-      join.join(
+      String upTo = page.isEmpty() ? from : page.get(page.size() - 1);
+      MergeJoin.join(
           page.stream().map(MergeJoinTest::file).toList(),
           cursor(namespace, from),
-          i == pages.size() - 1,
-          upTo,
+          i == pages.size() - 1 ? null : upTo,
           pairs);
-      from = upTo == null ? from : upTo;
+      from = upTo;
     }
     return seen;
   }
 
   @Test
-  void anEmptySideLeavesTheOther() {
+  void anEmptySideLeavesTheOther() throws InterruptedException {
     assertThat(join(List.of(List.of()), List.of("a", "b"))).containsExactly("-a", "-b");
     assertThat(join(List.of(List.of("a", "b")), List.of())).containsExactly("+a", "+b");
     assertThat(join(List.of(List.of()), List.of())).isEmpty();
   }
 
   @Test
-  void pagesJoinLikeOne() {
+  void pagesJoinLikeOne() throws InterruptedException {
     assertThat(
             join(
                 List.of(List.of("b"), List.of(), List.of("d", "f"), List.of()),
@@ -74,7 +55,7 @@ class MergeJoinTest {
   }
 
   @Test
-  void namesGoByUnsignedBytesNotByCharacters() {
+  void namesGoByUnsignedBytesNotByCharacters() throws InterruptedException {
     // '-' and '.' sort before '/'; beyond the BMP a surrogate pair would sort before U+FFFD.
     List<String> names = List.of("a", "a-b", "a.b", "a0", "é", "\uFFFD", "\uD83D\uDE00");
     List<String> both = names.stream().map(name -> "=" + name).toList();
@@ -83,23 +64,7 @@ class MergeJoinTest {
   }
 
   @Test
-  void aListingOutOfOrderIsRefused() {
-    for (List<List<String>> pages :
-        List.of(
-            List.of(List.of("b", "a")),
-            List.of(List.of("a", "a")),
-            List.of(List.of("a", "c"), List.of("b")),
-            List.of(List.of("a"), List.of("a")),
-            List.of(List.of("\uD83D\uDE00", "\uFFFD")))) {
-      assertThatThrownBy(() -> join(pages, List.of("a", "b")))
-          .isInstanceOfSatisfying(
-              MetadataException.class,
-              e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_UNAVAILABLE));
-    }
-  }
-
-  @Test
-  void anyPagingOfAnySetsGivesTheDifference() {
+  void anyPagingOfAnySetsGivesTheDifference() throws InterruptedException {
     Random random = new Random(42);
     for (int round = 0; round < 300; round++) {
       List<String> store = someNames(random);

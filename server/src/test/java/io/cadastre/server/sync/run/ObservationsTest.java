@@ -3,7 +3,7 @@ package io.cadastre.server.sync.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,13 +20,18 @@ class ObservationsTest {
 
   @BeforeEach
   void begin() {
-    observations.begin(slow, TABLE);
-    observations.begin(fast, TABLE);
+    observations.begin(slow, TABLE, true);
+    observations.begin(fast, TABLE, true);
   }
 
   private static Observation firstPage(String... names) {
     List<UfsStatus> entries = Stream.of(names).map(UfsStatus::impliedDirectory).toList();
-    return Observation.ofPage(TABLE, "", new UfsListing.Page(entries, List.of(), false));
+    return Observation.ofPage(
+        TABLE,
+        false,
+        "",
+        entries.isEmpty() ? "" : entries.get(entries.size() - 1).name(),
+        entries.stream().map(one -> new UfsFlatListing.Entry(one.name(), one)).toList());
   }
 
   private boolean isConfirmedAbsent(String path) {

@@ -3,26 +3,25 @@ package io.cadastre.server.sync.write;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.api.proto.LoadMetadataProgress;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.SyncFixture;
+import io.cadastre.server.sync.buffer.SpillQueue;
 import io.cadastre.server.sync.compare.SyncDecision;
-import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes that do not fit in memory. */
 class DeleteSpillTest {
@@ -30,9 +29,8 @@ class DeleteSpillTest {
 
   @TempDir Path directory;
 
-  private DeleteSpill spill(int inMemory, long mostBytes) {
-    return new DeleteSpill(
-        ROOT, new SyncSettings(100, 1, 1, 1, inMemory, mostBytes, directory, 1, 100, 1, 0));
+  private SpillQueue<Pending> spill(int inMemory) {
+    return new SpillQueue<>(directory, inMemory, "deletes", new DeleteCodec(ROOT));
   }
 
   private static Pending delete(int i) {
@@ -41,38 +39,14 @@ class DeleteSpillTest {
         parent, i, new SyncDecision.Delete("\ud83d\ude00" + i, i + 1L, i % 2 == 0), 40L + i);
   }
 
-  private static List<Pending> read(DeleteSpill spill, long from) throws InterruptedException {
-    List<Pending> found = new ArrayList<>();
-    spill.forEach(from, found::add);
-    return found;
-  }
-
-  @Test
-  void whatGoesInComesOutInOrderFromAnyPlaceAndMayBeTakenBack() throws Exception {
-    for (int inMemory : new int[] {1, 3, 10, 1_000}) {
-      List<Pending> expected = new ArrayList<>();
-      try (DeleteSpill spill = spill(inMemory, Long.MAX_VALUE)) {
-        for (int i = 0; i < 100; i++) {
-          spill.add(delete(i));
-          expected.add(delete(i));
-        }
-        for (int cut : new int[] {100, 99, 71, 70, 42}) {
-          spill.truncate(cut);
-          expected.subList(cut, expected.size()).clear();
-          assertThat(spill.size()).isEqualTo(cut);
-          assertThat(read(spill, 0)).isEqualTo(expected);
-          assertThat(read(spill, cut / 2)).isEqualTo(expected.subList(cut / 2, cut));
-        }
-        for (int i = 200; i < 250; i++) {
-          spill.add(delete(i));
-          expected.add(delete(i));
-        }
-        assertThat(read(spill, 0)).isEqualTo(expected);
-        assertThat(read(spill, 60)).isEqualTo(expected.subList(60, expected.size()));
-        spill.truncate(0);
-        assertThat(spill.isEmpty()).isTrue();
-        assertThat(read(spill, 0)).isEmpty();
-      }
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 10, 1_000})
+  void deletesKeepTheirOrderWhenTheyAreTakenAndAddedAgain(int inMemory) {
+    try (SpillQueue<Pending> spill = spill(inMemory)) {
+      IntStream.range(0, 100).forEach(i -> spill.add(delete(i)));
+      IntStream.range(0, 100).forEach(i -> spill.add(spill.poll()));
+      IntStream.range(0, 100).forEach(i -> assertThat(spill.poll()).isEqualTo(delete(i)));
+      assertThat(spill.poll()).isNull();
     }
   }
 
@@ -82,27 +56,12 @@ class DeleteSpillTest {
         new UfsStatus("n", UfsStatus.Kind.SYMLINK, 5, -7, "o", "g", 0644, "print", "to")
             .withAcl(Acl.parse("user:carol:r--,group::---"));
     Pending replace = new Pending(ROOT, 3, new SyncDecision.Replace(status, 9, true), 4);
-    try (DeleteSpill spill = spill(1, 1_000)) {
+    try (SpillQueue<Pending> spill = spill(0)) {
       spill.add(replace);
+      spill.add(delete(1));
       assertThat(spill.spilledBytes()).isPositive();
-      assertThat(read(spill, 0)).containsExactly(replace);
-    }
-  }
-
-  @Test
-  void theFileHasALimitAndNoName() {
-    try (DeleteSpill spill = spill(10, 1_000)) {
-      assertThatThrownBy(
-              () -> {
-                for (int i = 0; i < 1_000; i++) {
-                  spill.add(delete(i));
-                }
-              })
-          .isInstanceOfSatisfying(
-              MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
-      assertThat(spill.spilledBytes()).isBetween(1L, 1_000L);
-      assertThat(spill.size()).isLessThan(100);
-      assertThat(directory.toFile().listFiles(File::isFile)).isEmpty();
+      assertThat(directory.toFile().listFiles(File::isFile)).as("the file has no name").isEmpty();
+      assertThat(List.of(spill.poll(), spill.poll())).containsExactly(replace, delete(1));
     }
   }
 

@@ -311,6 +311,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public int flatPageKeys() {
+    return store.flatPageKeys();
+  }
+
+  @Override
   public boolean isOnThisHost() {
     return store.isOnThisHost();
   }

@@ -369,6 +369,11 @@ public interface UnderFileSystem extends AutoCloseable {
     return false;
   }
 
+  /** The keys that one request of a flat listing returns. Syncs plan their ranges by it. No I/O. */
+  default int flatPageKeys() {
+    return 1_000;
+  }
+
   /**
    * Whether requests use this host's CPU and hardly wait, as on a cached local disk. More
    * concurrent requests than processors then gain nothing. No I/O; false at least until the first

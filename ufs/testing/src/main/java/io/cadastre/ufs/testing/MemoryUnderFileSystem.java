@@ -346,6 +346,11 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public int flatPageKeys() {
+    return pageEntries();
+  }
+
+  @Override
   public void close() {
     closed = true;
   }

@@ -1,0 +1,270 @@
+package io.cadastre.server.sync;
+
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.sync.freshness.Demand;
+import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
+import io.cadastre.server.sync.freshness.Freshness;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.freshness.Verdict.Due;
+import io.cadastre.server.sync.pool.InTurn;
+import io.cadastre.server.sync.pool.MountAnswers;
+import io.cadastre.server.sync.pool.StoreWaiters;
+import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The syncs that one read or change waits for, on the leader. It asks for the verdict, submits what
+ * is due, and asks again until nothing is. Its steps run one after the other, and never block.
+ */
+final class AccessSync {
+  /** What all accesses share. */
+  record Parts(
+      SyncMemory memory,
+      SyncQueue queue,
+      AncestorSyncs ancestors,
+      ReadAhead readAhead,
+      StoreWaiters waiters,
+      int concurrency) {}
+
+  private final Parts parts;
+  private final Leadership leadership;
+  private final User user;
+  private final Query query;
+  private final SharedRuns.Wait wait;
+  private final Freshness freshness;
+
+  private boolean checksAncestors;
+  private boolean readsAhead;
+  private boolean waitedForBatch;
+
+  // The scopes that were synced, and whether that was more than a load; and their results.
+  private Map<Query, Boolean> synced = Map.of();
+  private Map<Query, Verdict> results = Map.of();
+  private String staleAncestors = "";
+
+  /**
+   * @param untilNanos when the caller stops waiting for the store
+   * @param change true for a mutation, which does not trust a cached absence: if the store has the
+   *     path by now, it would refuse the change and every retry
+   */
+  AccessSync(
+      Parts parts, Leadership leadership, User user, Query query, long untilNanos, boolean change) {
+    this.parts = parts;
+    this.leadership = leadership;
+    this.user = user;
+    this.query = query;
+    this.wait = new SharedRuns.Wait(leadership.clock().millis(), untilNanos);
+    Freshness cached = parts.memory().freshness(leadership);
+    this.freshness = change ? cached.withoutAbsentPaths() : cached;
+    this.checksAncestors = !change;
+    this.readsAhead = !change;
+  }
+
+  /** Completes when nothing that the access shows is due. */
+  CompletableFuture<Verdict> next() {
+    Verdict verdict;
+    List<Ancestor> above = List.of();
+    Optional<CompletableFuture<?>> batch = Optional.empty();
+    try (AppliedView view = leadership.view()) {
+      verdict = freshness.check(view, query, wait.sinceMillis(), synced);
+      if (!verdict.isFresh() && parts.memory().of(leadership).buffer().isAheadOf(view)) {
+        return next();
+      }
+      if (checksAncestors) {
+        checksAncestors = false;
+        above =
+            parts.ancestors().ofRead(leadership, user, view, verdict, query, wait.sinceMillis());
+      }
+      if (above.isEmpty() && readsAhead && verdict.state() != null) {
+        ReadAhead.Listing listing =
+            new ReadAhead.Listing(leadership, freshness, view, verdict.state().read(), wait);
+        batch = parts.readAhead().listed(listing, verdict.isFresh(), waitedForBatch);
+        readsAhead = waitedForBatch = batch.isPresent();
+      }
+    }
+    if (!above.isEmpty()) {
+      return compare(above)
+          .thenCompose(
+              reason -> {
+                staleAncestors = reason;
+                return next();
+              });
+    }
+    if (batch.isPresent()) {
+      return parts
+          .waiters()
+          .ask(verdict.state().read().mount().mount(), user, batch::get)
+          .thenCompose(unused -> next());
+    }
+    if (verdict.isFresh()) {
+      return CompletableFuture.completedFuture(result(verdict));
+    }
+    return InTurn.ask(verdict.due(), parts.concurrency(), this::sync)
+        .thenCompose(ended -> record(verdict.due(), ended));
+  }
+
+  private Verdict result(Verdict last) {
+    if (results.isEmpty() && staleAncestors.isEmpty()) {
+      return last;
+    }
+    List<Verdict> all = new ArrayList<>(results.values());
+    all.add(last);
+    Verdict sum = Verdict.of(all);
+    return Verdict.answer(
+        sum.staleReason().isEmpty() ? staleAncestors : sum.staleReason(), sum.covered());
+  }
+
+  private CompletableFuture<Verdict> record(List<Due> due, List<CompletableFuture<Verdict>> ended) {
+    synced = new HashMap<>(synced);
+    results = new LinkedHashMap<>(results);
+    List<MetadataException> failures = new ArrayList<>();
+    for (int i = 0; i < due.size(); i++) {
+      try {
+        Query scope = due.get(i).query();
+        Verdict result = ended.get(i).join();
+        synced.put(
+            scope,
+            due.get(i).refresh() || result.covered().isEmpty() || freshness.absent() == null);
+        // The coverage of an upload's key says nothing about a listing.
+        results.put(
+            scope,
+            scope.depth() == query.depth()
+                ? result
+                : Verdict.answer(result.staleReason(), List.of()));
+      } catch (CompletionException e) {
+        try (AppliedView view = leadership.view()) {
+          // After an unmount, the next verdict is about what has taken the mount's place.
+          if (view.mounts().byId(due.get(i).read().mount().mount().mountId()).isPresent()) {
+            failures.add(MetadataExceptions.unwrap(e));
+          }
+        }
+      }
+    }
+    return failures.isEmpty()
+        ? next()
+        : CompletableFuture.failedFuture(MountAnswers.failure(failures));
+  }
+
+  /** Starts or joins the run for one scope. */
+  private CompletableFuture<Verdict> sync(Due due) {
+    Read read = due.read();
+    // In a recursive run, the options decide for each directory whether it is fresh enough.
+    SyncOptions.Builder options =
+        read.depth() == SyncDepth.ALL
+            ? read.options().toBuilder().clearAllowStale()
+            : SyncOptions.newBuilder()
+                .setIntervalMillis(read.interval())
+                .setLoadType(read.loadType());
+    SharedRuns.Key key =
+        new SharedRuns.Key(read.path(), read.depth(), due.refresh(), options.build());
+    return ask(
+        read.mount().mount(),
+        () ->
+            parts
+                .queue()
+                .share(leadership, user, key, wait, all -> request(due, all))
+                .thenApply(progress -> Verdict.answer(staleReason(progress), progress.covered())));
+  }
+
+  private SyncRequest request(Due due, SharedRuns.Wait callers) {
+    Read read = due.read();
+    try (AppliedView view = leadership.view()) {
+      Demand demand = freshness.demand(view, read, callers.sinceMillis());
+      return SyncRequest.of(
+          read.mount().mount(),
+          read.path(),
+          read.depth(),
+          How.accessing(due.refresh(), callers.untilNanos()),
+          demand);
+    }
+  }
+
+  /** Compares the permissions of directories, and returns a stale reason. */
+  CompletableFuture<String> compare(List<Ancestor> due) {
+    return ask(
+            due.get(0).mount(),
+            () ->
+                parts
+                    .ancestors()
+                    .compare(leadership, user, due, wait)
+                    .thenApply(
+                        ended ->
+                            ended.stream()
+                                .map(this::staleReason)
+                                .filter(reason -> !reason.isEmpty())
+                                .findFirst()
+                                .orElse(""))
+                    .thenApply(reason -> Verdict.answer(reason, List.of())))
+        .thenApply(Verdict::staleReason);
+  }
+
+  /**
+   * Waits for a store, within the user's share of its calls. A caller that allows a stale result
+   * gets one before its deadline, whatever the store does.
+   */
+  private CompletableFuture<Verdict> ask(
+      MountPoint mount, Supplier<CompletableFuture<Verdict>> request) {
+    boolean allowStale = query.options().getAllowStale();
+    try {
+      parts.queue().admit();
+    } catch (MetadataException e) {
+      return allowStale
+          ? CompletableFuture.completedFuture(Verdict.answer(e.getMessage(), List.of()))
+          : CompletableFuture.failedFuture(e);
+    }
+    CompletableFuture<Verdict> asked = parts.waiters().ask(mount, user, request);
+    Verdict late =
+        Verdict.answer("the store of " + mount.path() + " did not respond in time", List.of());
+    return allowStale
+        ? asked
+            .exceptionally(AccessSync::stale)
+            .completeOnTimeout(late, wait.untilNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
+        : asked;
+  }
+
+  private static Verdict stale(Throwable failure) {
+    MetadataException cause = MetadataExceptions.unwrap(failure);
+    if (cause.code().fault() == ErrorCode.Fault.STORE
+        || cause.code() == ErrorCode.BUSY
+        || cause.code() == ErrorCode.DEADLINE_EXCEEDED) {
+      return Verdict.answer(cause.getMessage(), List.of());
+    }
+    throw cause;
+  }
+
+  private String staleReason(SyncProgress progress) {
+    if (progress.isBlocked() && !query.options().getAllowStale()) {
+      ErrorCode code = progress.blockedCode();
+      String cause =
+          code == ErrorCode.STORE_REFUSED
+              ? "The store refused a request of the master"
+              : code.fault() == ErrorCode.Fault.STORE
+                  ? "The store is unavailable"
+                  : "The sync could not finish";
+      throw new MetadataException(
+          code,
+          cause + ", so the result would be staler than requested: " + progress.firstFailure());
+    }
+    return progress.condition().isEmpty() ? progress.firstFailure() : progress.condition();
+  }
+}

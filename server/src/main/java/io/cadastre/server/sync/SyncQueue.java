@@ -1,0 +1,257 @@
+package io.cadastre.server.sync;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.sync.buffer.UnsettledDirectories;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.sync.run.RunState;
+import io.cadastre.server.sync.run.StoreRetries;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.run.SyncSettings;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits sync requests and runs them on the pools. Callers that want the same thing share a run.
+ * Thread-safe; used on the leader.
+ */
+final class SyncQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(SyncQueue.class);
+
+  private final MountedFileSystems stores;
+  private final SyncMemory memory;
+  private final SyncSettings settings;
+  private final SyncService.Pools pools;
+  private final SyncMetrics metrics;
+
+  private final Runnable admission;
+  private final SharedRuns shared = new SharedRuns();
+  private final Map<Long, StoreKind> kinds = new ConcurrentHashMap<>();
+
+  /** How directories of a store are best read ahead. */
+  enum StoreKind {
+    /** Not at all, because its requests hardly wait. */
+    IMMEDIATE,
+    /** Many in one flat listing. */
+    BUCKET,
+    /** Each by its own requests. */
+    FILE_SYSTEM;
+
+    static StoreKind of(UnderFileSystem store) {
+      if (store.supportsFlatListing() && !store.supportsDirectories()) {
+        return BUCKET;
+      }
+      return store.isOnThisHost() ? IMMEDIATE : FILE_SYSTEM;
+    }
+  }
+
+  SyncQueue(
+      MountedFileSystems stores,
+      SyncMemory memory,
+      SyncSettings settings,
+      SyncService.Pools pools,
+      SyncMetrics metrics,
+      Runnable admission) {
+
+    this.stores = stores;
+    this.memory = memory;
+    this.settings = settings;
+    this.pools = pools;
+    this.metrics = metrics;
+
+    this.admission = admission;
+  }
+
+  /**
+   * @throws MetadataException while writes are refused
+   */
+  void admit() {
+    admission.run();
+  }
+
+  /** Runs a request as soon as a thread is available for it. */
+  CompletableFuture<SyncProgress> submit(
+      Leadership leadership, User user, SyncRequest request, SyncProgress progress) {
+    SyncPool pool = request.depth() == SyncDepth.ALL ? pools.recursive() : pools.single();
+    return submit(
+        pool,
+        user,
+        request,
+        context(leadership, request, progress, pools.recursive(), SyncPace.Throttle.NONE));
+  }
+
+  /** Runs a request that mostly waits for its rate limit, on threads of its own. */
+  CompletableFuture<SyncProgress> submitThrottled(
+      Leadership leadership,
+      SyncRequest request,
+      SyncProgress progress,
+      SyncPace.Throttle throttle) {
+    SyncPool pool = pools.invalidated();
+    return submit(
+        pool, User.ADMINISTRATION, request, context(leadership, request, progress, pool, throttle));
+  }
+
+  /** The outcome of a run that begins after this call, and may serve other callers too. */
+  CompletableFuture<SyncProgress> share(
+      Leadership leadership,
+      User user,
+      SharedRuns.Key key,
+      SharedRuns.Wait wait,
+      Function<SharedRuns.Wait, SyncRequest> request) {
+    return shared.join(
+        key, wait, all -> submit(leadership, user, request.apply(all), new SyncProgress()));
+  }
+
+  /** The end of a shared listing of this directory that is running now. */
+  Optional<CompletableFuture<?>> runningListing(NamespacePath path) {
+    return shared.running(key -> key.depth() == SyncDepth.CHILDREN && key.path().equals(path));
+  }
+
+  /** Starts a short run, unless it would take a thread that a caller's sync is waiting for. */
+  Optional<CompletableFuture<SyncProgress>> submitIfIdle(
+      Leadership leadership, SyncRequest request) {
+    SyncContext context =
+        context(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
+    CompletableFuture<SyncProgress> done = new CompletableFuture<>();
+    try {
+      admit();
+      return Optional.of(done)
+          .filter(
+              unused ->
+                  pools
+                      .single()
+                      .help(request.mount().mountId(), () -> execute(context, request, done)));
+    } catch (MetadataException | RejectedExecutionException refused) {
+      return Optional.empty();
+    }
+  }
+
+  private CompletableFuture<SyncProgress> submit(
+      SyncPool pool, User user, SyncRequest request, SyncContext context) {
+    CompletableFuture<SyncProgress> done = new CompletableFuture<>();
+    int mounts;
+    try (AppliedView view = context.leadership().view()) {
+      mounts = view.mounts().size();
+    }
+    try {
+      pool.run(request.mount().mountId(), user, mounts, () -> execute(context, request, done));
+    } catch (RejectedExecutionException e) {
+      done.completeExceptionally(
+          new MetadataException(ErrorCode.BUSY, "Too many syncs are queued; try again later"));
+    }
+    return done;
+  }
+
+  private SyncContext context(
+      Leadership leadership,
+      SyncRequest request,
+      SyncProgress progress,
+      SyncPool helpers,
+      SyncPace.Throttle throttle) {
+    SyncMemory.Term term = memory.of(leadership);
+    StoreRetries retries =
+        new StoreRetries(
+            leadership,
+            progress,
+            settings.retryMillis(),
+            request.how().deadlineNanos(),
+            metrics.retries);
+    return new SyncContext(
+        leadership,
+        stores,
+        term.freshness(),
+        term.buffer(),
+        progress,
+        settings,
+        request.how(),
+        helpers,
+        pools.listings(),
+        pools.pace(),
+        throttle,
+        new UnsettledDirectories(),
+        retries,
+        term.observations(),
+        new RunState(),
+        memory.failpoints());
+  }
+
+  private void execute(
+      SyncContext context, SyncRequest request, CompletableFuture<SyncProgress> done) {
+    long begin = System.nanoTime();
+    Throwable failure = null;
+    try {
+      MountPoint mount = sameMount(context.leadership(), request);
+      UnderFileSystem store = stores.of(mount).store();
+      request.job().run(context, new SyncTarget(mount, store, request.path()));
+      kinds.put(mount.mountId(), StoreKind.of(store));
+    } catch (InterruptedException e) {
+      failure = new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader");
+    } catch (MetadataException e) {
+      failure = e;
+    } catch (RuntimeException | Error e) {
+      // Also for an Error: the callers that share the run would wait forever.
+      LOG.error("A sync of {} failed with an internal error", request.path(), e);
+      failure = MetadataExceptions.unwrap(e);
+    }
+    metrics.ended(context, System.nanoTime() - begin, failure != null);
+    if (failure == null && context.ranOutOfTime()) {
+      // The store is not to blame for a call that has spent its time on something else.
+      failure =
+          new MetadataException(
+              ErrorCode.DEADLINE_EXCEEDED,
+              "The call's time ran out while "
+                  + request.path()
+                  + " was synced; retry with a longer timeout");
+    }
+    if (failure == null) {
+      done.complete(context.progress());
+    } else {
+      done.completeExceptionally(failure);
+    }
+  }
+
+  /** What the last run has learned about a mount's store. Unlike opening it, this never blocks. */
+  StoreKind kindOf(MountPoint mount) {
+    return kinds.getOrDefault(mount.mountId(), StoreKind.IMMEDIATE);
+  }
+
+  /**
+   * Returns the mount's current state. Its options and its guard may have changed while the run was
+   * queued.
+   *
+   * @throws MetadataException BUSY if the path is no longer on this mount; a retry finds the new
+   *     one
+   */
+  private static MountPoint sameMount(Leadership leadership, SyncRequest request) {
+    try (AppliedView view = leadership.view()) {
+      return view.mounts()
+          .resolve(request.path())
+          .map(MountResolution::mount)
+          .filter(mount -> mount.mountId() == request.mount().mountId())
+          .orElseThrow(
+              () ->
+                  new MetadataException(
+                      ErrorCode.BUSY,
+                      "The mounts changed while the sync was queued: " + request.path()));
+    }
+  }
+}

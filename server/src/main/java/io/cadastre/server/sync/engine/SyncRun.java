@@ -1,0 +1,311 @@
+package io.cadastre.server.sync.engine;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.compare.EntryCounter;
+import io.cadastre.server.sync.freshness.Coverage;
+import io.cadastre.server.sync.freshness.Demand;
+import io.cadastre.server.sync.freshness.Gaps;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.ledger.Ledger;
+import io.cadastre.server.sync.ledger.Scan;
+import io.cadastre.server.sync.plan.Planner;
+import io.cadastre.server.sync.reconcile.PathSync;
+import io.cadastre.server.sync.run.StoreUse;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncProgress;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.source.KeyRange;
+import io.cadastre.server.sync.source.Page;
+import io.cadastre.server.sync.write.PlaceCheck;
+import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.SteppedIntent;
+import io.cadastre.ufs.spi.UfsException;
+import java.util.List;
+import java.util.Optional;
+
+/** One sync, from its first request to its marks. Used by one thread, which helpers join. */
+public final class SyncRun {
+  /** Passes over {@link Gaps} in a run that no access waits for. The next read closes the rest. */
+  private static final int MAX_BACKGROUND_PASSES = 3;
+
+  /** The listings that are open at a time. {@link ListingsAhead} bounds their prefetched pages. */
+  private static final int WINDOW = 32;
+
+  final SyncTarget target;
+  final WorkQueue queue;
+  final Planner planner;
+  private final Crew crew;
+  private final SyncContext context;
+  private final SyncDepth depth;
+  private final Demand demand;
+  private final Ledger ledger;
+  private final Worker own;
+
+  /** The keys that a read-ahead may still list. */
+  private long keysLeft = Long.MAX_VALUE;
+
+  /** The requests and comparisons of a run. */
+  private interface Comparison {
+    void run() throws InterruptedException;
+  }
+
+  public SyncRun(SyncContext context, SyncTarget target, SyncDepth depth, Demand demand) {
+    this.context = context;
+    this.target = target;
+    this.depth = depth;
+    this.demand = demand;
+    long millis = context.leadership().clock().millis();
+    try (AppliedView view = context.leadership().view()) {
+      context.run().begin(view.stateIndex(), millis);
+      this.ledger = new Ledger(context, target, view);
+    }
+    context.run().listsAll = isRecursive() && demand == Demand.EVERYTHING;
+    this.queue = new WorkQueue(context, this::maxOpen);
+    this.planner = new Planner(context, ledger, target, demand, isRecursive(), queue);
+    this.crew =
+        new Crew(
+            context.pool(), target.mount().mountId(), queue, this::maxHelpers, this::newWorker);
+    this.own = newWorker();
+  }
+
+  boolean isRecursive() {
+    return depth == SyncDepth.ALL;
+  }
+
+  /** Only recursive runs rest. */
+  private Worker newWorker() {
+    return new Worker(
+        context, ledger, this, isRecursive() ? context.pace().worker(context.throttle()) : null);
+  }
+
+  /** A store on this host leaves half of the processors to other work. */
+  private int maxHelpers() {
+    int half = Runtime.getRuntime().availableProcessors() / 2;
+    return isRecursive() ? target.atOnce(context.settings().concurrency(), half) - 1 : 0;
+  }
+
+  private int maxOpen() {
+    if (planner.isFlat() && !context.how().onAccess()) {
+      return Planner.RANGES_PER_THREAD * context.settings().concurrency();
+    }
+    return target.atOnce(
+        WINDOW, context.pace().givesWay() ? 1 : Runtime.getRuntime().availableProcessors());
+  }
+
+  /** Compares the run's path, down to its depth. */
+  public void run() throws InterruptedException {
+    run(this::compare);
+  }
+
+  /**
+   * Compares small subdirectories of the run's path by one range, but not the entries beside them.
+   * It stops after two pages, because they may be much larger than estimated.
+   */
+  public void readAhead(List<String> names) throws InterruptedException {
+    keysLeft = target.store().flatPageKeys();
+    context.retries().stop();
+    run(
+        () -> {
+          context
+              .directoryId(target.path())
+              .ifPresent(
+                  id ->
+                      planner.list(
+                          new Scan(ledger, target, id, false),
+                          List.of(KeyRange.around(names)),
+                          true));
+          work(false);
+          // Followers can then serve these directories.
+          context.buffer().flush();
+        });
+  }
+
+  synchronized boolean wantsMore(Page page) {
+    keysLeft -= page.entries().size() + page.unreadable().size();
+    return keysLeft >= 0;
+  }
+
+  /** Reports a failure in the progress. */
+  private void run(Comparison comparison) throws InterruptedException {
+    StoreUse use = context.progress().asks(target.store());
+    context.observations().begin(context.run(), target.path(), depth != SyncDepth.SELF);
+    try (ledger;
+        queue) {
+      comparison.run();
+    } catch (UfsException e) {
+      context.progress().fail(target.path(), e.kind().errorCode(), e.getMessage());
+    } catch (MetadataException e) {
+      context.checkLeading(e);
+      context.progress().fail(target.path(), e.code(), e.getMessage());
+    } finally {
+      context.observations().end(context.run());
+      use.end();
+    }
+  }
+
+  private void compare() throws InterruptedException {
+    SyncProgress progress = context.progress();
+    Page nothing = Page.ofNothing(context.run().beginIndex(), context.run().beginMillis());
+    checkLengthyChanges();
+    if (progress.positions().earlier(target.mount().mountId()).isPresent()) {
+      context.retries().allow();
+    }
+    PathSync.Outcome outcome = needsLookup() ? own.lookups.run(target) : PathSync.Outcome.DIRECTORY;
+    Optional<Long> topId =
+        context
+            .directoryId(target.path())
+            .filter(id -> depth != SyncDepth.SELF && progress.isClean());
+    Coverage covered = new Coverage(target.path(), nothing.index(), 0);
+    if (topId.isPresent() && (outcome == PathSync.Outcome.DIRECTORY || context.isKept(target))) {
+      if (outcome == PathSync.Outcome.DIRECTORY) {
+        queue.add(target.path());
+      } else {
+        own.reconciler.compareIfKept(target, topId.get(), nothing);
+      }
+      work(isRecursive());
+      covered = new Coverage(target.path(), closeGaps(topId.get(), nothing.index()), topId.get());
+      if (isRecursive()) {
+        ledger.markSubtree(topId.get(), covered.index());
+      }
+    } else {
+      if (!progress.isClean()) {
+        ledger.distrust();
+      }
+      ledger.finishDeletes(own.writer, false);
+      if (outcome.isPresent()) {
+        ledger.markSelf();
+      }
+    }
+    checkLengthyChanges();
+    if (progress.isWhole()) {
+      // A recursive run finds displaced directories as gaps.
+      boolean lost = context.run().displaced && (covered.directoryId() == 0 || !isRecursive());
+      progress.cover(lost ? Coverage.none(target.path()) : covered);
+    }
+  }
+
+  /**
+   * Whether the path's own entry must be compared. It need not be if its listing is fresh, or if it
+   * is a prefix, which has no attributes and exists if it has keys.
+   */
+  private boolean needsLookup() {
+    try (AppliedView view = context.leadership().view()) {
+      Resolution top =
+          depth == SyncDepth.SELF ? null : context.directory(view, target.path()).orElse(null);
+      NamespacePath mountPoint = target.mount().path();
+      return top == null
+          || context.marks().mayLackAcls(view, top, mountPoint, SyncDepth.SELF)
+          || context.marks().isInvalid(view, top, mountPoint)
+          || (!(context.how().isForCaller() && !target.store().supportsDirectories())
+              && demand.of(view, top).fresh() == Demand.Fresh.NOTHING);
+    }
+  }
+
+  /**
+   * Works until the queue is empty, and then writes the deletes.
+   *
+   * @param subtree whether the queue covers the run's whole subtree
+   */
+  private void work(boolean subtree) throws InterruptedException {
+    crew.work(own);
+    for (Ledger.Doubt doubt : ledger.takeDoubts()) {
+      own.lookups.resolve(target.at(doubt.path()));
+    }
+    ledger.finishDeletes(own.writer, subtree);
+  }
+
+  /**
+   * Compares the subtrees that have arrived or become outdated since an index, until none is left.
+   *
+   * @return the state index up to which the run has covered them
+   */
+  private long closeGaps(long topId, long since) throws InterruptedException {
+    long complete = since;
+    for (int pass = 0; ledger.isWhole() && !context.progress().isCancelled(); pass++) {
+      long index;
+      try (AppliedView view = context.leadership().view()) {
+        if (!PlaceCheck.isInPlace(context, view, target, topId, since)) {
+          break;
+        }
+        index = view.stateIndex();
+        // A resumed run has not seen what arrived under an earlier leader.
+        Gaps gaps =
+            new Gaps(
+                view,
+                context.marks(),
+                pass == 0 ? context.run().beginIndex() : complete,
+                queue::add);
+        if (gaps.of(context.directory(view, target.path()).orElseThrow(), depth) == 0) {
+          return index;
+        }
+      }
+      Optional<NamespacePath> returned =
+          Optional.ofNullable(context.run().returned.getAndSet(null));
+      if (context.how().onAccess()
+          ? System.nanoTime() - context.how().deadlineNanos() >= 0
+          : pass == MAX_BACKGROUND_PASSES) {
+        returned.ifPresent(context::failReplaced);
+        break;
+      }
+      work(isRecursive());
+      complete = index;
+    }
+    return complete;
+  }
+
+  /**
+   * During a lengthy rename or delete, reads show the state before it, and nothing is synced there.
+   *
+   * @throws MetadataException LOCK_TIMEOUT if a caller needs a part of that state that was never
+   *     loaded
+   */
+  private void checkLengthyChanges() {
+    if (!context.how().onAccess()) {
+      return;
+    }
+    context.leadership().intents().stepped().stream()
+        .filter(SteppedIntent::isLengthy)
+        .forEach(context.run()::overlaps);
+    for (NamespacePath source : context.run().lengthySources) {
+      boolean inside = source.isPrefixOf(target.path());
+      if (inside || (isRecursive() && target.path().isPrefixOf(source))) {
+        try (AppliedView view = context.leadership().view()) {
+          if (!context
+              .resolve(view, inside ? target.path() : source)
+              .map(top -> isLoaded(view, top, source))
+              .orElse(true)) {
+            throw new MetadataException(
+                ErrorCode.LOCK_TIMEOUT,
+                "a large rename or delete of "
+                    + source
+                    + " is running, and this part was never loaded; retry when it has ended");
+          }
+        }
+      }
+    }
+  }
+
+  private boolean isLoaded(AppliedView view, Resolution top, NamespacePath source) {
+    if (!top.exists()) {
+      int deepest = top.existingDepth();
+      return deepest < source.depth()
+          || context.marks().isListed(view, top.directories().get(deepest).id());
+    }
+    if (!top.isDirectory() || depth == SyncDepth.SELF) {
+      return true;
+    }
+    return context.marks().isListed(view, top.id())
+        && (!isRecursive()
+            || context.marks().wasLoaded(view, top, target.mount().path(), SyncDepth.ALL)
+            || EntryCounter.allRows(
+                view,
+                top.id(),
+                row ->
+                    !InodeRow.isDirectory(row)
+                        || context.marks().isListed(view, InodeRow.id(row))));
+  }
+}

@@ -1,0 +1,120 @@
+package io.cadastre.server.sync.engine;
+
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.sync.ledger.Ledger;
+import io.cadastre.server.sync.ledger.Scan;
+import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.reconcile.PathSync;
+import io.cadastre.server.sync.reconcile.Reconciler;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.source.Listing;
+import io.cadastre.server.sync.source.Page;
+import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.ufs.spi.UfsException;
+
+/** One thread of a run: it plans a directory, or compares one page of a listing. */
+final class Worker {
+  private final SyncContext context;
+  private final Ledger ledger;
+  private final SyncRun run;
+  final SyncWriter writer;
+  final Reconciler reconciler;
+  final PathSync lookups;
+
+  Worker(SyncContext context, Ledger ledger, SyncRun run, SyncPace.Worker pace) {
+    this.context = context;
+    this.ledger = ledger;
+    this.run = run;
+    this.writer = new SyncWriter(context, pace, ledger::hold);
+    this.reconciler = new Reconciler(context, ledger, writer, run.isRecursive());
+    this.lookups = new PathSync(context, ledger, writer);
+  }
+
+  /** Reports failures in the progress. */
+  void work(WorkQueue.Task task) throws InterruptedException {
+    boolean planning = task.listing() == null;
+    NamespacePath path = planning ? task.directory() : task.scan().top().path();
+    boolean more = false;
+    try {
+      if (context.progress().isCancelled()) {
+        ledger.distrust();
+      } else if (planning) {
+        plan(path);
+      } else {
+        more = compareNext(task);
+      }
+    } catch (UfsException e) {
+      // A denied directory says nothing about the others, but a failing store does.
+      if (e.kind() != UfsException.Kind.DENIED || planning || task.listing().isFlat()) {
+        ledger.distrust();
+      }
+      context.progress().fail(path, e.kind().errorCode(), e.getMessage());
+    } catch (MetadataException e) {
+      MetadataException cause = MetadataExceptions.unwrap(e);
+      context.checkLeading(cause);
+      ledger.distrust();
+      context.progress().fail(path, cause.code(), cause.getMessage());
+    }
+    if (more) {
+      // Once the listing is back in the queue, another thread may own it.
+      run.queue.putBack(task);
+    } else if (!planning) {
+      run.queue.remove(task);
+    }
+  }
+
+  private void plan(NamespacePath directory) throws InterruptedException {
+    for (String name : run.planner.plan(directory)) {
+      SyncTarget entry = run.target.at(directory.child(name));
+      if (context.isOnMount(entry)) {
+        lookups.run(entry);
+      } else {
+        // A mount hides this store's entry of that name.
+        context
+            .directoryId(directory)
+            .ifPresent(id -> ledger.markEntry(entry.path(), id, context.run().beginIndex(), false));
+      }
+    }
+  }
+
+  /** Returns whether more pages follow. */
+  private boolean compareNext(WorkQueue.Task task) throws InterruptedException {
+    Scan scan = task.scan();
+    Listing.Response response;
+    try {
+      response = task.listing().next();
+    } catch (UfsException e) {
+      scan.abandon();
+      if (!e.lostDirectory()) {
+        throw e;
+      }
+      reconciler.lost(scan.top(), scan.topId());
+      return false;
+    }
+    Page page = response.page();
+    if (page == null) {
+      reconciler.settleIfDue();
+      return true;
+    }
+    if (!page.last()) {
+      scan.divide(page.upTo());
+    }
+    if (response.rest() != null) {
+      scan.divide(response.rest().range().startAfter());
+      run.queue.add(scan, response.rest());
+    }
+    reconciler.compare(scan, page, names -> run.planner.subdirectories(scan, page.after(), names));
+    if (context.leadership().isClosed()) {
+      throw new InterruptedException("the leader's term has ended");
+    }
+    writer.rest();
+    if (!page.last() && !run.wantsMore(page)) {
+      scan.abandon();
+      return false;
+    }
+    return !page.last();
+  }
+}

@@ -1,0 +1,37 @@
+package io.cadastre.server.sync.freshness;
+
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.transaction.Resolution;
+import java.util.List;
+
+/** Tells a run which directories it must compare. Thread-safe. */
+public interface Demand {
+  /** Every directory is listed. */
+  Demand EVERYTHING = (view, directory) -> Need.LISTING;
+
+  Need of(AppliedView view, Resolution directory);
+
+  /** How much of a directory is fresh. */
+  enum Fresh {
+    NOTHING,
+    /** Its own entry. So many of its entries are invalid that it is listed. */
+    ENTRY,
+    /** Its listing, except for the invalid entries. Its subdirectories may be due. */
+    LISTING,
+    SUBTREE
+  }
+
+  /**
+   * What one directory needs.
+   *
+   * @param millis the time of the mark that makes a part fresh
+   * @param invalid the entries to look up, if only the listing is fresh
+   */
+  record Need(Fresh fresh, long millis, List<String> invalid) {
+    static final Need LISTING = new Need(Fresh.NOTHING, 0, List.of());
+
+    public boolean listing() {
+      return fresh == Fresh.NOTHING || fresh == Fresh.ENTRY;
+    }
+  }
+}

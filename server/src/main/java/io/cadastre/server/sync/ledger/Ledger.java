@@ -1,0 +1,293 @@
+package io.cadastre.server.sync.ledger;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.Marks;
+import io.cadastre.server.sync.run.RunState;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.write.DeleteCollector;
+import io.cadastre.server.sync.write.Pending;
+import io.cadastre.server.sync.write.PlaceCheck;
+import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.KeyLeases;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/**
+ * The record of one run: the deletes that it holds, the marks that it relies on, and whether its
+ * store can be trusted. It is the only writer of marks, and writes them only for what the run has
+ * compared and is still in place. Thread-safe.
+ */
+public final class Ledger implements AutoCloseable {
+  /** Marks that wait for the run's deletes: about 20 MB of heap. Others are not written. */
+  private static final int MAX_DEFERRED_MARKS = 50_000;
+
+  /** Bounds the directories whose deletes wait to be dropped, and the remembered replacements. */
+  private static final int MAX_IDS = 10_000;
+
+  private final SyncContext context;
+  private final SyncTarget target;
+  private final DeleteCollector deletes;
+
+  /** Whether apply has recorded the changes of this mount's keys since the run began. */
+  private final boolean marksKeys;
+
+  private volatile boolean trusted = true;
+  private final AtomicLong oldestSkipped = new AtomicLong(Long.MAX_VALUE);
+
+  // Guarded by this. All are about the deletes that are held now.
+  private final List<Runnable> deferred = new ArrayList<>();
+  private final Map<Long, Predicate<String>> kept = new HashMap<>();
+  private final Map<Long, Doubt> doubts = new TreeMap<>();
+  private final Set<Long> replaced = new HashSet<>();
+
+  /** A known entry that a page lacks, although another page may have it as the other kind. */
+  public record Doubt(NamespacePath path, long directoryId) {}
+
+  /**
+   * @param view from before the run's first request
+   */
+  public Ledger(SyncContext context, SyncTarget target, AppliedView view) {
+    this.context = context;
+    this.target = target;
+    this.deletes = new DeleteCollector(context, target);
+    this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
+  }
+
+  /** The store seems to be failing, so the run deletes nothing. */
+  public void distrust() {
+    trusted = false;
+    context.retries().stop();
+  }
+
+  /** Whether the run has compared everything so far, and written it. */
+  public boolean isWhole() {
+    return trusted && !context.how().dryRun() && context.progress().isWhole();
+  }
+
+  /** The run skips a directory because of a mark of this time. */
+  public void relyOn(long millis) {
+    context.progress().skipped.increment();
+    oldestSkipped.accumulateAndGet(millis, Math::min);
+  }
+
+  /** Holds a removal until the run's listings have ended. */
+  public void hold(Pending removal) {
+    if (removal.decision() instanceof SyncDecision.Delete
+        || replaces(removal.decision().inodeId())) {
+      deletes.add(removal);
+    }
+  }
+
+  /** An entry needs no lookup, because a page has its name. False if another page had it too. */
+  public synchronized boolean replaces(long inodeId) {
+    return replaced.size() >= MAX_IDS || replaced.add(inodeId);
+  }
+
+  public synchronized void doubt(long inodeId, Doubt doubt) {
+    doubts.put(inodeId, doubt);
+  }
+
+  /** Takes the entries to look up, when the listings have ended. */
+  public synchronized List<Doubt> takeDoubts() {
+    doubts.keySet().removeAll(replaced);
+    List<Doubt> open = List.copyOf(doubts.values());
+    doubts.clear();
+    if (!trusted) {
+      open.forEach(doubt -> context.unsettled().add(doubt.directoryId()));
+    }
+    return trusted ? open : List.of();
+  }
+
+  /** Drops the deletes in directories that were listed only in part. */
+  void keepEntries(List<Long> directoryIds) {
+    directoryIds.forEach(id -> keep(id, name -> true));
+  }
+
+  private synchronized void keep(long directoryId, Predicate<String> names) {
+    kept.merge(directoryId, names, Predicate::or);
+    if (kept.size() >= MAX_IDS) {
+      dropKept();
+    }
+  }
+
+  private void dropKept() {
+    if (!kept.isEmpty()) {
+      deletes.drop(
+          delete ->
+              kept.getOrDefault(delete.directoryId(), name -> false)
+                  .test(delete.decision().name()));
+      kept.clear();
+    }
+  }
+
+  /** Pages have covered a directory, and all their decisions are applied or held. */
+  void listed(Listed directory) {
+    context.progress().directories.increment();
+    if (directory.holdsDeletes && !directory.odd.isEmpty()) {
+      keep(directory.id, directory.odd::mayMean);
+    }
+    if (!directory.incomplete) {
+      whenApplied(directory.holdsDeletes, () -> markListing(directory));
+    }
+  }
+
+  private void whenApplied(boolean afterDeletes, Runnable mark) {
+    if (!afterDeletes) {
+      mark.run();
+      return;
+    }
+    synchronized (this) {
+      if (deferred.size() < MAX_DEFERRED_MARKS) {
+        deferred.add(mark);
+      }
+    }
+  }
+
+  /**
+   * Writes the held deletes unless a guard blocks them, and then the marks that waited for them.
+   */
+  public void finishDeletes(SyncWriter writer, boolean recursive) throws InterruptedException {
+    if (!context.isOnMount(target)) {
+      distrust();
+      context
+          .progress()
+          .fail(
+              target.path(),
+              ErrorCode.NOT_A_MOUNT,
+              "The store was unmounted or replaced during the sync; sync the path again");
+    }
+    // The run's other threads have ended.
+    if (!trusted || context.progress().isCancelled()) {
+      deletes.drop(delete -> true);
+    } else {
+      dropKept();
+      // With a guard override, the run may skip fresh parts.
+      boolean complete = oldestSkipped.get() == Long.MAX_VALUE || context.how().overrideGuard();
+      deletes.finish(writer, recursive && target.isRoot() && context.how().refresh() && complete);
+    }
+    kept.clear();
+    replaced.clear();
+    writer.finish();
+    deferred.forEach(Runnable::run);
+    deferred.clear();
+  }
+
+  private boolean mayMark(NamespacePath directory, long directoryId, long index) {
+    return !context.how().dryRun()
+        && !context.unsettled().contains(directoryId)
+        && PlaceCheck.mayMark(context, target.at(directory), directoryId, index);
+  }
+
+  private void markListing(Listed directory) {
+    if (!mayMark(directory.path, directory.id, directory.index)) {
+      return;
+    }
+    if (marksKeys) {
+      directory
+          .keyMark()
+          .ifPresent(
+              mark ->
+                  context
+                      .buffer()
+                      .keys(directory.id, mark.setAppliedIndex(context.stateIndex()).build()));
+    }
+    mark(directory.id, PutSyncMark.Depth.CHILDREN, directory.millis, directory.index, 0);
+  }
+
+  /**
+   * Marks the run's subtree, if all of it was compared or fresh.
+   *
+   * @param complete the state index up to which the run has covered arrivals
+   */
+  public void markSubtree(long topId, long complete) {
+    RunState run = context.run();
+    if (isWhole()
+        && context.unsettled().isEmpty()
+        && mayMark(target.path(), topId, run.beginIndex())) {
+      // Each skipped mark, even an old one, was found to be valid after the run began.
+      long millis = Math.min(run.beginMillis(), oldestSkipped.get());
+      mark(topId, PutSyncMark.Depth.ALL, millis, run.beginIndex(), complete);
+    }
+  }
+
+  /**
+   * A load says nothing about the known entries. Its mark has a time that no interval accepts, and
+   * never replaces another mark.
+   */
+  private void mark(
+      long directoryId, PutSyncMark.Depth depth, long millis, long index, long complete) {
+    boolean refresh = context.how().refresh();
+    try (AppliedView view = context.leadership().view()) {
+      if (refresh || !context.marks().has(view, directoryId, depth)) {
+        long time = refresh ? Math.max(millis, Marks.OLDEST_MILLIS) : Marks.LOADED_MILLIS;
+        context
+            .buffer()
+            .directory(
+                directoryId, depth, time, index, Invalidations.hasEvidence(view) ? complete : 0);
+      }
+    }
+  }
+
+  /** Marks the run's own path, if the run has compared or created it. */
+  public void markSelf() {
+    NamespacePath path = target.path();
+    RunState run = context.run();
+    if (context.how().dryRun()
+        || path.isRoot()
+        || !context.progress().isClean()
+        || !(context.how().refresh() || context.progress().created.sum() > 0)) {
+      return;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      context
+          .resolve(view, path)
+          .filter(known -> known.exists() && target.isOn(view.mounts()))
+          .filter(
+              known ->
+                  target.isRoot() || mayMark(path.parent(), known.parentId(), run.beginIndex()))
+          .ifPresent(
+              known ->
+                  context
+                      .buffer()
+                      .self(
+                          known.parentId(),
+                          path.name(),
+                          known.id(),
+                          run.beginMillis(),
+                          run.beginIndex()));
+    }
+  }
+
+  /**
+   * Marks an invalid entry as compared, whether it exists or not.
+   *
+   * @param afterDeletes whether its removal is held
+   */
+  public void markEntry(NamespacePath path, long directoryId, long index, boolean afterDeletes) {
+    whenApplied(
+        afterDeletes,
+        () -> {
+          if (mayMark(path.parent(), directoryId, index)) {
+            context.buffer().entry(directoryId, path.name(), index);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    deletes.close();
+  }
+}

@@ -1,0 +1,171 @@
+package io.cadastre.server.sync.reconcile;
+
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.AbsentPathCache;
+import io.cadastre.server.sync.ledger.Ledger;
+import io.cadastre.server.sync.run.Observation;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.write.Pending;
+import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.WriteLeases;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.Optional;
+
+/**
+ * Compares one path with its store by lookups: the missing directories above it, top down, then the
+ * path itself. A failed lookup is reported in the progress, and causes no change.
+ */
+public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
+  /** What the store has at the path. */
+  public enum Outcome {
+    DIRECTORY,
+    /** The store has the path, and it is not a directory. */
+    PRESENT,
+    /** The store lacks the path, or the path is below a file or now on another mount. */
+    ABSENT,
+    /** The lookup has failed. */
+    UNKNOWN;
+
+    public boolean isPresent() {
+      return this == DIRECTORY || this == PRESENT;
+    }
+  }
+
+  /** What the namespace has at a path before the lookup. */
+  private record Known(
+      Resolution resolution, long millis, long index, boolean invalid, boolean leased) {}
+
+  public Outcome run(SyncTarget target) throws InterruptedException {
+    return run(target, Pending.Source.LOOKUP, true);
+  }
+
+  /** Decides what a listing could not, so a difference outdates nothing. */
+  public Outcome resolve(SyncTarget target) throws InterruptedException {
+    return run(target, Pending.Source.LISTING, true);
+  }
+
+  /**
+   * @param comparesDirectory false to leave the entry alone if the store has a directory there
+   */
+  Outcome lookUp(SyncTarget target, boolean comparesDirectory) throws InterruptedException {
+    return run(target, Pending.Source.LOOKUP, comparesDirectory);
+  }
+
+  private Outcome run(SyncTarget target, Pending.Source source, boolean comparesDirectory)
+      throws InterruptedException {
+    NamespacePath path = target.path();
+    Outcome outcome = Outcome.DIRECTORY;
+    for (int depth = target.mount().path().depth() + 1;
+        depth <= path.depth() && outcome.isPresent();
+        depth++) {
+      SyncTarget part = target.at(path.ancestor(depth));
+      Known known = known(part).orElse(null);
+      if (known == null) {
+        return Outcome.ABSENT;
+      }
+      if (depth == path.depth() || !known.resolution().isDirectory()) {
+        StoreLookup lookup = context.lookupWithRetries(part);
+        outcome = outcome(part, lookup);
+        if (outcome != Outcome.UNKNOWN && (comparesDirectory || outcome != Outcome.DIRECTORY)) {
+          compare(part, known, lookup, source);
+        }
+      }
+    }
+    return target.isRoot() ? root(target) : outcome;
+  }
+
+  private Outcome outcome(SyncTarget target, StoreLookup lookup) {
+    if (lookup instanceof StoreLookup.Unknown unknown) {
+      context.fail(target.path(), unknown);
+      ledger.distrust();
+      return Outcome.UNKNOWN;
+    }
+    return lookup
+        .orThrow()
+        .map(status -> status.isDirectory() ? Outcome.DIRECTORY : Outcome.PRESENT)
+        .orElse(Outcome.ABSENT);
+  }
+
+  /** Empty if the path has no parent in the namespace, or is now on another mount. */
+  private Optional<Known> known(SyncTarget target) {
+    NamespacePath path = target.path();
+    long millis = context.leadership().clock().millis();
+    try (AppliedView view = context.leadership().view()) {
+      return context
+          .resolve(view, path)
+          .filter(found -> found.parentExists() && target.isOn(view.mounts()))
+          .map(
+              found ->
+                  new Known(
+                      found,
+                      millis,
+                      view.stateIndex(),
+                      context.marks().stale(view, found.parentId()).since(path.name()) > 0,
+                      WriteLeases.isHeld(view, path)));
+    }
+  }
+
+  private void compare(SyncTarget target, Known before, StoreLookup lookup, Pending.Source source)
+      throws InterruptedException {
+    NamespacePath path = target.path();
+    long parentId = before.resolution().parentId();
+    writer.received(target, Observation.ofLookup(path, lookup), before.index());
+    byte[] row;
+    boolean mount;
+    try (AppliedView view = context.leadership().view()) {
+      row = view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name()));
+      mount = view.mounts().isMountPointOrAbove(path);
+    }
+    UfsStatus status = lookup.orThrow().orElse(null);
+    if (status != null && mount) {
+      new PermissionSync(context, target).update(lookup);
+    }
+    if (status == null && row == null && !before.resolution().exists()) {
+      context
+          .freshness()
+          .absent()
+          .put(
+              before.resolution(),
+              new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
+    }
+    boolean compared = context.how().refresh() || row == null;
+    Optional<SyncDecision> decision =
+        compared
+            ? Decider.decide(path.name(), status, row, mount, Decider.Holds.of(target.store()))
+            : Optional.empty();
+    if (decision.isPresent()) {
+      Pending.Source found =
+          before.invalid() || before.leased() ? Pending.Source.EXPECTED_LOOKUP : source;
+      writer.accept(
+          new Pending(target.at(path.parent()), parentId, decision.get(), before.index(), found));
+    } else if (row != null && status != null) {
+      context.progress().unchanged(context.how().refresh());
+    }
+    // The mark needs the decision applied, and so does the next component.
+    writer.finish();
+    if (before.invalid() && compared) {
+      ledger.markEntry(
+          path, parentId, before.index(), decision.filter(SyncDecision::removes).isPresent());
+    }
+  }
+
+  /** Checks that the store responds for the mount's root, and mirrors its permissions. */
+  private Outcome root(SyncTarget target) throws InterruptedException {
+    StoreLookup lookup = context.lookupWithRetries(target);
+    if (outcome(target, lookup) == Outcome.UNKNOWN) {
+      return Outcome.UNKNOWN;
+    }
+    new PermissionSync(context, target).update(lookup);
+    // Count the root like any other directory, so that the totals add up.
+    context.progress().unchanged(context.how().refresh());
+    return Outcome.DIRECTORY;
+  }
+}

@@ -1,0 +1,381 @@
+package io.cadastre.server.sync.reconcile;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.mount.MountTable;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.sync.compare.MergeJoin;
+import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.ledger.Ledger;
+import io.cadastre.server.sync.ledger.Listed;
+import io.cadastre.server.sync.ledger.Scan;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.source.Page;
+import io.cadastre.server.sync.source.Span;
+import io.cadastre.server.sync.write.Pending;
+import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.ufs.spi.KeyNote;
+import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsListing.UnreadableEntry;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Joins one span with the rows of its directory, and passes the decisions to the writer. An entry
+ * that the store cannot read is reported and left unchanged. What the span cannot prove at its
+ * edges is looked up. Used once, by one thread.
+ */
+final class SpanJoin {
+  /** Limit on the lookups in one span that check whether an entry can ever be mirrored. */
+  private static final int MAX_LOOKUPS = 100;
+
+  private final SyncContext context;
+  private final Ledger ledger;
+  private final SyncWriter writer;
+  private final Reconciler.Directory directory;
+  private final Span span;
+  private final SyncTarget target;
+  private final Decider.Holds holds;
+  private final Listed listed;
+
+  /** False for the parent of listed siblings: only its known subdirectories are compared. */
+  private final boolean whole;
+
+  private final Set<String> unreadable = new HashSet<>(0);
+  private final List<Child> children = new ArrayList<>();
+  private MountTable mounts;
+  private int lookups;
+  private long files;
+  private boolean repeat;
+
+  /** A subdirectory whose entries are to be compared. */
+  private static final class Child {
+    final String name;
+    final Scan.Cut cut;
+    boolean claimed;
+    boolean created;
+    boolean listed;
+    long id;
+
+    Child(String name, Scan.Cut cut) {
+      this.name = name;
+      this.cut = cut;
+    }
+  }
+
+  SpanJoin(SyncContext context, Ledger ledger, SyncWriter writer, Reconciler.Directory directory) {
+    this.context = context;
+    this.ledger = ledger;
+    this.writer = writer;
+    this.directory = directory;
+    this.span = directory.span();
+    this.target = directory.target();
+    this.holds = Decider.Holds.of(target.store());
+    this.listed = new Listed(span, target.path(), directory.id());
+    this.whole = directory.scan().comparesTop() || !span.key().isEmpty();
+  }
+
+  void run() throws InterruptedException {
+    if (whole) {
+      span.unreadable().forEach(this::unreadable);
+    }
+    try (AppliedView view = context.leadership().view()) {
+      mounts = view.mounts();
+      if (!target.isOn(mounts)) {
+        // Another store was mounted here since the request, and these rows belong to it.
+        listed.setIncomplete();
+        return;
+      }
+      List<UfsStatus> entries = span.entries();
+      for (String name : span.edges()) {
+        UfsStatus status =
+            !entries.isEmpty() && entries.get(0).name().equals(name) ? entries.get(0) : null;
+        entries = entries.subList(status == null ? 0 : 1, entries.size());
+        byte[] row = row(view, name);
+        if (status != null || (row != null && InodeRow.isDirectory(row))) {
+          pair(name, status, row);
+        }
+      }
+      if (directory.created()) {
+        for (UfsStatus status : entries) {
+          pair(status.name(), status, null);
+        }
+        return;
+      }
+      byte[] from = KeyLayout.after(KeyLayout.child(directory.id(), span.after()));
+      try (RowCursor rows =
+          view.scan(Family.CHILDREN, from, KeyLayout.afterChildren(directory.id()))) {
+        MergeJoin.join(entries, rows, span.upTo(), this::pair);
+      }
+    }
+  }
+
+  private byte[] row(AppliedView view, String name) {
+    return view.get(Family.CHILDREN, KeyLayout.child(directory.id(), name));
+  }
+
+  /** At least one side has this name. */
+  private void pair(String name, UfsStatus status, byte[] row) throws InterruptedException {
+    boolean known = row != null && InodeRow.isDirectory(row);
+    if ((!whole && !known) || (status == null && !context.how().refresh())) {
+      return;
+    }
+    if (status == null && unreadable.contains(name)) {
+      if (span.isEdge(name)) {
+        ledger.replaces(InodeRow.id(row));
+      }
+    } else if (row == null
+        && !(NamespacePath.isValidComponent(name) && SyncTarget.fits(target.path(), name))) {
+      report(name, ErrorCode.INVALID_PATH, "the name is not valid in the namespace", true);
+    } else if (status != null ? status.isDirectory() : known) {
+      directory(name, status, row);
+    } else if (status == null && span.isEdge(name)) {
+      doubt(name, row);
+    } else if (decide(name, status, row) && known) {
+      child(name, null).id = InodeRow.id(row);
+    }
+  }
+
+  /** The store has a directory; or it lacks the name here, and the namespace has a directory. */
+  private void directory(String name, UfsStatus status, byte[] row) throws InterruptedException {
+    Scan.Cut cut =
+        span.isEdge(name) ? directory.scan().cut(span.page(), span.key() + name + "/") : null;
+    if (status == null && cut == null && span.continuesLater(name)) {
+      return;
+    }
+    if (status == null && holdsMount(name)) {
+      // It stays in any case, so its entries are compared with nothing.
+      child(name, null).id = isMountPoint(name) ? 0 : InodeRow.id(row);
+    } else if (status == null && cut == null) {
+      if (span.isEdge(name)) {
+        doubt(name, row);
+      } else {
+        decide(name, null, row);
+      }
+    } else {
+      Child child = child(name, cut);
+      child.claimed = cut == null || cut.claim();
+      if (child.claimed) {
+        compare(child, status, row);
+      }
+    }
+  }
+
+  private Child child(String name, Scan.Cut cut) {
+    children.add(new Child(name, cut));
+    return children.get(children.size() - 1);
+  }
+
+  /** Decides about the entry of a subdirectory that the store has, or may have in another page. */
+  private void compare(Child child, UfsStatus shown, byte[] row) throws InterruptedException {
+    UfsStatus status = shown;
+    if (shown == null || (span.isImplied(child.name) && target.store().supportsDirectories())) {
+      NamespacePath path = target.path().child(child.name);
+      StoreLookup lookup = context.lookupWithRetries(target.at(path));
+      if (lookup instanceof StoreLookup.Unknown unknown) {
+        listed.setIncomplete();
+        context.fail(path, unknown);
+        ledger.distrust();
+        return;
+      }
+      status = lookup.orThrow().orElse(null);
+      if (status != null && !status.isDirectory()) {
+        // Another page may list this file.
+        if (row != null) {
+          doubt(child.name, row);
+        }
+        return;
+      }
+    }
+    boolean stays = (status != null || row != null) && decide(child.name, status, row);
+    child.listed = status != null;
+    if (row != null && InodeRow.isDirectory(row)) {
+      child.id = stays || (child.listed && !holdsMount(child.name)) ? InodeRow.id(row) : 0;
+    } else {
+      child.created =
+          child.listed
+              && (row == null || context.how().refresh())
+              && context.how().origin() != SyncContext.How.Origin.AUDIT;
+    }
+  }
+
+  /**
+   * Compares one entry.
+   *
+   * @return whether it is a directory that stays because of a mount below it
+   */
+  private boolean decide(String name, UfsStatus status, byte[] row) throws InterruptedException {
+    boolean mount = row != null && holdsMount(name);
+    boolean refresh = context.how().refresh();
+    Optional<SyncDecision> decision =
+        refresh || row == null || target.mount().isBucket()
+            ? Decider.decide(name, status, row, mount, holds)
+            : Optional.empty();
+    if (status != null) {
+      listed.countEntry();
+      files += status.isDirectory() ? 0 : 1;
+    }
+    if (status != null && row != null && !(refresh && decision.isPresent())) {
+      unchanged(status, row, decision.isPresent());
+    } else if (decision.isPresent()) {
+      if (decision.get().removes()) {
+        listed.setHoldsDeletes();
+        repeat = true;
+      } else if (decision.get() instanceof SyncDecision.Replace && span.isEdge(name)) {
+        ledger.replaces(InodeRow.id(row));
+      }
+      // If the row has changed since the request, the writer decides again.
+      writer.accept(
+          new Pending(target, directory.id(), decision.get(), span.page().index(), source()));
+    }
+    return mount && !isMountPoint(name) && (refresh || status.isDirectory());
+  }
+
+  private Pending.Source source() {
+    if (!whole) {
+      return Pending.Source.LOOKUP;
+    }
+    return span.page().flat() ? Pending.Source.SUBTREE_LISTING : Pending.Source.LISTING;
+  }
+
+  private void unchanged(UfsStatus status, byte[] row, boolean differs) {
+    // A sync keeps a modification time that a user has set.
+    boolean otherTime = !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);
+    if (!context.how().refresh() && (differs || otherTime)) {
+      listed.setUnverified();
+    } else if (otherTime && !InodeRow.body(row).getIncomplete()) {
+      listed.setInexact();
+    }
+    context.progress().unchanged(context.how().refresh());
+  }
+
+  private void doubt(String name, byte[] row) {
+    listed.setHoldsDeletes();
+    repeat = true;
+    ledger.doubt(InodeRow.id(row), new Ledger.Doubt(target.path().child(name), directory.id()));
+  }
+
+  private boolean holdsMount(String name) {
+    return mounts.holdsMountBelow(target.path())
+        && mounts.isMountPointOrAbove(target.path().child(name));
+  }
+
+  private boolean isMountPoint(String name) {
+    return mounts.isMountPoint(target.path().child(name));
+  }
+
+  /** The other entries are not affected, because their names are known. */
+  private void unreadable(UnreadableEntry entry) {
+    if (entry.exact()) {
+      unreadable.add(entry.name());
+    } else {
+      listed.addOddName(entry.name());
+    }
+    boolean lasting = !entry.exact() || context.how().dryRun() || isNeverMirrored(entry.name());
+    if (!lasting) {
+      listed.setIncomplete();
+    }
+    repeat |= !lasting || context.how().refresh();
+    report(entry.name(), ErrorCode.STORE_REFUSED, entry.reason(), lasting);
+  }
+
+  private void report(String name, ErrorCode code, String reason, boolean lasting) {
+    listed.setInexact();
+    String path = (target.path().isRoot() ? "/" : target.path() + "/") + name;
+    context.progress().unreadable(path, code.name(), reason, lasting);
+  }
+
+  /** A socket is never mirrored, but an entry that was denied or failed may be readable later. */
+  private boolean isNeverMirrored(String name) {
+    return NamespacePath.isValidComponent(name)
+        && SyncTarget.fits(target.path(), name)
+        && ++lookups <= MAX_LOOKUPS
+        && context.lookup(target.at(target.path().child(name)))
+            instanceof StoreLookup.Unknown unknown
+        && unknown.cause().kind() == UfsException.Kind.UNSUPPORTED;
+  }
+
+  Page page() {
+    return span.page();
+  }
+
+  long files() {
+    return files;
+  }
+
+  /** Whether a new leader would have to compare this span again to reach the same result. */
+  boolean mustRepeat() {
+    return repeat;
+  }
+
+  boolean hasCreated() {
+    return children.stream().anyMatch(child -> child.created);
+  }
+
+  /** Reads the ids of a flat page's new directories. A concurrent change may have removed them. */
+  void findCreated() {
+    if (!page().flat() || !hasCreated()) {
+      return;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      for (Child child : children) {
+        byte[] row = child.created ? row(view, child.name) : null;
+        if (row != null && InodeRow.isDirectory(row)) {
+          child.id = InodeRow.id(row);
+        } else if (child.created && context.how().dryRun()) {
+          child.id = Reconciler.NOT_THERE;
+        } else if (child.created) {
+          context.progress().skipped.increment();
+        }
+      }
+    }
+  }
+
+  void decideCuts() {
+    children.stream()
+        .filter(child -> child.claimed && child.cut != null)
+        .forEach(child -> child.cut.decided(child.id));
+  }
+
+  /** Adds the subdirectories of which the page shows the keys, or that it has none. */
+  void addBelow(List<Reconciler.Directory> level) throws InterruptedException {
+    for (Child child : children) {
+      long id = child.cut != null ? child.cut.id() : child.id;
+      if (id != 0 && (page().flat() || !child.listed)) {
+        SyncTarget below = target.at(target.path().child(child.name));
+        level.add(
+            new Reconciler.Directory(
+                directory.scan(), span.below(child.name), below, id, child.created));
+      }
+    }
+  }
+
+  /** The subdirectories of a directory's page, which need listings of their own. */
+  Set<String> subdirectories() {
+    return children.stream()
+        .filter(child -> child.listed && (child.created || child.id != 0))
+        .map(child -> child.name)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** What the span has shown; empty if the directory's own entries were not compared. */
+  Optional<Listed> listed(Map<String, List<KeyNote>> notes) {
+    context.progress().files.add(files);
+    notes.getOrDefault(span.key(), List.of()).forEach(listed::add);
+    return whole ? Optional.of(listed) : Optional.empty();
+  }
+}

@@ -39,6 +39,18 @@ def test_an_inventory_streams_the_statuses_of_one_state(fs: CadastreFileSystem, 
         assert table[column].to_pylist() == [entry[column] for entry in expected]
 
 
+@pytest.mark.s3
+def test_an_inventory_with_skipped_keys_fails_or_warns(fs: CadastreFileSystem, bucket: Place, caplog: Any) -> None:
+    for key in ("a", "day=1//part-0"):
+        bucket.store.pipe_file(f"{bucket.store_path}/{key}", b"1")
+    for _ in range(2):
+        with pytest.raises(OSError, match="incomplete: 1 entry .* empty component"):
+            fs.inventory(bucket.path).read_all()
+    assert fs.inventory(bucket.path, allow_skipped=True).read_all().num_rows == 2
+    assert fs.find(bucket.path) == [bucket.path + "/a"]
+    assert caplog.text.count("was skipped") == 2
+
+
 def test_an_inventory_of_nothing(fs: CadastreFileSystem, local: Place) -> None:
     assert fs.inventory(local.path).read_all().shape == (0, 8)
     with pytest.raises(FileNotFoundError):

@@ -98,5 +98,8 @@ public final class FormatVersion {
   /** From this level on, directories record the entries that their listings had to leave out. */
   public static final int SKIPPED_ENTRIES = 11;
 
+  /** From this level on, a sync may complete a file, and its writer may then complete it again. */
+  public static final int ENDED_FILES = 11;
+
   private FormatVersion() {}
 }

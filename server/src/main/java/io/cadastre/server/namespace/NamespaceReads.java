@@ -33,6 +33,7 @@ import io.cadastre.server.sync.table.TableSearch;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.SkippedEntries;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -345,13 +346,8 @@ public final class NamespaceReads {
             .setEpoch(view.recoveryEpoch())
             .setAgeMillis(pass.ageMillis())
             .setStaleReason(pass.staleReason());
-    if (view.hasSkipped() && need.path() != null && need.depth() != SyncDepth.SELF) {
-      resolver
-          .resolveUnlessBelowFile(view, need.path(), Caller.system("internal"))
-          .filter(Resolution::isDirectory)
-          .ifPresent(
-              directory ->
-                  SkippedEntries.report(view, directory, need.depth() == SyncDepth.ALL, served));
+    if (need.path() != null && need.depth() != SyncDepth.SELF) {
+      SkippedEntries.report(view, resolver, need.path(), need.depth() == SyncDepth.ALL, served);
     }
     return served.build();
   }

@@ -1,10 +1,15 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.SyncRow;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 
@@ -15,7 +20,7 @@ import java.util.List;
  */
 public final class EvidenceRule {
   /** Hadoop's committers write this file after all other output of a job. */
-  public static final String MARKER = "_SUCCESS";
+  private static final String MARKER = "_SUCCESS";
 
   /** What the store's status of an entry reveals. */
   public enum Change {
@@ -70,6 +75,34 @@ public final class EvidenceRule {
       case MARKER -> outdatedSubtree(view, parentId, 0);
       case DIRECTORY -> outdatedSubtree(view, id, 0);
     };
+  }
+
+  /**
+   * Whether another program has finished a job above an incomplete file, after the last write to
+   * that file. Readers of the job must see the file. Its writer has probably died, and the job has
+   * written the same name; no store shows whose bytes they are.
+   *
+   * @param file resolved in this view; incomplete
+   * @param status of the file in its store
+   */
+  public static boolean isEndedByMarker(
+      AppliedView view, Resolution file, NamespacePath mountPoint, UfsStatus status) {
+    long begun = InodeRow.changeIndex(file.row());
+    return view.formatLevel() >= FormatVersion.ENDED_FILES
+        && file.directories().stream()
+            .skip(mountPoint.depth())
+            .filter(above -> SyncRow.of(view, above.id()).evidence().subtreeIndex() > begun)
+            .map(above -> view.get(Family.CHILDREN, KeyLayout.child(above.id(), MARKER)))
+            .anyMatch(
+                marker ->
+                    marker != null
+                        && !InodeRow.body(marker).getIncomplete()
+                        && InodeRow.mtimeMillis(marker) >= status.mtimeMillis());
+  }
+
+  /** Whether a new marker in this directory may end files that a sync has already passed. */
+  public static boolean mayEndFiles(AppliedView view, long directoryId) {
+    return view.hasTotals() && view.totals(directoryId).incompleteFiles() > 0;
   }
 
   /** Empty if the cluster's format level has no evidence. */

@@ -3,12 +3,14 @@ package io.cadastre.server.sync;
 import static java.util.concurrent.CompletableFuture.runAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -179,6 +181,62 @@ class ChangesAndEvidenceTest {
     chmod("/m/t");
 
     assertThat(sync.names("/m/t/day")).containsExactly("part-1");
+  }
+
+  private void writeIncomplete(String name, long millis) {
+    sync.client.createFile("/m/t/day/" + name);
+    sync.store.clock(() -> millis).write("t/day/" + name, 7);
+  }
+
+  private boolean isIncomplete(String name) {
+    return sync.client.getStatus("/m/t/day/" + name, SyncFixture.AT_ONCE).value().getIncomplete();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anotherProgramsMarkerCompletesTheFilesThatWereWrittenBeforeIt(boolean foundByListing) {
+    start(false);
+    writeIncomplete("dead", 2_000_000);
+    repeatJob();
+    writeIncomplete("running", 3_000_000);
+
+    if (foundByListing) {
+      sync.load("/m", SyncFixture.ALL_AGAIN);
+    } else {
+      awaitMarker("/m/t");
+    }
+
+    FileStatus dead = sync.stat("/m/t/day/dead");
+    assertThat(dead.getIncomplete()).isFalse();
+    assertThat(dead.getSize()).isEqualTo(7);
+    assertThat(isIncomplete("running")).isTrue();
+  }
+
+  @Test
+  void aWriterThatWasOnlySlowStillCompletesItsFileOnce() {
+    start(false);
+    writeIncomplete("slow", 2_000_000);
+    repeatJob();
+    awaitMarker("/m/t");
+    assertThat(isIncomplete("slow")).isFalse();
+    sync.store.write("t/day/slow", 9);
+
+    sync.client.completeFile("/m/t/day/slow", CompleteOptions.DEFAULT);
+
+    assertThat(sync.stat("/m/t/day/slow").getSize()).isEqualTo(9);
+    assertThatThrownBy(() -> sync.client.completeFile("/m/t/day/slow", CompleteOptions.DEFAULT))
+        .hasMessageContaining("already complete");
+  }
+
+  @Test
+  void aMarkerThatIsWrittenThroughTheClusterCompletesNoFile() {
+    start(false);
+    writeIncomplete("running", 2_000_000);
+    sync.client.createFile("/m/t/day/_SUCCESS");
+    sync.store.write("t/day/_SUCCESS", 0);
+    sync.client.completeFile("/m/t/day/_SUCCESS", CompleteOptions.DEFAULT);
+
+    assertThat(isIncomplete("running")).isTrue();
   }
 
   @Test

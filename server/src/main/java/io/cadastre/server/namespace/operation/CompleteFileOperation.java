@@ -103,7 +103,7 @@ public final class CompleteFileOperation implements Operation {
     if (!context.caller().user().equals(body.getOwner())) {
       Permissions.check(context.caller(), path, InodeAccess.of(body), Permissions.WRITE);
     }
-    if (!body.getIncomplete()) {
+    if (!body.getIncomplete() && !body.getCompletedBySync()) {
       throw new MetadataException(ErrorCode.FILE_STATE, "The file is already complete: " + path);
     }
     Optional<MountResolution> mount = MountRules.writable(context.view().mounts(), path);
@@ -113,7 +113,12 @@ public final class CompleteFileOperation implements Operation {
       }
       return new Plan.ThroughStore(stores.complete(context, mount.get(), file));
     }
-    InodeBody completed = body.toBuilder().setIncomplete(false).setSize(request.getSize()).build();
+    InodeBody completed =
+        body.toBuilder()
+            .setIncomplete(false)
+            .clearCompletedBySync()
+            .setSize(request.getSize())
+            .build();
     byte[] row = InodeRow.withBody(file.row(), context.nowMillis(), context.nowMillis(), completed);
     return new Plan.Commit(
         List.of(Records.update(file.parentId(), path.name(), body.getId(), row)),

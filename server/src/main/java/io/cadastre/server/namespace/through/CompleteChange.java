@@ -99,7 +99,8 @@ final class CompleteChange implements StoreChange {
       UfsStatus status,
       boolean owners,
       long nowMillis) {
-    InodeBody complete = InodeRow.body(row).toBuilder().setIncomplete(false).build();
+    InodeBody complete =
+        InodeRow.body(row).toBuilder().setIncomplete(false).clearCompletedBySync().build();
     byte[] completed =
         InodeRow.withBody(
             row, status.mtimeMillis(), nowMillis, StoreRows.body(complete, status, owners));

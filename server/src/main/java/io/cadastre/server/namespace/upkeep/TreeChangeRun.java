@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.upkeep;
 import io.cadastre.core.api.RequestDigest;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.OperationId;
+import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SetAttributes;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
@@ -23,6 +24,7 @@ import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadOnlyGate;
+import io.cadastre.server.transaction.SkippedEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -168,7 +170,15 @@ final class TreeChangeRun {
                           until)
                       .thenApply(checked -> before.isEmpty() ? checked.staleReason() : before));
     }
-    return all;
+    return all.thenApply(reason -> withSkipped(top, reason));
+  }
+
+  private String withSkipped(NamespacePath top, String staleReason) {
+    ServedAt.Builder served = ServedAt.newBuilder().setStaleReason(staleReason);
+    try (AppliedView view = leadership.view()) {
+      SkippedEntries.report(view, parts.resolver(), top, true, served);
+    }
+    return served.getStaleReason();
   }
 
   /** Counts what has come of the batch; what may be tried again stays in it. */

@@ -8,6 +8,7 @@ import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Compares one entry of a store with its row in the namespace, and decides what to do. Pure. */
 public final class Decider {
@@ -31,15 +32,21 @@ public final class Decider {
    *
    * @param status null if the store lacks the entry
    * @param row null if the namespace lacks it
+   * @param ended whether to complete an incomplete file that the store has
    */
   public static Optional<SyncDecision> decide(
-      String name, UfsStatus status, byte[] row, boolean holdsMount, Holds holds) {
+      String name,
+      UfsStatus status,
+      byte[] row,
+      boolean holdsMount,
+      Holds holds,
+      BooleanSupplier ended) {
     if (row == null) {
       return Optional.ofNullable(status).map(Decider::onlyInStore);
     }
     return status == null
         ? onlyInNamespace(name, row, holdsMount)
-        : inBoth(status, row, holdsMount, holds);
+        : inBoth(status, row, holdsMount, holds, ended);
   }
 
   /** Decides about an entry that only the store has. */
@@ -61,7 +68,7 @@ public final class Decider {
 
   /** Decides about an entry that both sides have; empty if nothing needs to change. */
   public static Optional<SyncDecision> inBoth(
-      UfsStatus status, byte[] row, boolean holdsMount, Holds holds) {
+      UfsStatus status, byte[] row, boolean holdsMount, Holds holds, BooleanSupplier ended) {
     InodeBody body = InodeRow.body(row);
     if (holdsMount) {
       return Optional.empty();
@@ -71,7 +78,7 @@ public final class Decider {
       return Optional.of(
           new SyncDecision.Replace(status, body.getId(), body.getKind() == InodeKind.DIRECTORY));
     }
-    return body.getIncomplete() || isSame(status, row, body, holds)
+    return (body.getIncomplete() ? !ended.getAsBoolean() : isSame(status, row, body, holds))
         ? Optional.empty()
         : Optional.of(new SyncDecision.Update(status, body.getId()));
   }
@@ -83,6 +90,7 @@ public final class Decider {
    */
   public static boolean isSame(UfsStatus status, byte[] row, InodeBody body, Holds holds) {
     return body.getKind() == kind(status)
+        && !body.getIncomplete()
         && !body.getOwner().isEmpty()
         && body.getFingerprint().equals(status.fingerprint())
         && body.getSize() == size(status)
@@ -120,6 +128,9 @@ public final class Decider {
    * the store cannot hold are kept.
    */
   public static InodeBody merged(InodeBody.Builder body, UfsStatus status, Holds holds) {
+    if (body.getIncomplete()) {
+      body.setIncomplete(false).setCompletedBySync(true);
+    }
     said(body, status);
     return (holds.ownership() ? owned(body, status) : body).build();
   }

@@ -1,8 +1,11 @@
 package io.cadastre.server.sync.ledger;
 
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.Marks;
@@ -15,6 +18,8 @@ import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.KeyLeases;
+import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.server.transaction.SkippedEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -44,6 +50,9 @@ public final class Ledger implements AutoCloseable {
   /** Whether apply has recorded the changes of this mount's keys since the run began. */
   private final boolean marksKeys;
 
+  /** Whether reads learn of skipped entries from the journal, and not from this run. */
+  public final boolean recordsSkipped;
+
   private volatile boolean trusted = true;
   private final AtomicLong oldestSkipped = new AtomicLong(Long.MAX_VALUE);
 
@@ -63,6 +72,7 @@ public final class Ledger implements AutoCloseable {
     this.context = context;
     this.target = target;
     this.deletes = new DeleteCollector(context, target);
+    this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
   }
 
@@ -139,8 +149,30 @@ public final class Ledger implements AutoCloseable {
     if (directory.holdsDeletes && !directory.odd.isEmpty()) {
       keep(directory.id, directory.odd::mayMean);
     }
+    if (!context.how().dryRun() && (!directory.incomplete || directory.skipped.getCount() > 0)) {
+      recordSkipped(
+          directory.skipped.setDirectoryId(directory.id).setStateIndex(directory.index).build());
+    }
     if (!directory.incomplete) {
       whenApplied(directory.holdsDeletes, () -> markListing(directory));
+    }
+  }
+
+  /** Unlike a mark, this is not buffered: no read may trust the listing without it. */
+  private void recordSkipped(PutSkipped listing) {
+    List<JournalRecord> records;
+    try (AppliedView view = context.leadership().view()) {
+      records = SkippedEntries.ofListing(view, listing);
+    }
+    try {
+      if (!records.isEmpty()) {
+        context.leadership().append(records).join();
+      }
+    } catch (CompletionException | MetadataException e) {
+      MetadataException failure = MetadataExceptions.unwrap(e);
+      context.checkLeading(failure);
+      context.unsettled().add(listing.getDirectoryId());
+      context.progress().fail(target.path(), failure.code(), failure.getMessage());
     }
   }
 

@@ -2,6 +2,7 @@ package io.cadastre.server.sync.ledger;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
+import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.server.sync.compare.OddNames;
 import io.cadastre.server.sync.source.Span;
 import io.cadastre.ufs.spi.KeyNote;
@@ -24,6 +25,9 @@ public final class Listed {
 
   /** Whether decisions about it wait for the end of the run. */
   boolean holdsDeletes;
+
+  /** The entries that can never be mirrored, and may hold data. */
+  final PutSkipped.Builder skipped = PutSkipped.newBuilder();
 
   private long entries;
   private boolean inexact;
@@ -74,6 +78,14 @@ public final class Listed {
     odd.add(name);
   }
 
+  /** The smallest name is the example, however the directory is divided into spans. */
+  public void addSkipped(long count, String name, String reason) {
+    if (count > 0 && (skipped.getCount() == 0 || name.compareTo(skipped.getName()) < 0)) {
+      skipped.setName(name).setReason(reason);
+    }
+    skipped.setCount(skipped.getCount() + count);
+  }
+
   public void add(KeyNote note) {
     if (note instanceof KeyNote.Marker found) {
       UfsStatus object = found.object();
@@ -93,6 +105,7 @@ public final class Listed {
     path = part.path;
     id = part.id;
     odd.addAll(part.odd);
+    addSkipped(part.skipped.getCount(), part.skipped.getName(), part.skipped.getReason());
     incomplete |= part.incomplete;
     holdsDeletes |= part.holdsDeletes;
     entries += part.entries;

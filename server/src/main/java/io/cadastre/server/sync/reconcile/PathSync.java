@@ -139,7 +139,13 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     boolean compared = context.how().refresh() || row == null;
     Optional<SyncDecision> decision =
         compared
-            ? Decider.decide(path.name(), status, row, mount, Decider.Holds.of(target.store()))
+            ? Decider.decide(
+                path.name(),
+                status,
+                row,
+                mount,
+                Decider.Holds.of(target.store()),
+                () -> context.isEnded(target.at(path.parent()), status))
             : Optional.empty();
     if (decision.isPresent()) {
       Pending.Source found =

@@ -140,7 +140,10 @@ final class SpanJoin {
       }
     } else if (row == null
         && !(NamespacePath.isValidComponent(name) && SyncTarget.fits(target.path(), name))) {
-      report(name, ErrorCode.INVALID_PATH, "the name is not valid in the namespace", true);
+      report(
+          new UnreadableEntry(name, true, "the name is not valid in the namespace"),
+          ErrorCode.INVALID_PATH,
+          true);
     } else if (status != null ? status.isDirectory() : known) {
       directory(name, status, row);
     } else if (status == null && span.isEdge(name)) {
@@ -223,7 +226,7 @@ final class SpanJoin {
     boolean refresh = context.how().refresh();
     Optional<SyncDecision> decision =
         refresh || row == null || target.mount().isBucket()
-            ? Decider.decide(name, status, row, mount, holds)
+            ? Decider.decide(name, status, row, mount, holds, () -> context.isEnded(target, status))
             : Optional.empty();
     if (status != null) {
       listed.countEntry();
@@ -290,13 +293,19 @@ final class SpanJoin {
       listed.setIncomplete();
     }
     repeat |= !lasting || context.how().refresh();
-    report(entry.name(), ErrorCode.STORE_REFUSED, entry.reason(), lasting);
+    report(entry, ErrorCode.STORE_REFUSED, lasting);
   }
 
-  private void report(String name, ErrorCode code, String reason, boolean lasting) {
+  private void report(UnreadableEntry entry, ErrorCode code, boolean lasting) {
     listed.setInexact();
-    String path = (target.path().isRoot() ? "/" : target.path() + "/") + name;
-    context.progress().unreadable(path, code.name(), reason, lasting);
+    if (lasting && entry.mayHoldData()) {
+      listed.addSkipped(1, entry.name(), entry.reason());
+      repeat = true;
+    }
+    if (!lasting || !context.how().onAccess() || !ledger.recordsSkipped) {
+      String path = (target.path().isRoot() ? "/" : target.path() + "/") + entry.name();
+      context.progress().unreadable(path, code.name(), entry.reason(), lasting);
+    }
   }
 
   /** A socket is never mirrored, but an entry that was denied or failed may be readable later. */

@@ -13,6 +13,7 @@ import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Resolution;
@@ -21,6 +22,7 @@ import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -153,6 +155,16 @@ public record SyncContext(
   public Optional<Long> directoryId(NamespacePath path) {
     try (AppliedView view = leadership.view()) {
       return directory(view, path).map(Resolution::id);
+    }
+  }
+
+  /** See {@link EvidenceRule#isEndedByMarker}. */
+  public boolean isEnded(SyncTarget directory, UfsStatus file) {
+    NamespacePath root = directory.mount().path();
+    try (AppliedView view = leadership.view()) {
+      return resolve(view, directory.path().child(file.name()))
+          .filter(found -> found.exists() && EvidenceRule.isEndedByMarker(view, found, root, file))
+          .isPresent();
     }
   }
 

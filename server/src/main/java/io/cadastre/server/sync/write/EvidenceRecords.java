@@ -3,26 +3,22 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.transaction.EvidenceRule;
+import io.cadastre.server.transaction.EvidenceRule.Change;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.ufs.spi.UfsStatus;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Enforces the evidence rule: plans the records for what a change proves about entries that the
- * sync has not compared. They are journaled together with the change, so no read sees one without
- * the other. Used by one thread.
+ * Applies the {@link EvidenceRule} to a run's changes. It leaves out the records about entries that
+ * the run compares anyway, or that nobody has loaded. Used by one thread.
  */
 final class EvidenceRecords {
-  /** Hadoop's committers write this file after all other output of a job. */
-  private static final String SUCCESS = "_SUCCESS";
 
   private final SyncContext context;
 
@@ -32,7 +28,7 @@ final class EvidenceRecords {
 
   /** Whether {@link #of} can have records for this decision. Cheap, for first loads. */
   static boolean mayProve(Pending pending) {
-    return pending.unannounced() || pending.decision().name().equals(SUCCESS);
+    return pending.unannounced() || Change.ofNew(pending.decision().name()) == Change.MARKER;
   }
 
   /**
@@ -41,24 +37,16 @@ final class EvidenceRecords {
    * @param row what the namespace has there; null for a create
    */
   List<JournalRecord> of(AppliedView view, Pending pending, byte[] row) {
-    List<JournalRecord> records = new ArrayList<>(0);
-    if (!Invalidations.hasEvidence(view)) {
-      return records;
-    }
     SyncDecision decision = pending.decision();
-    boolean rewritten = false;
-    if (decision instanceof SyncDecision.Update update) {
-      String known = InodeRow.body(row).getFingerprint();
-      boolean other = !known.equals(update.status().fingerprint());
-      if (!update.status().isDirectory()) {
-        rewritten = other || InodeRow.mtimeMillis(row) != update.status().mtimeMillis();
-      } else if (other && !known.isEmpty()) {
-        // Another program has replaced the directory.
-        records.add(subtreeOfRun(pending, update.inodeId()));
-      }
+    Change change =
+        decision instanceof SyncDecision.Update update
+            ? Change.of(decision.name(), row, update.status())
+            : decision.removes() ? Change.ENTRY : Change.ofNew(decision.name());
+    if (change == Change.NONE) {
+      return List.of();
     }
-    if (decision.isUpdate() && !rewritten) {
-      return records;
+    if (change == Change.DIRECTORY) {
+      return subtreeOfRun(view, pending, decision.inodeId());
     }
     long parentId = pending.directoryId();
     // Checked first, because a run writes its marks before it ends.
@@ -66,15 +54,19 @@ final class EvidenceRecords {
         pending.unannounced()
             && context.observations().isListing(context.run(), pending.directory().path());
     boolean listed = context.marks().isListed(view, parentId);
-    boolean success = decision.name().equals(SUCCESS) && !decision.removes();
-    if (success && (pending.lookedUp() || isWrittenDuringRun(decision))) {
-      records.add(subtree(parentId, 0));
-    } else if (success && (listed || rewritten || holdsOlderEntry(view, parentId))) {
-      records.add(subtreeOfRun(pending, parentId));
-    } else if (listing || (pending.unannounced() && listed)) {
-      records.add(Records.mark(PutSyncMark.Depth.OUTDATED_LISTING, parentId, 0, 0));
+    if (change == Change.MARKER) {
+      if (pending.lookedUp()
+          || isWrittenDuringRun(decision)
+          || EvidenceRule.mayEndFiles(view, parentId)) {
+        return EvidenceRule.outdatedSubtree(view, parentId, 0);
+      }
+      if (listed || decision.isUpdate() || holdsOlderEntry(view, parentId)) {
+        return subtreeOfRun(view, pending, parentId);
+      }
     }
-    return records;
+    return listing || (pending.unannounced() && listed)
+        ? EvidenceRule.outdatedListing(view, parentId)
+        : List.of();
   }
 
   /** The run may have passed the job's other files before they were written. */
@@ -103,13 +95,10 @@ final class EvidenceRecords {
   }
 
   /** A run that compares the whole subtree anyway must not outdate its own marks. */
-  private JournalRecord subtreeOfRun(Pending pending, long directoryId) {
+  private List<JournalRecord> subtreeOfRun(AppliedView view, Pending pending, long directoryId) {
     boolean all = context.run().listsAll || pending.source() == Pending.Source.SUBTREE_LISTING;
-    return subtree(directoryId, all && context.how().refresh() ? context.run().beginIndex() : 0);
-  }
-
-  private static JournalRecord subtree(long directoryId, long index) {
-    return Records.mark(PutSyncMark.Depth.OUTDATED_SUBTREE, directoryId, 0, index);
+    return EvidenceRule.outdatedSubtree(
+        view, directoryId, all && context.how().refresh() ? context.run().beginIndex() : 0);
   }
 
   /**
@@ -122,7 +111,7 @@ final class EvidenceRecords {
     }
     if (Invalidations.hasEvidence(view)) {
       context.run().returned.set(path);
-      return List.of(subtree(directoryId, 0));
+      return EvidenceRule.outdatedSubtree(view, directoryId, 0);
     }
     context.failReplaced(path);
     return List.of();

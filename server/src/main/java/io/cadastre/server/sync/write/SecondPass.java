@@ -16,6 +16,7 @@ import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.StoreLookup;
+import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -196,13 +197,15 @@ final class SecondPass {
         return List.of();
       }
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), path.name()));
+      UfsStatus status = lookup.orThrow().orElse(null);
       Optional<SyncDecision> decision =
           Decider.decide(
                   path.name(),
-                  lookup.orThrow().orElse(null),
+                  status,
                   row,
                   view.mounts().isMountPointOrAbove(path),
-                  DecisionRecords.holds(pending))
+                  DecisionRecords.holds(pending),
+                  () -> context.isEnded(pending.directory(), status))
               .filter(found -> context.how().refresh() || found instanceof SyncDecision.Create);
       List<JournalRecord> made = new ArrayList<>();
       if (decision.isPresent()) {

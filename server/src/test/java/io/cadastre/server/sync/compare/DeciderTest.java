@@ -29,7 +29,7 @@ class DeciderTest {
   }
 
   private static boolean differs(UfsStatus status, Decider.Holds holds) {
-    return Decider.inBoth(status, ROW, false, holds).isPresent();
+    return Decider.inBoth(status, ROW, false, holds, () -> false).isPresent();
   }
 
   @Test
@@ -53,7 +53,7 @@ class DeciderTest {
   void anEntryWithoutAnOwnerIsMended() {
     byte[] ownerless = InodeRow.encode(1_000, 1_000, KNOWN.toBuilder().clearOwner().build());
     UfsStatus same = status(10, 1_000, "", 0600, "etag");
-    assertThat(Decider.inBoth(same, ownerless, false, NOTHING)).isPresent();
+    assertThat(Decider.inBoth(same, ownerless, false, NOTHING, () -> false)).isPresent();
     assertThat(differs(same, NOTHING)).isFalse();
   }
 

@@ -55,7 +55,7 @@ final class AccessSync {
 
   private boolean checksAncestors;
   private boolean readsAhead;
-  private boolean waitedForBatch;
+  private ReadAhead.Waited waited = ReadAhead.Waited.NOTHING;
 
   // The scopes that were synced, and whether that was more than a load; and their results.
   private Map<Query, Boolean> synced = Map.of();
@@ -98,8 +98,9 @@ final class AccessSync {
       if (above.isEmpty() && readsAhead && verdict.state() != null) {
         ReadAhead.Listing listing =
             new ReadAhead.Listing(leadership, freshness, view, verdict.state().read(), wait);
-        batch = parts.readAhead().listed(listing, verdict.isFresh(), waitedForBatch);
-        readsAhead = waitedForBatch = batch.isPresent();
+        batch = parts.readAhead().listed(listing, verdict.isFresh(), waited);
+        readsAhead = batch.isPresent();
+        waited = listing.read().isDirectory() ? ReadAhead.Waited.BATCH : ReadAhead.Waited.PARENT;
       }
     }
     if (!above.isEmpty()) {

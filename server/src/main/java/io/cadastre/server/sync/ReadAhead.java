@@ -34,6 +34,9 @@ import java.util.concurrent.CompletableFuture;
 final class ReadAhead {
   private static final int MAX_WALKS = 256;
 
+  /** After this many unknown names, their directory is listed, for at most as many pages. */
+  private static final int UNKNOWN_NAMES = 4;
+
   private final SyncQueue queue;
   private final int maxBatches;
   private final Counter started;
@@ -42,6 +45,22 @@ final class ReadAhead {
   // By the id of the parent directory. Evicts on the thread that inserts.
   private final Cache<Long, Walk> walks =
       Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
+
+  // By the path of the parent directory, which may be unknown itself.
+  private final Cache<NamespacePath, Unknown> unknown = Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
+
+  /** The due listings of unknown names in one directory, and the listing of that directory. */
+  private static final class Unknown {
+    int misses;
+    CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
+  }
+
+  /** What a caller has already waited for. */
+  enum Waited {
+    NOTHING,
+    PARENT,
+    BATCH
+  }
 
   /** A caller's listing of one directory, with or without its subtree. */
   record Listing(
@@ -54,11 +73,17 @@ final class ReadAhead {
       return read.target();
     }
 
+    /** A caller who waits for a read-ahead needs time for its own sync if that fails. */
+    How how() {
+      long now = System.nanoTime();
+      return How.accessing(true, now + (caller.untilNanos() - now) / 2);
+    }
+
     /** Whether the caller's listing of this sibling would be due, and may be read ahead. */
     boolean isDue(NamespacePath path) {
       Query query = new Query(path, SyncDepth.CHILDREN, read.options(), false);
       return freshness.check(view, query, leadership.clock().millis()).due().stream()
-          .anyMatch(due -> due.refresh() && concerns(due.read()));
+          .anyMatch(due -> due.refresh() && due.read().isDirectory() && concerns(due.read()));
     }
   }
 
@@ -72,29 +97,33 @@ final class ReadAhead {
     this.used = metrics.counter(MetricNames.SYNC_READ_AHEAD_USED);
   }
 
-  /** Whether a read is a listing of a known directory that has siblings on its mount. */
+  /** Whether a read is a listing of a directory that has siblings on its mount. */
   private static boolean concerns(Read read) {
     return read.depth() != SyncDepth.SELF
         && read.interval() > 0
         && read.loadType() != LoadType.ALWAYS
-        && read.isDirectory()
         && !read.mount().isMountPoint();
   }
 
   /**
    * Takes note of a read, and keeps ahead of its walk.
    *
-   * @param waited whether the caller has already waited for a batch
+   
    * @return the end of the batch that is reading the caller's directory, if it needs one. The
    *     caller must then ask for its verdict again
    */
-  Optional<CompletableFuture<?>> listed(Listing listing, boolean fresh, boolean waited) {
+  Optional<CompletableFuture<?>> listed(Listing listing, boolean fresh, Waited earlier) {
     Read read = listing.read();
-    if (maxBatches == 0
-        || !concerns(read)
-        || queue.kindOf(read.mount().mount()) == SyncQueue.StoreKind.IMMEDIATE) {
+    if (maxBatches == 0 || !concerns(read)) {
       return Optional.empty();
     }
+    if (!read.isDirectory()) {
+      return fresh || earlier != Waited.NOTHING ? Optional.empty() : listParent(listing);
+    }
+    if (queue.kindOf(read.mount().mount()) == SyncQueue.StoreKind.IMMEDIATE) {
+      return Optional.empty();
+    }
+    boolean waited = earlier == Waited.BATCH;
     long id = listing.target().id();
     boolean due = !fresh && listing.isDue(read.path());
     // A caller that allows a stale result has a timeout for its own run.
@@ -122,6 +151,28 @@ final class ReadAhead {
       Optional<Walk.Batch> batch = walk.batchOf(id);
       batch.ifPresent(found -> hit(listing, walk, found));
       return due ? batch.map(Walk.Batch::done) : Optional.empty();
+    }
+  }
+
+  /**
+   * An engine that takes its partitions from a catalog never lists the table, so their neighbors are
+   * unknown. A directory that is too large is tried again after twice as many names.
+   */
+  private Optional<CompletableFuture<?>> listParent(Listing listing) {
+    Read read = listing.read();
+    MountPoint mount = read.mount().mount();
+    if (!mount.isBucket() || read.options().getAllowStale()) {
+      return Optional.empty();
+    }
+    Unknown names = unknown.get(read.path().parent(), parent -> new Unknown());
+    synchronized (names) {
+      if (names.listing.isDone() && ++names.misses >= UNKNOWN_NAMES && Integer.bitCount(names.misses) == 1) {
+        int pages = names.misses;
+        SyncRequest.Job job = (context, target) -> new SyncRun(context, target, SyncDepth.CHILDREN, Demand.EVERYTHING).limitedTo(pages).run();
+        SyncRequest request = new SyncRequest(mount, read.path().parent(), SyncDepth.CHILDREN, listing.how(), job);
+        names.listing = queue.submitIfIdle(listing.leadership(), request).orElse(names.listing);
+      }
+      return names.listing.isDone() ? Optional.empty() : Optional.of(names.listing);
     }
   }
 
@@ -166,21 +217,19 @@ final class ReadAhead {
    * @return false if no thread is free
    */
   private boolean start(Listing listing, Walk walk, Map<String, Long> ids, boolean flat) {
-    // A caller who waits for this run needs time for its own sync if the run fails.
-    long now = System.nanoTime();
-    How how = How.accessing(true, now + (listing.caller().untilNanos() - now) / 2);
-    MountPoint mount = listing.read().mount().mount();
+    How how = listing.how();
+MountPoint mount = listing.read().mount().mount();
     NamespacePath parent = listing.read().path().parent();
     List<String> names = List.copyOf(ids.keySet());
     SyncRequest.Job range =
         (context, target) -> {
-          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING).readAhead(names);
+          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING).limitedTo(2).compareSiblings(names);
           synchronized (walk) {
             walk.measured(
                 context.progress().files.sum() / Math.max(1, context.progress().directories.sum()));
           }
         };
-    Optional<CompletableFuture<SyncProgress>> run =
+    Optional<CompletableFuture<?>> run =
         queue.submitIfIdle(
             listing.leadership(),
             flat
@@ -189,7 +238,7 @@ final class ReadAhead {
                     mount, parent.child(names.get(0)), SyncDepth.CHILDREN, how, Demand.EVERYTHING));
     if (run.isPresent()) {
       walk.started(
-          new Walk.Batch(ids.values(), run.get().handle((progress, failure) -> null)),
+          new Walk.Batch(ids.values(), run.get()),
           NextSiblings.idAfter(
               listing.view(), listing.target().parentId(), names.get(names.size() - 1)),
           listing.leadership().clock().millis());

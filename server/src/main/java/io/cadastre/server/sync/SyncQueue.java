@@ -126,21 +126,21 @@ final class SyncQueue {
     return shared.running(key -> key.depth() == SyncDepth.CHILDREN && key.path().equals(path));
   }
 
-  /** Starts a short run, unless it would take a thread that a caller's sync is waiting for. */
-  Optional<CompletableFuture<SyncProgress>> submitIfIdle(
+  /**
+   * Starts a short run, unless it would take a thread that a caller's sync is waiting for.
+   *
+   * @return completes normally when the run has ended, however it did
+   */
+  Optional<CompletableFuture<?>> submitIfIdle(
       Leadership leadership, SyncRequest request) {
     SyncContext context =
         context(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
     CompletableFuture<SyncProgress> done = new CompletableFuture<>();
     try {
       admit();
-      return Optional.of(done)
-          .filter(
-              unused ->
-                  pools
-                      .single()
-                      .help(request.mount().mountId(), () -> execute(context, request, done)));
-    } catch (MetadataException | RejectedExecutionException refused) {
+      boolean started = pools.single().help(request.mount().mountId(), () -> execute(context, request, done));
+      return started ? Optional.of(done.exceptionally(failure -> null)) : Optional.empty();
+} catch (MetadataException | RejectedExecutionException refused) {
       return Optional.empty();
     }
   }

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.engine;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
@@ -45,8 +46,7 @@ public final class SyncRun {
   private final Ledger ledger;
   private final Worker own;
 
-  /** The keys that a read-ahead may still list. */
-  private long keysLeft = Long.MAX_VALUE;
+  private final AtomicLong pagesLeft = new AtomicLong(Long.MAX_VALUE);
 
   /** The requests and comparisons of a run. */
   private interface Comparison {
@@ -101,13 +101,15 @@ public final class SyncRun {
     run(this::compare);
   }
 
-  /**
-   * Compares small subdirectories of the run's path by one range, but not the entries beside them.
-   * It stops after two pages, because they may be much larger than estimated.
-   */
-  public void readAhead(List<String> names) throws InterruptedException {
-    keysLeft = target.store().flatPageKeys();
-    context.retries().stop();
+  /** For a read-ahead, whose directories may be much larger than estimated. The rest stays due. */
+  public SyncRun limitedTo(int pages) {
+    pagesLeft.set(pages);
+    return this;
+  }
+
+  /** Compares subdirectories of the run's path by one range, but not the entries beside them. */
+  public void compareSiblings(List<String> names) throws InterruptedException {
+context.retries().stop();
     run(
         () -> {
           context
@@ -124,9 +126,9 @@ public final class SyncRun {
         });
   }
 
-  synchronized boolean wantsMore(Page page) {
-    keysLeft -= page.entries().size() + page.unreadable().size();
-    return keysLeft >= 0;
+  /** Counts a page after which more follow. */
+  boolean wantsMore() {
+    return pagesLeft.decrementAndGet() > 0;
   }
 
   /** Reports a failure in the progress. */

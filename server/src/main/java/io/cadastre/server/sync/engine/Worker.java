@@ -111,7 +111,7 @@ final class Worker {
       throw new InterruptedException("the leader's term has ended");
     }
     writer.rest();
-    if (!page.last() && !run.wantsMore(page)) {
+    if (!page.last() && !run.wantsMore()) {
       scan.abandon();
       return false;
     }

@@ -223,14 +223,14 @@ public final class KeyCursor<T> {
       return;
     }
     if (entry.object() == null && (common == null || listing.isGuess(entry))) {
-      enter(listing, entry.key());
+      enter(listing, entry.key(), listing.isGuess(entry));
     } else {
       entries.add(common != null ? new Entry<>(common, null) : entry);
       position = last(entries).key();
     }
   }
 
-  private void enter(Pages<T> parent, String directory) {
+  private void enter(Pages<T> parent, String directory, boolean guessed) {
     if (order.isByKey() && !position.equals(resumedAt)) {
       resumedAt = position;
       listings.pop();
@@ -240,7 +240,7 @@ public final class KeyCursor<T> {
               order, new ListQuery(parent.prefix(), delimiter, start, "", ListQuery.PAGE_KEYS)));
     } else {
       listings.push(Pages.directory(directory, ""));
-      probe = order.probe(directory).orElse(null);
+      probe = guessed ? null : order.probe(directory).orElse(null);
     }
   }
 

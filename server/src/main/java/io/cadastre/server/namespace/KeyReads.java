@@ -169,7 +169,8 @@ final class KeyReads {
         return CompletableFuture.completedFuture(response);
       }
       User user = call.caller().share();
-      CompletableFuture<Boolean> synced = syncs.compare(leadership, user, due);
+      CompletableFuture<Boolean> synced =
+          syncs.compare(leadership, user, due, request.getDelimiter().isEmpty());
       if (++rounds > MAX_ROUNDS || response.getKeys().getOutcome() != KeyPage.Outcome.DUE) {
         return CompletableFuture.completedFuture(response);
       }

@@ -37,6 +37,9 @@ public final class KeySyncs {
   /** A directory that was never listed may turn out to be huge. */
   private static final long MAX_WAIT_MILLIS = 2_000;
 
+  /** If a subtree turns out to be huge, a background sync with back pressure takes over. */
+  private static final long MAX_SMALL_SUBTREE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   /** Leaves the other threads for recursive runs to loads and reads. */
   private static final int MAX_SUBTREES = 2;
 
@@ -73,12 +76,20 @@ public final class KeySyncs {
   /**
    * Starts the syncs for one page.
    *
+   * @param flat whether the page shows the keys below subdirectories too
    * @return whether the page is worth another attempt; never fails
    */
   public CompletableFuture<Boolean> compare(
-      Leadership leadership, User user, List<KeyFreshness.Due> due) {
-    if (due.size() > KeyWalk.MAX_DUE) {
-      subtree(leadership, due.get(0).path().commonAncestor(due.get(due.size() - 1).path()));
+      Leadership leadership, User user, List<KeyFreshness.Due> due, boolean flat) {
+    NamespacePath top = due.get(0).path().commonAncestor(due.get(due.size() - 1).path());
+    long keys = keys(leadership, top);
+    if (flat && isSmall(keys)) {
+      SyncOptions options = due.get(0).options();
+      return sync(leadership, user, new Query(top, SyncDepth.ALL, options));
+    }
+    long dueKeys = due.stream().mapToLong(directory -> keys(leadership, directory.path())).sum();
+    if (due.size() > KeyWalk.MAX_DUE || (due.size() > 1 && 2 * dueKeys > KeyLimits.MAX_KEYS)) {
+      subtree(leadership, top, keys);
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
@@ -86,38 +97,46 @@ public final class KeySyncs {
     for (KeyFreshness.Due directory : due) {
       waits &= isSmall(directory.entries());
       if (isWorthListing(directory.path(), directory.entries())) {
-        all = all.thenCombine(list(leadership, user, directory), Boolean::logicalAnd);
+        boolean whole = flat && isSmall(keys(leadership, directory.path()));
+        Query query =
+            new Query(
+                directory.path(), whole ? SyncDepth.ALL : SyncDepth.CHILDREN, directory.options());
+        all = all.thenCombine(sync(leadership, user, query), Boolean::logicalAnd);
       }
     }
     return waits ? all : CompletableFuture.completedFuture(false);
   }
 
-  /** Joining a running listing is safe, because the next attempt checks the marks again. */
-  private CompletableFuture<Boolean> list(Leadership leadership, User user, KeyFreshness.Due due) {
-    Query query = new Query(due.path(), SyncDepth.CHILDREN, due.options());
-    Optional<CompletableFuture<?>> running = queue.runningListing(due.path());
+  /** The known files below a directory. */
+  private long keys(Leadership leadership, NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      return sync.freshness(leadership)
+          .rules()
+          .directory(view, path)
+          .filter(found -> view.hasTotals())
+          .map(found -> view.totals(found.id()).files())
+          .orElse(0L);
+    }
+  }
+
+  /** Joining a running sync is safe, because the next attempt checks the marks again. */
+  private CompletableFuture<Boolean> sync(Leadership leadership, User user, Query query) {
+    long deadline =
+        query.depth() == SyncDepth.ALL
+            ? System.nanoTime() + MAX_SMALL_SUBTREE_NANOS
+            : SyncContext.How.withoutEnd();
+    Optional<CompletableFuture<?>> running = queue.running(query.path(), query.depth());
     return start(
-            due.path(),
-            () ->
-                running.orElseGet(
-                    () -> sync.beforeRead(leadership, user, query, SyncContext.How.withoutEnd())))
+            query.path(),
+            () -> running.orElseGet(() -> sync.beforeRead(leadership, user, query, deadline)))
         .completeOnTimeout(false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void subtree(Leadership leadership, NamespacePath top) {
-    long keys;
-    try (AppliedView view = leadership.view()) {
-      keys =
-          sync.freshness(leadership)
-              .rules()
-              .directory(view, top)
-              .filter(found -> view.hasTotals())
-              .map(found -> view.totals(found.id()).files())
-              .orElse(0L);
-    }
+  private void subtree(Leadership leadership, NamespacePath top, long keys) {
     synchronized (subtrees) {
       if (subtrees.size() >= MAX_SUBTREES
           || subtrees.stream().anyMatch(running -> running.isPrefixOf(top))
+          || queue.running(top, SyncDepth.ALL).isPresent()
           || !isWorthListing(top, keys)) {
         return;
       }

@@ -18,7 +18,6 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.plan.NextSiblings;
 import io.cadastre.server.sync.plan.Walk;
 import io.cadastre.server.sync.run.SyncContext.How;
-import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Resolution;
 import java.util.List;
@@ -47,7 +46,8 @@ final class ReadAhead {
       Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
 
   // By the path of the parent directory, which may be unknown itself.
-  private final Cache<NamespacePath, Unknown> unknown = Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
+  private final Cache<NamespacePath, Unknown> unknown =
+      Caffeine.newBuilder().maximumSize(MAX_WALKS).executor(Runnable::run).build();
 
   /** The due listings of unknown names in one directory, and the listing of that directory. */
   private static final class Unknown {
@@ -108,7 +108,6 @@ final class ReadAhead {
   /**
    * Takes note of a read, and keeps ahead of its walk.
    *
-   
    * @return the end of the batch that is reading the caller's directory, if it needs one. The
    *     caller must then ask for its verdict again
    */
@@ -155,8 +154,8 @@ final class ReadAhead {
   }
 
   /**
-   * An engine that takes its partitions from a catalog never lists the table, so their neighbors are
-   * unknown. A directory that is too large is tried again after twice as many names.
+   * An engine that takes its partitions from a catalog never lists the table, so their neighbors
+   * are unknown. A directory that is too large is tried again after twice as many names.
    */
   private Optional<CompletableFuture<?>> listParent(Listing listing) {
     Read read = listing.read();
@@ -166,10 +165,17 @@ final class ReadAhead {
     }
     Unknown names = unknown.get(read.path().parent(), parent -> new Unknown());
     synchronized (names) {
-      if (names.listing.isDone() && ++names.misses >= UNKNOWN_NAMES && Integer.bitCount(names.misses) == 1) {
+      if (names.listing.isDone()
+          && ++names.misses >= UNKNOWN_NAMES
+          && Integer.bitCount(names.misses) == 1) {
         int pages = names.misses;
-        SyncRequest.Job job = (context, target) -> new SyncRun(context, target, SyncDepth.CHILDREN, Demand.EVERYTHING).limitedTo(pages).run();
-        SyncRequest request = new SyncRequest(mount, read.path().parent(), SyncDepth.CHILDREN, listing.how(), job);
+        SyncRequest.Job job =
+            (context, target) ->
+                new SyncRun(context, target, SyncDepth.CHILDREN, Demand.EVERYTHING)
+                    .limitedTo(pages)
+                    .run();
+        SyncRequest request =
+            new SyncRequest(mount, read.path().parent(), SyncDepth.CHILDREN, listing.how(), job);
         names.listing = queue.submitIfIdle(listing.leadership(), request).orElse(names.listing);
       }
       return names.listing.isDone() ? Optional.empty() : Optional.of(names.listing);
@@ -218,12 +224,14 @@ final class ReadAhead {
    */
   private boolean start(Listing listing, Walk walk, Map<String, Long> ids, boolean flat) {
     How how = listing.how();
-MountPoint mount = listing.read().mount().mount();
+    MountPoint mount = listing.read().mount().mount();
     NamespacePath parent = listing.read().path().parent();
     List<String> names = List.copyOf(ids.keySet());
     SyncRequest.Job range =
         (context, target) -> {
-          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING).limitedTo(2).compareSiblings(names);
+          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING)
+              .limitedTo(2)
+              .compareSiblings(names);
           synchronized (walk) {
             walk.measured(
                 context.progress().files.sum() / Math.max(1, context.progress().directories.sum()));

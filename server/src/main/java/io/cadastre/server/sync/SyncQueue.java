@@ -121,9 +121,9 @@ final class SyncQueue {
         key, wait, all -> submit(leadership, user, request.apply(all), new SyncProgress()));
   }
 
-  /** The end of a shared listing of this directory that is running now. */
-  Optional<CompletableFuture<?>> runningListing(NamespacePath path) {
-    return shared.running(key -> key.depth() == SyncDepth.CHILDREN && key.path().equals(path));
+  /** The end of a shared run that has begun, and covers this path to this depth. */
+  Optional<CompletableFuture<?>> running(NamespacePath path, SyncDepth depth) {
+    return shared.running(key -> key.path().equals(path) && key.depth().compareTo(depth) >= 0);
   }
 
   /**
@@ -131,16 +131,16 @@ final class SyncQueue {
    *
    * @return completes normally when the run has ended, however it did
    */
-  Optional<CompletableFuture<?>> submitIfIdle(
-      Leadership leadership, SyncRequest request) {
+  Optional<CompletableFuture<?>> submitIfIdle(Leadership leadership, SyncRequest request) {
     SyncContext context =
         context(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
     CompletableFuture<SyncProgress> done = new CompletableFuture<>();
     try {
       admit();
-      boolean started = pools.single().help(request.mount().mountId(), () -> execute(context, request, done));
+      boolean started =
+          pools.single().help(request.mount().mountId(), () -> execute(context, request, done));
       return started ? Optional.of(done.exceptionally(failure -> null)) : Optional.empty();
-} catch (MetadataException | RejectedExecutionException refused) {
+    } catch (MetadataException | RejectedExecutionException refused) {
       return Optional.empty();
     }
   }

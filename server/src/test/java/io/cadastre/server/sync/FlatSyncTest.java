@@ -64,6 +64,20 @@ class FlatSyncTest {
     return String.format("%s/f%05d", directory, number);
   }
 
+  /** No range is opened before the removal, although ranges are opened concurrently. */
+  static void removeBeforeTheFirstRange(MemoryStore store, String path) {
+    FutureTask<Void> removal = new FutureTask<>(() -> store.remove(path), null);
+    store
+        .faults()
+        .on(StoreOperation.LIST_FLAT)
+        .run(
+            () -> {
+              synchronized (removal) {
+                removal.run();
+              }
+            });
+  }
+
   private long known() {
     return sync.client.count("/m").value().getFiles();
   }
@@ -156,16 +170,7 @@ class FlatSyncTest {
     sync.with("cadastre.master.metadata.sync.delete.guard.count", "1000").start();
     sync.load("/m", ALL);
     // The ranges are planned, and then the directory that they end in goes.
-    FutureTask<Void> removal = new FutureTask<>(() -> sync.store.remove("b/deep"), null);
-    sync.store
-        .faults()
-        .on(StoreOperation.LIST_FLAT)
-        .run(
-            () -> {
-              synchronized (removal) {
-                removal.run();
-              }
-            });
+    removeBeforeTheFirstRange(sync.store, "b/deep");
     LoadMetadataProgress progress = sync.load("/m", ALL_AGAIN);
     assertThat(progress.getFailed()).isZero();
     assertThat(progress.getDeleted()).isEqualTo(1);
@@ -372,7 +377,7 @@ class FlatSyncTest {
     files("b", 0, 5);
     sync.start();
     sync.load("/m", ALL);
-    sync.store.faults().on(StoreOperation.LIST_FLAT).times(1).run(() -> sync.store.remove("a"));
+    removeBeforeTheFirstRange(sync.store, "a");
     LoadMetadataProgress progress = sync.load("/m/a", ALL_AGAIN.withOverrideGuard(true));
     assertThat(progress.getDeleted()).isEqualTo(1);
     assertThat(sync.exists("/m/a")).isFalse();

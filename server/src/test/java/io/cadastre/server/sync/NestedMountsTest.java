@@ -16,7 +16,6 @@ import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -241,16 +240,7 @@ class NestedMountsTest {
   void alsoIfThatIsFoundOutOnlyWhileItsKeysAreListed() {
     keepForAMount(true);
     // The ranges are planned, and then the directory that they end in goes.
-    FutureTask<Void> removal = new FutureTask<>(() -> sync.store.remove("x"), null);
-    sync.store
-        .faults()
-        .on(StoreOperation.LIST_FLAT)
-        .run(
-            () -> {
-              synchronized (removal) {
-                removal.run();
-              }
-            });
+    FlatSyncTest.removeBeforeTheFirstRange(sync.store, "x");
     onlyTheMountIsLeft(sync.load("/m", ALL_AGAIN));
   }
 

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
@@ -13,6 +12,7 @@ import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.RemovalRule;
 import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.namespace.operation.StoreAccess;
+import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.engine;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
@@ -27,6 +26,7 @@ import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** One sync, from its first request to its marks. Used by one thread, which helpers join. */
 public final class SyncRun {
@@ -109,7 +109,7 @@ public final class SyncRun {
 
   /** Compares subdirectories of the run's path by one range, but not the entries beside them. */
   public void compareSiblings(List<String> names) throws InterruptedException {
-context.retries().stop();
+    context.retries().stop();
     run(
         () -> {
           context
@@ -134,7 +134,9 @@ context.retries().stop();
   /** Reports a failure in the progress. */
   private void run(Comparison comparison) throws InterruptedException {
     StoreUse use = context.progress().asks(target.store());
-    context.observations().begin(context.run(), target.path(), depth != SyncDepth.SELF);
+    context
+        .observations()
+        .begin(context.run(), target.mount().mountId(), target.path(), depth != SyncDepth.SELF);
     try (ledger;
         queue) {
       comparison.run();

@@ -85,7 +85,7 @@ final class RangeCutter {
   }
 
   private boolean isFull() {
-    return points.size() + 1 >= MAX_RANGES;
+    return points.size() + 1 >= (top.store().hasCheapRanges() ? MAX_RANGES : 1);
   }
 
   /** Divides a range that contains the added entries. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The responses that running syncs have received. The journal records only responses that changed
@@ -29,12 +30,12 @@ public final class Observations {
 
   /** A response, with the state index at which its run received it. */
   private static final class Received {
-    final Object run;
+    final Running run;
     final long number;
     final long index;
     Observation observation;
 
-    Received(Object run, long number, long index, Observation observation) {
+    Received(Running run, long number, long index, Observation observation) {
       this.run = run;
       this.number = number;
       this.index = index;
@@ -43,7 +44,7 @@ public final class Observations {
   }
 
   /** A running sync, and the number of the first response that was received after its start. */
-  private record Running(NamespacePath path, boolean lists, long first) {}
+  private record Running(Object id, long mountId, NamespacePath path, boolean lists, long first) {}
 
   private final int maxEntries;
   private final int maxResponses;
@@ -72,18 +73,19 @@ public final class Observations {
    *
    * @param lists whether it may list directories
    */
-  public synchronized void begin(Object run, NamespacePath path, boolean lists) {
-    running.put(run, new Running(path, lists, next));
+  public synchronized void begin(Object run, long mountId, NamespacePath path, boolean lists) {
+    running.put(run, new Running(run, mountId, path, lists, next));
   }
 
   /** Whether another run may be listing a directory. */
   public synchronized boolean isListing(Object run, NamespacePath directory) {
-    return running.entrySet().stream()
-        .anyMatch(
-            other ->
-                !other.getKey().equals(run)
-                    && other.getValue().lists()
-                    && other.getValue().path().isPrefixOf(directory));
+    return others(run).anyMatch(other -> other.lists() && other.path().isPrefixOf(directory));
+  }
+
+  private Stream<Running> others(Object run) {
+    long mountId = running.get(run).mountId();
+    return running.values().stream()
+        .filter(other -> !other.id().equals(run) && other.mountId() == mountId);
   }
 
   public synchronized void end(Object run) {
@@ -96,11 +98,13 @@ public final class Observations {
 
   /** A run has received a response at this state index. */
   public synchronized void add(Object run, Observation observation, long index) {
-    if (!concernsOthers(run, observation.subject())) {
+    NamespacePath subject = observation.subject();
+    if (others(run)
+        .noneMatch(other -> other.path().isPrefixOf(subject) || subject.isPrefixOf(other.path()))) {
       return;
     }
     newestIndex = Math.max(newestIndex, index);
-    Received received = new Received(run, next++, newestIndex, observation);
+    Received received = new Received(running.get(run), next++, newestIndex, observation);
     all.add(received);
     withEntries.add(received);
     byDirectory.computeIfAbsent(observation.directory(), path -> new ArrayDeque<>(1)).add(received);
@@ -111,16 +115,6 @@ public final class Observations {
     if (all.size() > maxResponses) {
       lost = dropOldest();
     }
-  }
-
-  private boolean concernsOthers(Object run, NamespacePath subject) {
-    for (Map.Entry<Object, Running> other : running.entrySet()) {
-      NamespacePath path = other.getValue().path();
-      if (!other.getKey().equals(run) && (path.isPrefixOf(subject) || subject.isPrefixOf(path))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private void dropOldestEntries() {
@@ -150,7 +144,8 @@ public final class Observations {
    */
   public synchronized Optional<List<Observation>> since(
       Object run, NamespacePath directory, long index) {
-    long first = running.get(run).first();
+    Running own = running.get(run);
+    long first = own.first();
     if (lost != null && lost.number >= first && lost.index >= index) {
       return Optional.empty();
     }
@@ -164,7 +159,8 @@ public final class Observations {
         if (received.number < first || received.index < index) {
           break;
         }
-        if (!received.run.equals(run)) {
+        // A listing says nothing about the paths of a mount inside it.
+        if (!received.run.id().equals(run) && received.run.mountId() == own.mountId()) {
           found.add(received.observation);
         }
       }

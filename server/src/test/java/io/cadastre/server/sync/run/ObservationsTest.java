@@ -20,8 +20,8 @@ class ObservationsTest {
 
   @BeforeEach
   void begin() {
-    observations.begin(slow, TABLE, true);
-    observations.begin(fast, TABLE, true);
+    observations.begin(slow, 1, TABLE, true);
+    observations.begin(fast, 1, TABLE, true);
   }
 
   private static Observation firstPage(String... names) {

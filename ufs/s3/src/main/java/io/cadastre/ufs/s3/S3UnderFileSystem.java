@@ -468,6 +468,12 @@ final class S3UnderFileSystem implements UnderFileSystem {
     return true;
   }
 
+  /** While the store's order is unknown, a range is a walk through its directories. */
+  @Override
+  public boolean hasCheapRanges() {
+    return bucket.order().isByKey();
+  }
+
   @Override
   public StoreRequests requests() {
     return bucket.requests();

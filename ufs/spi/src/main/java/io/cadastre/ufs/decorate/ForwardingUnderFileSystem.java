@@ -316,6 +316,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean hasCheapRanges() {
+    return store.hasCheapRanges();
+  }
+
+  @Override
   public boolean isOnThisHost() {
     return store.isOnThisHost();
   }

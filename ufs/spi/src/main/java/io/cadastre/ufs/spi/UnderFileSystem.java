@@ -374,6 +374,11 @@ public interface UnderFileSystem extends AutoCloseable {
     return 1_000;
   }
 
+  /** Whether a range of one page takes about one request, wherever it begins. No I/O. */
+  default boolean hasCheapRanges() {
+    return true;
+  }
+
   /**
    * Whether requests use this host's CPU and hardly wait, as on a cached local disk. More
    * concurrent requests than processors then gain nothing. No I/O; false at least until the first

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -75,7 +76,9 @@ class SimulationTest {
   @Test
   void theClusterAgreesWithTheModelUnderEveryKindOfFault() throws IOException {
     Set<String> covered = new HashSet<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    List<String> faults = Arrays.stream(Fault.Kind.values()).map(Enum::name).toList();
+    // Any change of the product changes the faults that take effect under a seed.
+    for (long seed = 1; seed <= (covered.containsAll(faults) ? SEEDS : 3 * SEEDS); seed++) {
       Job job = job(seed, PlantedBug.NONE);
       Report report = simulation.run(job);
       assertThat(report.failure()).as("Repeat with: %s", job.command()).isEmpty();
@@ -89,7 +92,7 @@ class SimulationTest {
                 .filter(invariant -> invariant != Invariant.FEED)
                 .map(Enum::name)
                 .toList())
-        .containsAll(Arrays.stream(Fault.Kind.values()).map(Enum::name).toList());
+        .containsAll(faults);
   }
 
   @Test

@@ -1,5 +1,5 @@
 /*
- * A model of the rules in sync-engine.md, for the model checker Spin. scripts/check-sync-model verifies each scenario, and then
+ * A model of the rules in sync-rules.md, for the model checker Spin. scripts/check-sync-model verifies each scenario, and then
  * requires a counterexample without each rule. It reads both lists from the tables below.
  *
  *   scenario     what happens                                          property
@@ -21,15 +21,14 @@
  *   AWAIT_SYNC           OVERLAP   A response that agrees with a row that a sync has locked is checked again under the lock.
  *   VIEW_AFTER_SYNC      OVERLAP   A read takes its view after its sync.
  *   ROW_CHANGED          CLIENT    A response is discarded if the row has changed since its request.
- *   DEFER_TO_CLIENT      CLIENT    A response that agrees with a row that a client has locked invalidates the entry.
- *   RECHECK_DEFERRED     CLIENT    The read of such a sync syncs again if the row has changed since the request.
+ *   DEFER_TO_CLIENT      CLIENT    An invalid entry stays invalid if a response agrees with its row while a client has locked it.
  *   LEASE                UPLOAD    A key with a write lease is due at every access.
- *   DOUBT_RENAMED        SUBTREE   A directory that arrives by rename raises a doubt.
- *   DOUBT_CREATED        SUBTREE   A directory that a sync creates raises a doubt.
- *   DOUBT_ANCESTORS      SUBTREE   The doubt reaches all ancestors.
- *   COMPLETE_INDEX       SUBTREE   A subtree mark is valid only if it is complete up to the newest doubt.
- *   ROUNDS               SUBTREE   A run is complete only after a round during which no doubt was raised.
- *   RECHECK_DOUBT        SUBTREE   A recursive read syncs again if its view has a doubt that its sync did not cover.
+ *   ARRIVE_RENAMED       SUBTREE   A directory that is renamed into a subtree records its arrival.
+ *   ARRIVE_CREATED       SUBTREE   A directory that a sync creates records its arrival.
+ *   ARRIVE_ANCESTORS     SUBTREE   The arrival reaches all ancestors.
+ *   COMPLETE_INDEX       SUBTREE   A subtree mark is valid only if it is complete up to the newest arrival.
+ *   ROUNDS               SUBTREE   A run is complete only after a round during which nothing arrived.
+ *   RECHECK_ARRIVAL      SUBTREE   A recursive read syncs again if its view has an arrival that its sync did not cover.
  *   DISCARD_MOVED        SWAP      A listing is discarded if its directory has moved since the request, even away and back.
  *   RECHECK_PATH         SWAP      A read syncs again if its path leads to another directory.
  *   RECHECK_MOVED        SWAP      A read syncs again if its directory has moved since the request, even away and back.
@@ -48,8 +47,8 @@
 
 mtype = {
   NOTHING, MARK_INDEX, NEXT_INDEX, PUBLISH, PUBLISH_LOOKUP, PUBLISH_BEFORE_LOCK, LOCK_BEFORE_ROW, ROW_CHANGED, HOLD_LOCK, AWAIT_SYNC,
-  VIEW_AFTER_SYNC, DEFER_TO_CLIENT, RECHECK_DEFERRED, LEASE, DOUBT_RENAMED, DOUBT_CREATED, DOUBT_ANCESTORS, COMPLETE_INDEX, ROUNDS,
-  RECHECK_DOUBT, DISCARD_MOVED, RECHECK_PATH, RECHECK_MOVED, EVIDENCE, ATOMIC_EVIDENCE, LISTED_EVIDENCE
+  VIEW_AFTER_SYNC, DEFER_TO_CLIENT, LEASE, ARRIVE_RENAMED, ARRIVE_CREATED, ARRIVE_ANCESTORS, COMPLETE_INDEX, ROUNDS,
+  RECHECK_ARRIVAL, DISCARD_MOVED, RECHECK_PATH, RECHECK_MOVED, EVIDENCE, ATOMIC_EVIDENCE, LISTED_EVIDENCE
 };
 
 #define max(a, b) ((a) > (b) -> (a) : (b))
@@ -78,6 +77,10 @@ byte version;
 
 /* Only for the property: the newest version that was announced, or that a finished read must have seen. */
 byte known;
+
+/* A client's change takes effect at some time during its call. Until then, reads may show it although the store is ahead of it. */
+byte written;
+#define allowed (written > 0 -> written : version)
 
 /* The namespace. The entry is loaded, and the store has changed it since. */
 bit row = 1;
@@ -112,7 +115,7 @@ inline publishIf(condition) {
 inline answer(value) {
   oldest = (valueAt(oldest) == value -> oldest : oldest + 1);
   assert(oldest <= version);
-  known = max(known, oldest);
+  known = max(known, (oldest > allowed -> allowed : oldest));
   oldest = 0
 }
 
@@ -149,7 +152,7 @@ inline sync() {
   fi;
   if
   :: !agrees || (holder == BY_SYNC && rule(AWAIT_SYNC)) -> holder = 0; settle()
-  :: agrees && holder == BY_CLIENT && rule(DEFER_TO_CLIENT) -> atomic { invalidate(); deferred = true }
+  :: agrees && holder == BY_CLIENT && due && rule(DEFER_TO_CLIENT) -> atomic { invalidate() }
   :: else
   fi;
   atomic {
@@ -172,19 +175,12 @@ active [2] proctype reader() {
   byte reads = (_pid == 0 -> 1 : SECOND_READER_READS), oldest, since;
   bit response, view;
   mtype holder;
-  bool agrees, needsLookup, deferred;
+  bool agrees, needsLookup;
 end:
   do
-  :: atomic { reads > 0 -> reads--; oldest = version; view = (rule(VIEW_AFTER_SYNC) -> 0 : row); beginSync() };
-again:
+  :: atomic { reads > 0 -> reads--; oldest = allowed; view = (rule(VIEW_AFTER_SYNC) -> 0 : row); beginSync() };
      sync();
-     atomic {
-       view = (rule(VIEW_AFTER_SYNC) -> row : view);
-       if
-       :: deferred && rowIndex > since && rule(RECHECK_DEFERRED) -> deferred = false; view = 0; beginSync(); goto again
-       :: else -> answer(view); deferred = false; view = 0; since = 0
-       fi
-     }
+     atomic { view = (rule(VIEW_AFTER_SYNC) -> row : view); answer(view); view = 0; since = 0 }
   od
 }
 
@@ -211,7 +207,6 @@ end:
 
 #ifdef CLIENT
 active proctype client() {
-  byte written;
   atomic { lock == FREE -> lock = BY_CLIENT };
   atomic { version++; written = version };
   atomic { writeRow(valueAt(written)); known = max(known, written); written = 0 };
@@ -256,18 +251,18 @@ byte parent[DIRECTORIES] = { NOWHERE, TABLE, NOWHERE, NOWHERE };
 bool listed[DIRECTORIES];
 bool writtenInStore;
 
-/* Of TABLE: the newest doubt below it, and the index up to which its subtree mark is complete (0: no mark). */
-byte doubtBelow, complete;
+/* Of TABLE: the newest arrival below it, and the index up to which its subtree mark is complete (0: no mark). */
+byte arrivalBelow, complete;
 
-inline arrive(directory, destination, raisesDoubt) {
+inline arrive(directory, destination, isRecorded) {
   stateIndex++;
   parent[directory] = destination;
-  doubtBelow = (raisesDoubt && (destination == TABLE || rule(DOUBT_ANCESTORS)) -> stateIndex : doubtBelow)
+  arrivalBelow = (isRecorded && (destination == TABLE || rule(ARRIVE_ANCESTORS)) -> stateIndex : arrivalBelow)
 }
 
 inline createIfNew(found) {
   if
-  :: found && parent[WRITTEN] == NOWHERE -> arrive(WRITTEN, MONTH, rule(DOUBT_CREATED))
+  :: found && parent[WRITTEN] == NOWHERE -> arrive(WRITTEN, MONTH, rule(ARRIVE_CREATED))
   :: else
   fi
 }
@@ -296,7 +291,7 @@ active [2] proctype reader() {
   bool response;
   atomic {
     if
-    :: complete > 0 && (complete >= doubtBelow || !rule(COMPLETE_INDEX)) -> answer(); goto done
+    :: complete > 0 && (complete >= arrivalBelow || !rule(COMPLETE_INDEX)) -> answer(); goto done
     :: else
     fi
   };
@@ -305,14 +300,14 @@ again:
   round();
   atomic {
     if
-    :: doubtBelow > covered && rule(ROUNDS) -> goto again
+    :: arrivalBelow > covered && rule(ROUNDS) -> goto again
     :: else -> covered = (rule(ROUNDS) -> covered : stateIndex)
     fi
   };
   complete = max(complete, covered);
   atomic {
     if
-    :: doubtBelow > covered && rule(RECHECK_DOUBT) -> goto again
+    :: arrivalBelow > covered && rule(RECHECK_ARRIVAL) -> goto again
     :: else -> answer()
     fi
   };
@@ -321,8 +316,8 @@ done:
 
 active proctype renamer() {
   if
-  :: atomic { arrive(STAGED, TABLE, rule(DOUBT_RENAMED)) }
-  :: atomic { arrive(STAGED, MONTH, rule(DOUBT_RENAMED)) }
+  :: atomic { arrive(STAGED, TABLE, rule(ARRIVE_RENAMED)) }
+  :: atomic { arrive(STAGED, MONTH, rule(ARRIVE_RENAMED)) }
   fi
 }
 

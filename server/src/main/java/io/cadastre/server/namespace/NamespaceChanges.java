@@ -12,7 +12,6 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.namespace.operation.OperationFactory;
-import io.cadastre.server.sync.ChangeSyncs;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Applied;
@@ -33,7 +32,7 @@ final class NamespaceChanges {
   private final LeadershipSource leaderships;
   private final Transactions transactions;
   private final OperationFactory.Parts parts;
-  private final ChangeSyncs sync;
+  private final SyncService sync;
   private final ResponseFilter filter;
 
   NamespaceChanges(
@@ -45,7 +44,7 @@ final class NamespaceChanges {
     this.leaderships = leaderships;
     this.transactions = transactions;
     this.parts = parts;
-    this.sync = sync.changes();
+    this.sync = sync;
     this.filter = filter;
   }
 
@@ -171,12 +170,12 @@ final class NamespaceChanges {
       List<NamespacePath> paths,
       long deadlineNanos) {
     if (request.hasStartLoad()) {
-      return sync.beforeLoad(
-          leadership, user, NamespacePath.of(request.getStartLoad().getPath()), deadlineNanos);
+      return sync.changes(leadership, user, deadlineNanos)
+          .beforeLoad(NamespacePath.of(request.getStartLoad().getPath()));
     }
     if (request.getCreateFile().getParents()) {
-      return sync.beforeParents(
-          leadership, user, paths.get(0), request.getChangeSync(), deadlineNanos);
+      return sync.changes(leadership, user, deadlineNanos)
+          .beforeParents(paths.get(0), request.getChangeSync());
     }
     CompletableFuture<String> synced = CompletableFuture.completedFuture("");
     for (NamespacePath path :
@@ -185,8 +184,8 @@ final class NamespaceChanges {
           then(
               synced,
               () ->
-                  sync.beforeAccess(
-                      leadership, user, path, request.getChangeSync(), deadlineNanos));
+                  sync.changes(leadership, user, deadlineNanos)
+                      .beforeAccess(path, request.getChangeSync()));
     }
     return synced;
   }
@@ -204,7 +203,9 @@ final class NamespaceChanges {
     CompletableFuture<String> synced = CompletableFuture.completedFuture("");
     for (NamespacePath path : paths) {
       synced =
-          then(synced, () -> sync.beforeChange(leadership, user, path, options, deadlineNanos));
+          then(
+              synced,
+              () -> sync.changes(leadership, user, deadlineNanos).beforeChange(path, options));
     }
     return synced;
   }
@@ -216,13 +217,11 @@ final class NamespaceChanges {
     if (!request.hasDelete() || delete.getCadastreOnly() || delete.getUnchecked()) {
       return CompletableFuture.completedFuture("");
     }
-    return sync.beforeDelete(
-        leadership,
-        user,
-        NamespacePath.of(delete.getPath()),
-        delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
-        request.getChangeSync(),
-        deadlineNanos);
+    return sync.changes(leadership, user, deadlineNanos)
+        .beforeDelete(
+            NamespacePath.of(delete.getPath()),
+            delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
+            request.getChangeSync());
   }
 
   private static CompletableFuture<String> then(

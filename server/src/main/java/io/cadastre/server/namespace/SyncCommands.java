@@ -9,6 +9,7 @@ import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.ChangeSyncs;
 import io.cadastre.server.sync.Loads;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Marks;
@@ -69,12 +70,10 @@ public final class SyncCommands {
   public CompletableFuture<String> prepare(String path, boolean dryRun, Caller caller) {
     Leadership leadership = leaderships.require();
     NamespacePath top = NamespacePath.of(path);
-    long deadlineNanos = SyncContext.How.withoutEnd();
+    ChangeSyncs syncs = sync.changes(leadership, caller.share(), SyncContext.How.withoutEnd());
     return dryRun
-        ? sync.changes()
-            .beforeAccess(
-                leadership, caller.share(), top, SyncOptions.getDefaultInstance(), deadlineNanos)
-        : sync.changes().beforeLoad(leadership, caller.share(), top, deadlineNanos);
+        ? syncs.beforeAccess(top, SyncOptions.getDefaultInstance())
+        : syncs.beforeLoad(top);
   }
 
   /**

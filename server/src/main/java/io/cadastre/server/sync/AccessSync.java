@@ -191,7 +191,7 @@ final class AccessSync {
     Read read = due.read();
     try (AppliedView view = leadership.view()) {
       Demand demand = freshness.demand(view, read, callers.sinceMillis());
-      return SyncRequest.of(
+      return new SyncRequest(
           read.mount().mount(),
           read.path(),
           read.depth(),

@@ -11,7 +11,6 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.ComparedDirectories.Comparison;
 import io.cadastre.server.sync.freshness.Demand;
@@ -23,7 +22,6 @@ import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
-import io.cadastre.server.sync.reconcile.PermissionSync;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
@@ -159,18 +157,15 @@ public final class AncestorSyncs {
         .thenApply(unused -> all.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Compares a directory's permissions, and syncs the directory only if they differ. */
   private SyncRequest request(Ancestor ancestor, SharedRuns.Wait callers) {
+    How how = How.accessing(true, callers.untilNanos());
     return new SyncRequest(
         ancestor.mount(),
         ancestor.path(),
         SyncDepth.SELF,
-        How.accessing(true, callers.untilNanos()),
-        (context, target) -> {
-          if (new PermissionSync(context, target).differs(compared)) {
-            new SyncRun(context, target, SyncDepth.SELF, Demand.EVERYTHING).run();
-          }
-        });
+        how,
+        Demand.EVERYTHING,
+        run -> run.comparePermissions(compared));
   }
 
   /** On the leader: the comparisons of the directories on the way to a path. */

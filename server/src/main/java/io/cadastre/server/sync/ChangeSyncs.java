@@ -7,67 +7,57 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.freshness.DueAncestors.Ancestor;
 import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
- * Syncs what a change or a command needs, before it is planned. Each method returns a stale reason,
- * such as the guard's. A failed sync fails the change, whatever its options say. Thread-safe; used
- * on the leader.
+ * Syncs what one change or command needs, before it is planned on the leader. Each method returns a
+ * stale reason, such as the guard's. A failed sync fails the change, whatever its options say.
  */
-public final class ChangeSyncs {
+public record ChangeSyncs(
+    AccessSync.Parts parts, Leadership leadership, User user, long deadlineNanos) {
   private static final CompletableFuture<String> NOTHING_DUE =
       CompletableFuture.completedFuture("");
 
-  private final AccessSync.Parts parts;
-
-  ChangeSyncs(AccessSync.Parts parts) {
-    this.parts = parts;
-  }
-
-  private AccessSync access(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncDepth depth,
-      SyncOptions options,
-      long deadlineNanos) {
+  private AccessSync access(NamespacePath path, SyncDepth depth, SyncOptions options) {
     SyncOptions strict =
-        options.getAllowStale() ? options.toBuilder().setAllowStale(false).build() : options;
+        options.getAllowStale() ? options.toBuilder().clearAllowStale().build() : options;
     return new AccessSync(
         parts, leadership, user, new Query(path, depth, strict, false), deadlineNanos, true);
   }
 
+  private CompletableFuture<String> sync(NamespacePath path, SyncDepth depth, SyncOptions options) {
+    return access(path, depth, options).next().thenApply(Verdict::staleReason);
+  }
+
+  private CompletableFuture<String> compare(List<Ancestor> due, SyncOptions options) {
+    return due.isEmpty()
+        ? NOTHING_DUE
+        : access(due.get(0).path(), SyncDepth.SELF, options).compare(due);
+  }
+
   /** Syncs or loads a path and its parent, before a mutation of the path. */
-  public CompletableFuture<String> beforeChange(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    Function<NamespacePath, CompletableFuture<Verdict>> entry =
-        at -> access(leadership, user, at, SyncDepth.SELF, options, deadlineNanos).next();
-    CompletableFuture<Verdict> synced =
-        path.isRoot()
-            ? entry.apply(path)
-            : entry
-                .apply(path.parent())
-                .thenCompose(
-                    parent ->
-                        isFoundAbsent(leadership, path.parent(), parent)
-                            ? CompletableFuture.completedFuture(parent)
-                            : entry.apply(path));
-    return synced.thenApply(Verdict::staleReason);
+  public CompletableFuture<String> beforeChange(NamespacePath path, SyncOptions options) {
+    if (path.isRoot()) {
+      return sync(path, SyncDepth.SELF, options);
+    }
+    return access(path.parent(), SyncDepth.SELF, options)
+        .next()
+        .thenCompose(
+            parent ->
+                isFoundAbsent(path.parent(), parent)
+                    ? CompletableFuture.completedFuture(parent.staleReason())
+                    : sync(path, SyncDepth.SELF, options));
   }
 
   /**
    * Whether a sync has just found that the store lacks a path. A check without a sync has a state.
    */
-  private boolean isFoundAbsent(Leadership leadership, NamespacePath path, Verdict verdict) {
+  private boolean isFoundAbsent(NamespacePath path, Verdict verdict) {
     if (verdict.state() != null || verdict.covered().isEmpty()) {
       return false;
     }
@@ -85,54 +75,32 @@ public final class ChangeSyncs {
    * Compares the permissions of the due directories on the way to a path, including the path
    * itself, before they authorize a change or a command. A superuser needs none of them.
    */
-  public CompletableFuture<String> beforeAccess(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    List<Ancestor> due =
-        user.operator() ? List.of() : parts.ancestors().ofChange(leadership, path, options);
-    return due.isEmpty()
+  public CompletableFuture<String> beforeAccess(NamespacePath path, SyncOptions options) {
+    return user.operator()
         ? NOTHING_DUE
-        : access(leadership, user, path, SyncDepth.SELF, options, deadlineNanos).compare(due);
+        : compare(parts.ancestors().ofChange(leadership, path, options), options);
   }
 
   /**
    * As {@link #beforeAccess}, for a new file with missing parents. These can inherit their mode
    * from the nearest ancestor, so a superuser needs that one.
    */
-  public CompletableFuture<String> beforeParents(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncOptions options,
-      long deadlineNanos) {
-    if (!user.operator()) {
-      return beforeAccess(leadership, user, path, options, deadlineNanos);
-    }
-    List<Ancestor> due = parts.ancestors().ofMissingParent(leadership, path, options);
-    return due.isEmpty()
-        ? NOTHING_DUE
-        : access(leadership, user, path, SyncDepth.SELF, options, deadlineNanos).compare(due);
+  public CompletableFuture<String> beforeParents(NamespacePath path, SyncOptions options) {
+    return user.operator()
+        ? compare(parts.ancestors().ofMissingParent(leadership, path, options), options)
+        : beforeAccess(path, options);
   }
 
   /**
    * Loads the directories above the path of a load, because an unknown directory would let every
    * caller pass. A superuser needs none of them.
    */
-  public CompletableFuture<String> beforeLoad(
-      Leadership leadership, User user, NamespacePath path, long deadlineNanos) {
-    if (user.operator() || path.isRoot()) {
-      return NOTHING_DUE;
-    }
+  public CompletableFuture<String> beforeLoad(NamespacePath path) {
     SyncOptions loading = SyncOptions.newBuilder().setLoadType(LoadType.ONCE).build();
-    return beforeAccess(leadership, user, path.parent(), loading, deadlineNanos)
-        .thenCompose(
-            unused ->
-                access(leadership, user, path.parent(), SyncDepth.SELF, loading, deadlineNanos)
-                    .next())
-        .thenApply(Verdict::staleReason);
+    return user.operator() || path.isRoot()
+        ? NOTHING_DUE
+        : beforeAccess(path.parent(), loading)
+            .thenCompose(unused -> sync(path.parent(), SyncDepth.SELF, loading));
   }
 
   /**
@@ -140,28 +108,18 @@ public final class ChangeSyncs {
    * due. Without an interval nothing is loaded, so the delete refuses entries that were never seen.
    */
   public CompletableFuture<String> beforeDelete(
-      Leadership leadership,
-      User user,
-      NamespacePath path,
-      SyncDepth depth,
-      SyncOptions options,
-      long deadlineNanos) {
+      NamespacePath path, SyncDepth depth, SyncOptions options) {
     try (AppliedView view = leadership.view()) {
+      Read read = parts.memory().rules().read(view, new Query(path, depth, options)).orElse(null);
       // A directory with a mount below it cannot be deleted.
-      if (view.mounts().holdsMountBelow(path)
-          || parts
-              .memory()
-              .rules()
-              .read(view, new Query(path, depth, options))
-              .filter(
-                  read ->
-                      read.mount().mount().writable() && read.interval() >= 0 && read.isDirectory())
-              .isEmpty()) {
+      if (read == null
+          || !read.isDirectory()
+          || read.interval() < 0
+          || !read.mount().mount().writable()
+          || view.mounts().holdsMountBelow(path)) {
         return NOTHING_DUE;
       }
     }
-    return access(leadership, user, path, depth, options, deadlineNanos)
-        .next()
-        .thenApply(Verdict::staleReason);
+    return sync(path, depth, options);
   }
 }

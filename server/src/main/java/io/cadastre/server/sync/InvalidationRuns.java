@@ -6,6 +6,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.RequestBudget;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
@@ -63,7 +64,7 @@ public final class InvalidationRuns {
 
     /** Waits as long as the requests since the last call require. */
     public void pay() throws InterruptedException {
-      long sent = progress.listings.sum() + progress.lookups.sum();
+      long sent = progress.sum(Count.LISTINGS) + progress.sum(Count.LOOKUPS);
       budget.pay(sent - paid.getAndAccumulate(sent, Math::max));
     }
   }
@@ -81,7 +82,7 @@ public final class InvalidationRuns {
     SyncDepth depth = finding.need() == Backlog.Need.SUBTREE ? SyncDepth.ALL : SyncDepth.CHILDREN;
     How how = How.background(How.Origin.LOAD);
     SyncRequest request =
-        SyncRequest.of(mount, finding.path(), depth, how, backlog(leadership).demand(finding));
+        new SyncRequest(mount, finding.path(), depth, how, backlog(leadership).demand(finding));
     run.done = queue.submitThrottled(leadership, request, run.progress, run::pay);
     return run;
   }

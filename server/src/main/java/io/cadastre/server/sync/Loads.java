@@ -13,6 +13,7 @@ import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.InTurn;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -201,7 +202,7 @@ public final class Loads {
     return queue.submit(
         leadership,
         User.ADMINISTRATION,
-        SyncRequest.of(mount, path, depth, how, demand.apply(mount)),
+        new SyncRequest(mount, path, depth, how, demand.apply(mount)),
         progress);
   }
 
@@ -213,7 +214,7 @@ public final class Loads {
   private SyncProgress checkFound(
       Leadership leadership, NamespacePath path, SyncProgress progress, boolean dryRun) {
     // A dry run creates no ancestors, so it stops at the first missing one.
-    boolean found = !progress.foundNothing() || (dryRun && progress.created.sum() > 0);
+    boolean found = !progress.foundNothing() || (dryRun && progress.sum(Count.CREATED) > 0);
     if (!found && progress.isClean() && !progress.isCancelled()) {
       try (AppliedView view = leadership.view()) {
         memory.rules().require(view, path);

@@ -9,7 +9,6 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
@@ -169,13 +168,14 @@ final class ReadAhead {
           && ++names.misses >= UNKNOWN_NAMES
           && Integer.bitCount(names.misses) == 1) {
         int pages = names.misses;
-        SyncRequest.Job job =
-            (context, target) ->
-                new SyncRun(context, target, SyncDepth.CHILDREN, Demand.EVERYTHING)
-                    .limitedTo(pages)
-                    .run();
         SyncRequest request =
-            new SyncRequest(mount, read.path().parent(), SyncDepth.CHILDREN, listing.how(), job);
+            new SyncRequest(
+                mount,
+                read.path().parent(),
+                SyncDepth.CHILDREN,
+                listing.how(),
+                Demand.EVERYTHING,
+                run -> run.limitedTo(pages).run());
         names.listing = queue.submitIfIdle(listing.leadership(), request).orElse(names.listing);
       }
       return names.listing.isDone() ? Optional.empty() : Optional.of(names.listing);
@@ -227,22 +227,13 @@ final class ReadAhead {
     MountPoint mount = listing.read().mount().mount();
     NamespacePath parent = listing.read().path().parent();
     List<String> names = List.copyOf(ids.keySet());
-    SyncRequest.Job range =
-        (context, target) -> {
-          new SyncRun(context, target, SyncDepth.ALL, Demand.EVERYTHING)
-              .limitedTo(2)
-              .compareSiblings(names);
-          synchronized (walk) {
-            walk.measured(
-                context.progress().files.sum() / Math.max(1, context.progress().directories.sum()));
-          }
-        };
+    SyncRequest.Job range = run -> walk.measured(run.limitedTo(2).compareSiblings(names));
     Optional<CompletableFuture<?>> run =
         queue.submitIfIdle(
             listing.leadership(),
             flat
-                ? new SyncRequest(mount, parent, SyncDepth.ALL, how, range)
-                : SyncRequest.of(
+                ? new SyncRequest(mount, parent, SyncDepth.ALL, how, Demand.EVERYTHING, range)
+                : new SyncRequest(
                     mount, parent.child(names.get(0)), SyncDepth.CHILDREN, how, Demand.EVERYTHING));
     if (run.isPresent()) {
       walk.started(

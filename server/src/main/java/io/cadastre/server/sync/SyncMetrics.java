@@ -1,16 +1,18 @@
 package io.cadastre.server.sync;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.Meter;
 import com.codahale.metrics.Timer;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
-import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncProgress;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
-/** What syncs have done, summed up when each ends. Thread-safe. */
+/** The metrics of syncs. A run adds its counts when it ends. Thread-safe. */
 final class SyncMetrics {
   final Counter marks;
   final Counter retries;
@@ -19,15 +21,8 @@ final class SyncMetrics {
   private final Counter partial;
   private final Counter failed;
   private final Timer micros;
-  private final Meter listings;
-  private final Meter lookups;
-  private final Meter created;
-  private final Meter updated;
-  private final Meter replaced;
-  private final Meter deleted;
-  private final Meter unchanged;
-  private final Counter skipped;
-  private final Counter failedPaths;
+  private final Map<Count, LongConsumer> found = new EnumMap<>(Count.class);
+  private final Map<Count, LongConsumer> written = new EnumMap<>(Count.class);
 
   SyncMetrics(Metrics metrics) {
     marks = metrics.counter(MetricNames.SYNC_MARKS);
@@ -41,37 +36,26 @@ final class SyncMetrics {
     partial = metrics.counter(MetricNames.SYNC_RUNS, "partial");
     failed = metrics.counter(MetricNames.SYNC_RUNS, "failed");
     micros = metrics.timer(MetricNames.SYNC_MICROS);
-    listings = metrics.meter(MetricNames.SYNC_STORE_LISTINGS);
-    lookups = metrics.meter(MetricNames.SYNC_STORE_LOOKUPS);
-    created = metrics.meter(MetricNames.SYNC_CREATED);
-    updated = metrics.meter(MetricNames.SYNC_UPDATED);
-    replaced = metrics.meter(MetricNames.SYNC_REPLACED);
-    deleted = metrics.meter(MetricNames.SYNC_DELETED);
-    unchanged = metrics.meter(MetricNames.SYNC_UNCHANGED);
-    skipped = metrics.counter(MetricNames.SYNC_SKIPPED);
-    failedPaths = metrics.counter(MetricNames.SYNC_FAILED);
+    found.put(Count.LISTINGS, metrics.meter(MetricNames.SYNC_STORE_LISTINGS)::mark);
+    found.put(Count.LOOKUPS, metrics.meter(MetricNames.SYNC_STORE_LOOKUPS)::mark);
+    found.put(Count.UNCHANGED, metrics.meter(MetricNames.SYNC_UNCHANGED)::mark);
+    found.put(Count.SKIPPED, metrics.counter(MetricNames.SYNC_SKIPPED)::inc);
+    found.put(Count.FAILED, metrics.counter(MetricNames.SYNC_FAILED)::inc);
+    written.put(Count.CREATED, metrics.meter(MetricNames.SYNC_CREATED)::mark);
+    written.put(Count.UPDATED, metrics.meter(MetricNames.SYNC_UPDATED)::mark);
+    written.put(Count.REPLACED, metrics.meter(MetricNames.SYNC_REPLACED)::mark);
+    written.put(Count.DELETED, metrics.meter(MetricNames.SYNC_DELETED)::mark);
   }
 
   /**
-   * A run has ended.
-   *
-   * @param brokeOff whether it did not come to its end
+   * @param aborted whether the run has ended with an exception
    */
-  void ended(SyncContext context, long nanos, boolean brokeOff) {
-    SyncProgress progress = context.progress();
+  void ended(SyncProgress progress, boolean dryRun, long nanos, boolean aborted) {
     micros.update(nanos, TimeUnit.NANOSECONDS);
-    (brokeOff ? failed : progress.isClean() ? clean : partial).inc();
-    listings.mark(progress.listings.sum());
-    lookups.mark(progress.lookups.sum());
-    skipped.inc(progress.skipped.sum());
-    failedPaths.inc(progress.failed.sum());
-    unchanged.mark(progress.unchanged.sum());
-    // A dry run only reports what it would do.
-    if (!context.how().dryRun()) {
-      created.mark(progress.created.sum());
-      updated.mark(progress.updated.sum());
-      replaced.mark(progress.replaced.sum());
-      deleted.mark(progress.deleted.sum());
+    (aborted ? failed : progress.isClean() ? clean : partial).inc();
+    found.forEach((count, metric) -> metric.accept(progress.sum(count)));
+    if (!dryRun) {
+      written.forEach((count, metric) -> metric.accept(progress.sum(count)));
     }
   }
 }

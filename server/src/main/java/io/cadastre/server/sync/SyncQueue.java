@@ -9,6 +9,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
+import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
@@ -92,11 +93,7 @@ final class SyncQueue {
   CompletableFuture<SyncProgress> submit(
       Leadership leadership, User user, SyncRequest request, SyncProgress progress) {
     SyncPool pool = request.depth() == SyncDepth.ALL ? pools.recursive() : pools.single();
-    return submit(
-        pool,
-        user,
-        request,
-        context(leadership, request, progress, pools.recursive(), SyncPace.Throttle.NONE));
+    return new Run(leadership, request, progress, pool, SyncPace.Throttle.NONE).submit(user);
   }
 
   /** Runs a request that mostly waits for its rate limit, on threads of its own. */
@@ -105,9 +102,8 @@ final class SyncQueue {
       SyncRequest request,
       SyncProgress progress,
       SyncPace.Throttle throttle) {
-    SyncPool pool = pools.invalidated();
-    return submit(
-        pool, User.ADMINISTRATION, request, context(leadership, request, progress, pool, throttle));
+    return new Run(leadership, request, progress, pools.invalidated(), throttle)
+        .submit(User.ADMINISTRATION);
   }
 
   /** The outcome of a run that begins after this call, and may serve other callers too. */
@@ -132,100 +128,120 @@ final class SyncQueue {
    * @return completes normally when the run has ended, however it did
    */
   Optional<CompletableFuture<?>> submitIfIdle(Leadership leadership, SyncRequest request) {
-    SyncContext context =
-        context(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
-    CompletableFuture<SyncProgress> done = new CompletableFuture<>();
+    Run run =
+        new Run(leadership, request, new SyncProgress(), pools.single(), SyncPace.Throttle.NONE);
     try {
       admit();
-      boolean started =
-          pools.single().help(request.mount().mountId(), () -> execute(context, request, done));
-      return started ? Optional.of(done.exceptionally(failure -> null)) : Optional.empty();
+      return pools.single().help(request.mount().mountId(), run)
+          ? Optional.of(run.done.exceptionally(failure -> null))
+          : Optional.empty();
     } catch (MetadataException | RejectedExecutionException refused) {
       return Optional.empty();
     }
   }
 
-  private CompletableFuture<SyncProgress> submit(
-      SyncPool pool, User user, SyncRequest request, SyncContext context) {
-    CompletableFuture<SyncProgress> done = new CompletableFuture<>();
-    int mounts;
-    try (AppliedView view = context.leadership().view()) {
-      mounts = view.mounts().size();
-    }
-    try {
-      pool.run(request.mount().mountId(), user, mounts, () -> execute(context, request, done));
-    } catch (RejectedExecutionException e) {
-      done.completeExceptionally(
-          new MetadataException(ErrorCode.BUSY, "Too many syncs are queued; try again later"));
-    }
-    return done;
-  }
+  /** One request on its way through a pool. */
+  private final class Run implements Runnable {
+    private final Leadership leadership;
+    private final SyncRequest request;
+    private final SyncProgress progress;
+    private final SyncPool pool;
+    private final SyncPace.Throttle throttle;
+    private final CompletableFuture<SyncProgress> done = new CompletableFuture<>();
 
-  private SyncContext context(
-      Leadership leadership,
-      SyncRequest request,
-      SyncProgress progress,
-      SyncPool helpers,
-      SyncPace.Throttle throttle) {
-    SyncMemory.Term term = memory.of(leadership);
-    StoreRetries retries =
-        new StoreRetries(
-            leadership,
-            progress,
-            settings.retryMillis(),
-            request.how().deadlineNanos(),
-            metrics.retries);
-    return new SyncContext(
-        leadership,
-        stores,
-        term.freshness(),
-        term.buffer(),
-        progress,
-        settings,
-        request.how(),
-        helpers,
-        pools.listings(),
-        pools.pace(),
-        throttle,
-        new UnsettledDirectories(),
-        retries,
-        term.observations(),
-        new RunState(),
-        memory.failpoints());
-  }
+    Run(
+        Leadership leadership,
+        SyncRequest request,
+        SyncProgress progress,
+        SyncPool pool,
+        SyncPace.Throttle throttle) {
+      this.leadership = leadership;
+      this.request = request;
+      this.progress = progress;
+      this.pool = pool;
+      this.throttle = throttle;
+    }
 
-  private void execute(
-      SyncContext context, SyncRequest request, CompletableFuture<SyncProgress> done) {
-    long begin = System.nanoTime();
-    Throwable failure = null;
-    try {
-      MountPoint mount = sameMount(context.leadership(), request);
+    CompletableFuture<SyncProgress> submit(User user) {
+      try (AppliedView view = leadership.view()) {
+        pool.run(request.mount().mountId(), user, view.mounts().size(), this);
+      } catch (RejectedExecutionException e) {
+        done.completeExceptionally(
+            new MetadataException(ErrorCode.BUSY, "Too many syncs are queued; try again later"));
+      }
+      return done;
+    }
+
+    @Override
+    public void run() {
+      long begin = System.nanoTime();
+      MetadataException failure = null;
+      try {
+        compare();
+      } catch (InterruptedException e) {
+        failure =
+            new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader");
+      } catch (MetadataException e) {
+        failure = e;
+      } catch (RuntimeException | Error e) {
+        // Also for an Error: the callers that share the run would wait forever.
+        LOG.error("A sync of {} failed with an internal error", request.path(), e);
+        failure = MetadataExceptions.unwrap(e);
+      }
+      metrics.ended(progress, request.how().dryRun(), System.nanoTime() - begin, failure != null);
+      if (failure == null) {
+        done.complete(progress);
+      } else {
+        done.completeExceptionally(failure);
+      }
+    }
+
+    private void compare() throws InterruptedException {
+      MountPoint mount = sameMount(leadership, request);
       UnderFileSystem store = stores.of(mount).store();
-      request.job().run(context, new SyncTarget(mount, store, request.path()));
+      SyncMemory.Term term = memory.of(leadership);
+      StoreRetries retries =
+          new StoreRetries(
+              leadership,
+              progress,
+              settings.retryMillis(),
+              request.how().deadlineNanos(),
+              metrics.retries);
+      SyncContext context =
+          new SyncContext(
+              leadership,
+              stores,
+              term.freshness(),
+              term.buffer(),
+              progress,
+              settings,
+              request.how(store),
+              pool,
+              pools.listings(),
+              pools.pace(),
+              throttle,
+              new UnsettledDirectories(),
+              retries,
+              term.observations(),
+              new RunState(),
+              memory.failpoints());
+      request
+          .job()
+          .run(
+              new SyncRun(
+                  context,
+                  new SyncTarget(mount, store, request.path()),
+                  request.depth(),
+                  request.demand()));
       kinds.put(mount.mountId(), StoreKind.of(store));
-    } catch (InterruptedException e) {
-      failure = new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader");
-    } catch (MetadataException e) {
-      failure = e;
-    } catch (RuntimeException | Error e) {
-      // Also for an Error: the callers that share the run would wait forever.
-      LOG.error("A sync of {} failed with an internal error", request.path(), e);
-      failure = MetadataExceptions.unwrap(e);
-    }
-    metrics.ended(context, System.nanoTime() - begin, failure != null);
-    if (failure == null && context.ranOutOfTime()) {
-      // The store is not to blame for a call that has spent its time on something else.
-      failure =
-          new MetadataException(
-              ErrorCode.DEADLINE_EXCEEDED,
-              "The call's time ran out while "
-                  + request.path()
-                  + " was synced; retry with a longer timeout");
-    }
-    if (failure == null) {
-      done.complete(context.progress());
-    } else {
-      done.completeExceptionally(failure);
+      if (context.ranOutOfTime()) {
+        // The store is not to blame for a call that has spent its time on something else.
+        throw new MetadataException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "The call's time ran out while "
+                + request.path()
+                + " was synced; retry with a longer timeout");
+      }
     }
   }
 

@@ -113,8 +113,8 @@ public final class SyncService {
     return keys;
   }
 
-  public ChangeSyncs changes() {
-    return new ChangeSyncs(access);
+  public ChangeSyncs changes(Leadership leadership, User user, long deadlineNanos) {
+    return new ChangeSyncs(access, leadership, user, deadlineNanos);
   }
 
   public AncestorSyncs ancestors() {

@@ -305,10 +305,15 @@ public abstract class AbstractSyncTriggersTest {
     store.write(top + "new/second", 1);
     assertThat(list(path + "/new", false, ReadOptions.DEFAULT)).containsExactly("new/inner f1");
     isKnown(with(BEFORE, "new d", "new/inner f1"));
-    // The lookup of `new` has outdated the listing above it, but no other.
-    assertThat(list(path, true, ReadOptions.DEFAULT))
-        .contains("born f1", "sub/deep f1")
-        .doesNotContain("gone f1", "new/second f1");
+    // The lookup of `new` has outdated the listing above it, but no other. In a bucket, the one
+    // request for that listing returns the whole subtree.
+    List<String> all = list(path, true, ReadOptions.DEFAULT);
+    assertThat(all).contains("born f1").doesNotContain("gone f1");
+    if (store.uri().startsWith("s3:")) {
+      assertThat(all).contains("sub/deep f5", "new/second f1");
+    } else {
+      assertThat(all).contains("sub/deep f1").doesNotContain("new/second f1");
+    }
     store.remove(top + "new/second");
     inTheEndAllIsSeen();
   }

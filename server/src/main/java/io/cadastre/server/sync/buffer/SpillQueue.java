@@ -107,14 +107,12 @@ public final class SpillQueue<T> implements AutoCloseable {
     }
   }
 
-  /** The bytes of the file that is being written, up to 2 GiB; its size from then on. */
+  /** The size of the file that is being written. */
   public long spilledBytes() {
     try {
-      return writing == null
-          ? 0
-          : Math.max(
-              writing.out.size(),
-              writing.out.size() == Integer.MAX_VALUE ? writing.file.size() : 0);
+      // The stream's count stops at 2 GiB.
+      long counted = writing == null ? 0 : writing.out.size();
+      return counted < Integer.MAX_VALUE ? counted : writing.file.size();
     } catch (IOException e) {
       throw failed(e);
     }

@@ -4,7 +4,7 @@
  * {@link io.cadastre.server.sync.compare.Decider} turns each pair into a {@link
  * io.cadastre.server.sync.compare.SyncDecision}.
  *
- * <p>Used by {@code write}, {@code traversal} and {@code flat}. Invariant: nothing here sends a
- * request to a store, takes a lock or writes to the journal.
+ * <p>Used by {@code write} and {@code reconcile}. Invariant: nothing here sends a request to a
+ * store, takes a lock or writes to the journal.
  */
 package io.cadastre.server.sync.compare;

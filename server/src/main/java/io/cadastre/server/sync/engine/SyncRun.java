@@ -6,14 +6,16 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.compare.EntryCounter;
+import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Gaps;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.ledger.Ledger;
-import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.plan.Planner;
 import io.cadastre.server.sync.reconcile.PathSync;
+import io.cadastre.server.sync.reconcile.PermissionSync;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.StoreUse;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -101,29 +103,37 @@ public final class SyncRun {
     run(this::compare);
   }
 
+  /** Compares a directory's permissions, and syncs the directory only if they differ. */
+  public void comparePermissions(ComparedDirectories compared) throws InterruptedException {
+    if (new PermissionSync(context, target).differs(compared)) {
+      run();
+    }
+  }
+
   /** For a read-ahead, whose directories may be much larger than estimated. The rest stays due. */
   public SyncRun limitedTo(int pages) {
     pagesLeft.set(pages);
     return this;
   }
 
-  /** Compares subdirectories of the run's path by one range, but not the entries beside them. */
-  public void compareSiblings(List<String> names) throws InterruptedException {
+  /**
+   * Compares subdirectories of the run's path by one range, but not the entries beside them.
+   *
+   * @return the mean number of files in a directory
+   */
+  public long compareSiblings(List<String> names) throws InterruptedException {
     context.retries().stop();
     run(
         () -> {
           context
               .directoryId(target.path())
-              .ifPresent(
-                  id ->
-                      planner.list(
-                          new Scan(ledger, target, id, false),
-                          List.of(KeyRange.around(names)),
-                          true));
+              .ifPresent(id -> planner.listSiblings(target, id, List.of(KeyRange.around(names))));
           work(false);
           // Followers can then serve these directories.
           context.buffer().flush();
         });
+    return context.progress().sum(Count.FILES)
+        / Math.max(1, context.progress().sum(Count.DIRECTORIES));
   }
 
   /** Counts a page after which more follow. */

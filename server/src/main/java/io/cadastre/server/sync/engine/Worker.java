@@ -103,7 +103,7 @@ final class Worker {
       scan.divide(page.upTo());
     }
     if (response.rest() != null) {
-      scan.divide(response.rest().range().startAfter());
+      scan.divide(response.rest().start());
       run.queue.add(scan, response.rest());
     }
     reconciler.compare(scan, page, names -> run.planner.subdirectories(scan, page.after(), names));

@@ -139,8 +139,11 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     Covering covering = covering(view, read, depth);
     Reason reason = reason(view, read, depth, covering, now);
     if (reason != null && depth == SyncDepth.ALL && isLeaf(view, read)) {
-      covering = covering(view, read, SyncDepth.CHILDREN);
-      reason = reason(view, read, SyncDepth.CHILDREN, covering, now);
+      Covering listing = covering(view, read, SyncDepth.CHILDREN);
+      if (reason(view, read, SyncDepth.CHILDREN, listing, now) == null) {
+        covering = listing;
+        reason = null;
+      }
     }
     if (compared != null && !isDueAfterLoad(read, covering, reason)) {
       return Verdict.FRESH;

@@ -9,6 +9,7 @@ import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.Marks;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -89,7 +90,7 @@ public final class Ledger implements AutoCloseable {
 
   /** The run skips a directory because of a mark of this time. */
   public void relyOn(long millis) {
-    context.progress().skipped.increment();
+    context.progress().add(Count.SKIPPED);
     oldestSkipped.accumulateAndGet(millis, Math::min);
   }
 
@@ -145,7 +146,7 @@ public final class Ledger implements AutoCloseable {
 
   /** Pages have covered a directory, and all their decisions are applied or held. */
   void listed(Listed directory) {
-    context.progress().directories.increment();
+    context.progress().add(Count.DIRECTORIES);
     if (directory.holdsDeletes && !directory.odd.isEmpty()) {
       keep(directory.id, directory.odd::mayMean);
     }
@@ -280,7 +281,7 @@ public final class Ledger implements AutoCloseable {
     if (context.how().dryRun()
         || path.isRoot()
         || !context.progress().isClean()
-        || !(context.how().refresh() || context.progress().created.sum() > 0)) {
+        || !(context.how().refresh() || context.progress().sum(Count.CREATED) > 0)) {
       return;
     }
     try (AppliedView view = context.leadership().view()) {

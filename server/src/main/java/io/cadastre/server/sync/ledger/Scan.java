@@ -3,6 +3,7 @@ package io.cadastre.server.sync.ledger;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.FlatPosition;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,11 +65,14 @@ public final class Scan {
   /**
    * @param comparesTop false if only subdirectories are listed, and not the entries beside them
    */
-  public Scan(Ledger ledger, SyncTarget top, long topId, boolean comparesTop) {
+  public Scan(
+      Ledger ledger, SyncTarget top, long topId, boolean comparesTop, List<KeyRange> ranges) {
     this.ledger = ledger;
     this.top = top;
     this.topId = topId;
     this.comparesTop = comparesTop;
+    ranges.forEach(range -> hold(range.startAfter()));
+    ranges.forEach(range -> hold(range.endAt()));
   }
 
   public SyncTarget top() {
@@ -99,8 +103,7 @@ public final class Scan {
     return keys;
   }
 
-  /** A range begins or ends at this key. */
-  public synchronized void hold(String key) {
+  private void hold(String key) {
     directoriesOf(key).forEach(directory -> cuts.computeIfAbsent(directory, Cut::new).holds++);
   }
 
@@ -175,7 +178,7 @@ public final class Scan {
   }
 
   /**
-   * Journals the progress of this scan with its load's task. Call it when its ranges are held.
+   * Journals the progress of this scan with its load's task.
    *
    * @param earlier what an earlier leader has found of the cut directories
    */

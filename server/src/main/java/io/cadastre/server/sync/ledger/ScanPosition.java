@@ -3,6 +3,7 @@ package io.cadastre.server.sync.ledger;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.FlatPosition;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -78,9 +79,10 @@ public final class ScanPosition {
       for (FlatPosition.Directory directory : position.getDirectoriesList()) {
         NamespacePath path = top.below(directory.getKey()).path();
         long id = context.directory(view, path).map(Resolution::id).orElse(0L);
-        boolean left = directory.getFoundId() != 0 && directory.getFoundId() != id;
+        // It was removed, renamed or replaced, with the entries that were loaded into it. Or no key
+        // of it was found, and the finished pages may have left its removal to the end of the run.
+        boolean left = directory.getFoundId() != id && !directory.getKey().isEmpty();
         if (left) {
-          // It was removed, renamed or replaced, with the entries that were loaded into it.
           ranges.add(KeyRange.around(List.of(path.relativeTo(top.path()))));
         }
         directories.add(left ? directory.toBuilder().clearFoundId().build() : directory);
@@ -142,8 +144,9 @@ public final class ScanPosition {
     FlatPosition.Builder position =
         begin.toBuilder()
             .setCreated(
-                progress.positions().createdEarlier(begin.getMountId()) + progress.created.sum())
-            .setFilesToRepeat(Math.max(0, progress.files.sum() - finishedFiles));
+                progress.positions().createdEarlier(begin.getMountId())
+                    + progress.sum(Count.CREATED))
+            .setFilesToRepeat(Math.max(0, progress.sum(Count.FILES) - finishedFiles));
     for (KeyRange range : remaining.values()) {
       FlatPosition.Range.Builder stored =
           position.addRemainingBuilder().setAfter(range.startAfter());

@@ -8,6 +8,8 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The entries of one directory in the order of their keys: a directory `a` is at `a/`, after the
@@ -59,8 +61,10 @@ public final class KnownChildren {
     }
   }
 
-  static KnownChildren in(AppliedView view, long directoryId, String startAfter) {
-    return new KnownChildren(view, directoryId, startAfter, CHUNK_ROWS);
+  /** The entries after a key, for one loop. */
+  static Iterable<Known> in(AppliedView view, long directoryId, String startAfter) {
+    KnownChildren children = new KnownChildren(view, directoryId, startAfter, CHUNK_ROWS);
+    return Stream.generate(children::next).takeWhile(Objects::nonNull)::iterator;
   }
 
   /** Null after the last entry. */

@@ -10,6 +10,7 @@ import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.ledger.ScanPosition;
 import io.cadastre.server.sync.reconcile.Reconciler;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
@@ -17,7 +18,6 @@ import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.RangeSplitter;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,9 +54,6 @@ public final class Planner {
     /** A directory is to be planned later. */
     void add(NamespacePath directory);
 
-    /**
-     * @param listing whose ends the scan holds
-     */
     void add(Scan scan, Listing listing);
   }
 
@@ -104,21 +101,38 @@ public final class Planner {
   public List<String> plan(NamespacePath path) {
     boolean top = first.getAndSet(false) && path.equals(target.path());
     SyncTarget directory = target.at(path);
-    Scan scan;
+    Optional<List<KeyRange>> known;
+    long id;
     try (AppliedView view = context.leadership().view()) {
-      Resolution known = context.directory(view, path).orElse(null);
-      if (!directory.isOn(view.mounts()) || (known == null && !context.how().dryRun())) {
+      Resolution found = context.directory(view, path).orElse(null);
+      if (!directory.isOn(view.mounts()) || (found == null && !context.how().dryRun())) {
         // It was removed, or another store was mounted there, since it was queued.
-        context.progress().skipped.increment();
+        context.progress().add(Count.SKIPPED);
         return List.of();
       }
-      scan = new Scan(ledger, directory, known == null ? Reconciler.NOT_THERE : known.id(), true);
-      Demand.Need need = known == null ? null : demand.of(view, known);
-      if (need == null || !flat || !((top && isResumed()) || isMostlyDue(view, known, need))) {
-        return planEntries(view, scan, need);
+      id = found == null ? Reconciler.NOT_THERE : found.id();
+      Demand.Need need = found == null ? null : demand.of(view, found);
+      if (need == null || !flat || !((top && isResumed()) || isMostlyDue(view, found, need))) {
+        return planEntries(
+            view, new Scan(ledger, directory, id, true, List.of(KeyRange.ALL)), need);
       }
+      known = knownRanges(view, directory, found);
     }
-    planRanges(scan, top);
+    Optional<ScanPosition.Earlier> earlier =
+        top ? ScanPosition.resume(context, target, id) : Optional.empty();
+    List<KeyRange> ranges =
+        earlier
+            .map(ScanPosition.Earlier::ranges)
+            .or(() -> known)
+            .orElseGet(() -> storeRanges(directory));
+    Scan scan = new Scan(ledger, directory, id, true, ranges);
+    if (top) {
+      scan.track(
+          new ScanPosition(context, scan, ranges),
+          earlier.map(ScanPosition.Earlier::directories).orElse(List.of()));
+      context.progress().positions().track(target.mount().mountId(), scan::position);
+    }
+    list(scan, ranges, known.isPresent());
     return List.of();
   }
 
@@ -128,14 +142,14 @@ public final class Planner {
 
   private List<String> planEntries(AppliedView view, Scan scan, Demand.Need need) {
     if (need == null || need.listing()) {
-      add(scan, List.of(new Listing(context, scan.top())));
+      work.add(scan, new Listing(context, scan.top()));
       return List.of();
     }
     ledger.relyOn(need.millis());
     if (recursive
         && need.fresh() == Demand.Fresh.LISTING
         && hasSubdirectories(view, scan.topId())) {
-      subdirectories(view, scan.top(), scan.topId(), "", null);
+      subdirectories(view, scan, "", null);
     }
     return need.invalid();
   }
@@ -186,8 +200,7 @@ public final class Planner {
       }
       double requests = 0;
       long seen = 0;
-      KnownChildren children = KnownChildren.in(view, directory.id(), "");
-      for (KnownChildren.Known child = children.next(); child != null; child = children.next()) {
+      for (KnownChildren.Known child : KnownChildren.in(view, directory.id(), "")) {
         if (directories >= MAX_ESTIMATED && seen > 0) {
           return requests * keys / seen;
         }
@@ -221,135 +234,59 @@ public final class Planner {
       names.forEach(name -> work.add(scan.top().path().child(name)));
     } else if (!names.isEmpty()) {
       try (AppliedView view = context.leadership().view()) {
-        subdirectories(view, scan.top(), scan.topId(), after, names);
+        subdirectories(view, scan, after, names);
       }
     }
   }
 
   /**
-   * Lists small due subdirectories together, unless a page of other keys separates them.
+   * Lists small due subdirectories together, and queues the others.
    *
    * @param names null for all; emptied by this call
    */
-  private void subdirectories(
-      AppliedView view, SyncTarget parent, long id, String after, Set<String> names) {
-    List<KeyRange> ranges = new ArrayList<>();
-    Siblings siblings = new Siblings(view, parent, ranges);
-    KnownChildren children = KnownChildren.in(view, id, after);
-    for (KnownChildren.Known child = children.next();
-        child != null && (names == null || !names.isEmpty());
-        child = children.next()) {
+  private void subdirectories(AppliedView view, Scan parent, String after, Set<String> names) {
+    RangeCutter cutter = new RangeCutter(view, parent.top());
+    boolean sized = flat && view.hasTotals();
+    for (KnownChildren.Known child : KnownChildren.in(view, parent.topId(), after)) {
+      if (names != null && names.isEmpty()) {
+        break;
+      }
       boolean wanted = names == null || names.remove(child.name());
-      Resolution found = wanted ? subdirectory(view, parent.path(), child).orElse(null) : null;
-      boolean sized = flat && view.hasTotals();
+      Resolution found =
+          wanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
       long keys = sized ? RangeCutter.keys(view, target, child.row()) : 0;
       if (found != null
           && sized
           && keys <= pageKeys
           && new Estimate(view).of(found, demand.of(view, found)) > 0) {
-        siblings.addDue(child);
+        cutter.addWanted(child);
       } else {
-        siblings.addOther(child, keys);
+        cutter.addOther(child, keys);
         if (found != null) {
           work.add(found.path());
         }
       }
     }
-    siblings.end();
-    if (!ranges.isEmpty()) {
-      list(new Scan(ledger, parent, id, false), ranges, true);
-    }
+    listSiblings(parent.top(), parent.topId(), cutter.wanted());
   }
 
-  /** Collects ranges over the due entries of one directory, in key order. */
-  private final class Siblings {
-    private final AppliedView view;
-    private final SyncTarget parent;
-    private final List<KeyRange> ranges;
-    private final List<KnownChildren.Known> gap = new ArrayList<>();
-    private long gapKeys;
-    private RangeCutter cutter;
-    private String firstName;
-    private String lastName;
-
-    Siblings(AppliedView view, SyncTarget parent, List<KeyRange> ranges) {
-      this.view = view;
-      this.parent = parent;
-      this.ranges = ranges;
-    }
-
-    void addDue(KnownChildren.Known entry) {
-      if (cutter == null) {
-        cutter = new RangeCutter(view, parent);
-        firstName = entry.name();
-      }
-      gap.add(entry);
-      gap.forEach(passed -> cutter.add("", passed));
-      gap.clear();
-      gapKeys = 0;
-      lastName = entry.name();
-    }
-
-    void addOther(KnownChildren.Known entry, long keys) {
-      if (cutter != null) {
-        gap.add(entry);
-        gapKeys += keys;
-        if (gapKeys > pageKeys) {
-          end();
-        }
-      }
-    }
-
-    void end() {
-      if (cutter != null) {
-        ranges.addAll(cutter.cut(KeyRange.around(List.of(firstName, lastName))));
-      }
-      cutter = null;
-      gap.clear();
-      gapKeys = 0;
-    }
+  /** Lists ranges of subdirectories, and compares no other entries of their parent. */
+  public void listSiblings(SyncTarget parent, long parentId, List<KeyRange> ranges) {
+    list(new Scan(ledger, parent, parentId, false, ranges), ranges, true);
   }
 
   /**
-   * Lists a whole subtree. The store is asked where to split it only if the subtree is large, or
-   * may be and no caller waits, because that takes dozens of requests.
-   *
-   * @param top whether this is the run's first directory, whose position a load journals
+   * Empty if the store is to be asked for split points. That takes dozens of requests, so it is for
+   * a subtree that is large, or may be and has no caller.
    */
-  private void planRanges(Scan scan, boolean top) {
-    Optional<ScanPosition.Earlier> earlier =
-        top ? ScanPosition.resume(context, target, scan.topId()) : Optional.empty();
-    Optional<List<KeyRange>> known = earlier.isPresent() ? Optional.empty() : knownRanges(scan);
-    List<KeyRange> ranges =
-        earlier
-            .map(ScanPosition.Earlier::ranges)
-            .or(() -> known)
-            .orElseGet(() -> storeRanges(scan.top()));
-    List<Listing> listings = listings(scan, ranges, known.isPresent());
-    hold(scan, listings);
-    if (top) {
-      scan.track(
-          new ScanPosition(context, scan, ranges),
-          earlier.map(ScanPosition.Earlier::directories).orElse(List.of()));
-      context.progress().positions().track(target.mount().mountId(), scan::position);
-    }
-    listings.forEach(listing -> work.add(scan, listing));
-  }
-
-  private Optional<List<KeyRange>> knownRanges(Scan scan) {
-    try (AppliedView view = context.leadership().view()) {
-      Resolution top = context.directory(view, scan.top().path()).orElse(null);
-      if (top == null
-          || !view.hasTotals()
-          || pages(view.totals(top.id()).files()) >= RangeCutter.MAX_RANGES
-          || !(context.how().isForCaller()
-              || context.marks().wasLoaded(view, top, target.mount().path(), SyncDepth.ALL))) {
-        return Optional.empty();
-      }
-      RangeCutter cutter = new RangeCutter(view, scan.top());
-      cutter.addAll("", top.id());
-      return Optional.of(cutter.cut(KeyRange.ALL));
-    }
+  private Optional<List<KeyRange>> knownRanges(
+      AppliedView view, SyncTarget directory, Resolution found) {
+    return view.hasTotals()
+            && pages(view.totals(found.id()).files()) < RangeCutter.MAX_RANGES
+            && (context.how().isForCaller()
+                || context.marks().wasLoaded(view, found, target.mount().path(), SyncDepth.ALL))
+        ? Optional.of(new RangeCutter(view, directory).all(found.id()))
+        : Optional.empty();
   }
 
   /** If one of the store's many probes fails, the only range is split as it runs. */
@@ -369,28 +306,11 @@ public final class Planner {
     return RANGES_PER_THREAD * context.settings().concurrency();
   }
 
-  /** Lists these ranges of a scan. */
-  public void list(Scan scan, List<KeyRange> ranges, boolean frugal) {
-    add(scan, listings(scan, ranges, frugal));
-  }
-
-  private List<Listing> listings(Scan scan, List<KeyRange> ranges, boolean frugal) {
-    context.retries().allowBriefly();
+  private void list(Scan scan, List<KeyRange> ranges, boolean frugal) {
     RangeSplitter splitter = new RangeSplitter(wantedRanges(), frugal);
-    return ranges.stream()
-        .map(range -> new Listing(context, scan.top(), range, splitter.add()))
-        .toList();
-  }
-
-  private void add(Scan scan, List<Listing> listings) {
-    hold(scan, listings);
-    listings.forEach(listing -> work.add(scan, listing));
-  }
-
-  private static void hold(Scan scan, List<Listing> listings) {
-    for (Listing listing : listings) {
-      scan.hold(listing.range().startAfter());
-      scan.hold(listing.range().endAt());
+    for (KeyRange range : ranges) {
+      context.retries().allowBriefly();
+      work.add(scan, new Listing(context, scan.top(), range, splitter.add()));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import java.util.ArrayList;
@@ -27,8 +28,16 @@ final class RangeCutter {
   private final AppliedView view;
   private final SyncTarget top;
   private final int pageKeys;
-  private final List<String> points = new ArrayList<>();
+  private final List<KeyRange> ranges = new ArrayList<>();
+
+  // The open range: where it begins, or null; and its keys so far.
+  private String start;
   private long keys;
+
+  // The last wanted entry, and the others since then.
+  private String lastWanted;
+  private final List<Known> gap = new ArrayList<>();
+  private long gapKeys;
 
   RangeCutter(AppliedView view, SyncTarget top) {
     this.view = view;
@@ -49,50 +58,78 @@ final class RangeCutter {
     return Math.max(1, totals.files() + (markers ? totals.directories() + 1 : 0));
   }
 
-  /** Adds all entries of a directory. */
-  void addAll(String prefix, long directoryId) {
-    KnownChildren children = KnownChildren.in(view, directoryId, "");
-    for (KnownChildren.Known child = children.next();
-        child != null && !isFull();
-        child = children.next()) {
+  /** Ranges that cover all keys, also those between the known ones. */
+  List<KeyRange> all(long topId) {
+    start = "";
+    addAll("", topId);
+    ranges.add(new KeyRange(start, null));
+    return ranges;
+  }
+
+  /** Adds a subdirectory to list. Entries are added in key order. */
+  void addWanted(Known entry) {
+    start = start == null ? KeyRange.before(entry.name()) : start;
+    gap.add(entry);
+    gap.forEach(passed -> add("", passed));
+    gap.clear();
+    gapKeys = 0;
+    lastWanted = entry.name();
+  }
+
+  /** Adds another entry. A range passes through less than a page of those. */
+  void addOther(Known entry, long size) {
+    gap.add(entry);
+    gapKeys += size;
+    if (start == null || gapKeys > pageKeys) {
+      wanted();
+    }
+  }
+
+  /** Ends the open range, and returns the ranges that cover the wanted subdirectories so far. */
+  List<KeyRange> wanted() {
+    if (start != null) {
+      ranges.add(new KeyRange(start, KeyRange.around(List.of(lastWanted)).endAt()));
+    }
+    start = null;
+    keys = 0;
+    gap.clear();
+    gapKeys = 0;
+    return ranges;
+  }
+
+  private void addAll(String prefix, long directoryId) {
+    for (Known child : KnownChildren.in(view, directoryId, "")) {
+      if (!mayCut()) {
+        break;
+      }
       add(prefix, child);
     }
   }
 
-  /** Adds an entry, whose keys follow those of the previous one. */
-  void add(String prefix, KnownChildren.Known entry) {
+  private void add(String prefix, Known entry) {
     String path = prefix + entry.name();
     // Totals include the mounts below a directory.
-    boolean mount = entry.directory() && view.mounts().isMountPointOrAbove(top.below(path).path());
+    boolean mount =
+        entry.directory()
+            && view.mounts().holdsMountBelow(top.path())
+            && view.mounts().isMountPointOrAbove(top.below(path).path());
     long size = mount ? 1 : keys(view, top, entry.row());
-    if (keys + size > FULL * pageKeys && !isFull()) {
+    if (keys + size > FULL * pageKeys && mayCut()) {
       if (size > 1 && (keys < NEARLY_FULL * pageKeys || size > FULL * pageKeys)) {
         addAll(path + "/", InodeRow.id(entry.row()));
         return;
       }
-      cut(entry.directory() ? KeyRange.before(path) : path);
+      String point = entry.directory() ? KeyRange.before(path) : path;
+      if (keys > 0 && NamespacePath.compareNames(point, start) > 0) {
+        ranges.add(new KeyRange(start, point));
+        start = point;
+        keys = 0;
+      }
     }
     keys += size;
   }
 
-  private void cut(String point) {
-    if (keys > 0
-        && (points.isEmpty()
-            || NamespacePath.compareNames(point, points.get(points.size() - 1)) > 0)) {
-      points.add(point);
-      keys = 0;
-    }
-  }
-
-  private boolean isFull() {
-    return points.size() + 1 >= (top.store().hasCheapRanges() ? MAX_RANGES : 1);
-  }
-
-  /** Divides a range that contains the added entries. */
-  List<KeyRange> cut(KeyRange range) {
-    points.removeIf(
-        point ->
-            NamespacePath.compareNames(point, range.startAfter()) <= 0 || range.endsBefore(point));
-    return range.cut(points);
+  private boolean mayCut() {
+    return ranges.size() + 1 < MAX_RANGES && top.store().hasCheapRanges();
   }
 }

@@ -68,7 +68,7 @@ public final class Walk {
   // By the id of the directory after the gap, oldest first.
   private final Map<Long, Visit> gaps = new LinkedHashMap<>();
   private int score;
-  private long assumedKeys = ASSUMED_KEYS;
+  private volatile long assumedKeys = ASSUMED_KEYS;
 
   /**
    * @param maxBatches the limit on batches that no caller has used yet
@@ -178,7 +178,10 @@ public final class Walk {
     return assumedKeys;
   }
 
-  /** A flat batch has found this mean number of keys in its directories; 0 if it has failed. */
+  /**
+   * A flat batch has found this mean number of keys in its directories; 0 if it has failed.
+   * Thread-safe.
+   */
   public void measured(long meanKeys) {
     if (meanKeys > 0) {
       assumedKeys = meanKeys;

@@ -1,93 +1,53 @@
 package io.cadastre.server.sync.pool;
 
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * Asks one thing of many, so many at a time and in order. One that fails stops no other. Occupies
- * no thread while it waits; thread-safe.
+ * Starts asynchronous calls in order, a limited number at a time. Holds no thread while it waits.
  */
 public final class InTurn<T, R> {
-  private final Function<T, CompletableFuture<R>> question;
-  private final int atOnce;
-  private final CompletableFuture<List<CompletableFuture<R>>> done = new CompletableFuture<>();
-  // Guarded by this.
-  private final Iterator<T> left;
-  private final List<CompletableFuture<R>> answers = new ArrayList<>();
-  private int waiting;
+  private final List<T> items;
+  private final Function<T, CompletableFuture<R>> call;
+  private final List<CompletableFuture<R>> results;
+  private final AtomicInteger next = new AtomicInteger();
 
-  private InTurn(List<T> all, int atOnce, Function<T, CompletableFuture<R>> question) {
-    this.left = all.iterator();
-    this.atOnce = atOnce;
-    this.question = question;
+  private InTurn(List<T> items, Function<T, CompletableFuture<R>> call) {
+    this.items = items;
+    this.call = call;
+    this.results = items.stream().map(item -> new CompletableFuture<R>()).toList();
   }
 
-  /** All answers in the order of the questions, once there are all; each may be a failure. */
+  /**
+   * Completes with the results in order, when all calls have ended. A failure stops no other call.
+   */
   public static <T, R> CompletableFuture<List<CompletableFuture<R>>> ask(
-      List<T> all, int atOnce, Function<T, CompletableFuture<R>> question) {
-    InTurn<T, R> turns = new InTurn<>(all, atOnce, question);
-    turns.goOn();
-    return turns.done;
+      List<T> items, int atOnce, Function<T, CompletableFuture<R>> call) {
+    InTurn<T, R> turns = new InTurn<>(items, call);
+    IntStream.range(0, Math.min(atOnce, items.size())).forEach(lane -> turns.resume());
+    return CompletableFuture.allOf(turns.results.toArray(CompletableFuture<?>[]::new))
+        .handle((unused, failure) -> turns.results);
   }
 
-  /** A loop, and no call from answer to answer: thousands may be there immediately. */
-  private void goOn() {
-    while (true) {
-      T next;
-      CompletableFuture<R> answer = new CompletableFuture<>();
-      synchronized (this) {
-        if (!left.hasNext()) {
-          break;
-        }
-        if (waiting == atOnce) {
-          return;
-        }
-        next = left.next();
-        answers.add(answer);
-        waiting++;
-      }
-      CompletableFuture<R> asked = ask(next);
-      if (asked.isDone()) {
-        answered(asked, answer);
-      } else {
-        asked.whenComplete(
-            (value, failure) -> {
-              answered(asked, answer);
-              goOn();
-            });
+  /** A loop and no recursion, because thousands of calls may complete immediately. */
+  private void resume() {
+    for (int i = next.getAndIncrement(); i < items.size(); i = next.getAndIncrement()) {
+      CompletableFuture<R> result = results.get(i);
+      CompletableFuture<?> ended =
+          CompletableFuture.completedFuture(items.get(i))
+              .thenCompose(call)
+              .handle(
+                  (value, failure) ->
+                      failure == null
+                          ? result.complete(value)
+                          : result.completeExceptionally(failure));
+      if (!ended.isDone()) {
+        var unused = ended.thenRun(this::resume);
+        return;
       }
     }
-    if (isOver()) {
-      done.complete(answers);
-    }
-  }
-
-  private CompletableFuture<R> ask(T next) {
-    try {
-      return question.apply(next);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  private void answered(CompletableFuture<R> asked, CompletableFuture<R> answer) {
-    asked.whenComplete(
-        (value, failure) -> {
-          if (failure == null) {
-            answer.complete(value);
-          } else {
-            answer.completeExceptionally(failure);
-          }
-        });
-    synchronized (this) {
-      waiting--;
-    }
-  }
-
-  private synchronized boolean isOver() {
-    return waiting == 0 && !left.hasNext();
   }
 }

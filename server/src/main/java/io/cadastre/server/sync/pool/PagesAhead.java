@@ -6,24 +6,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * The pages of one listing for one run, one ahead of their reader: the first may be asked for
- * before anybody wants it, and each later one while the one before is compared. Pages are asked for
- * one at a time; read by one thread at a time.
- *
- * @param <P> the page
+ * The pages of one listing, one ahead of their reader. They are requested one at a time, and read
+ * by one thread at a time.
  */
 public final class PagesAhead<P> implements AutoCloseable {
-  /** Where pages come from. Used by one thread at a time, not always the same. */
+  /** Sends the requests. Used by one thread at a time, but not always the same. */
   public interface Source<P> {
-    /** Asks the store for the next page; its failure is the reader's. */
+    /** Requests the next page. A failure is thrown to the reader. */
     P ask();
 
-    /** Entries that a page takes room for. */
+    /** The entries that a page holds in memory. */
     int entries(P page);
 
     boolean isLast(P page);
 
-    /** Nothing more is asked for. */
     void close();
   }
 
@@ -42,7 +38,7 @@ public final class PagesAhead<P> implements AutoCloseable {
     this.next = new FutureTask<>(this::fetch);
   }
 
-  /** Asks for the first page on a thread of its own, if there is room and a thread for it. */
+  /** Requests the next page on another thread, if there is room and a thread for it. */
   public synchronized boolean ahead() {
     if (closed || held > 0 || next.isDone() || !listings.reserve()) {
       return false;
@@ -55,7 +51,7 @@ public final class PagesAhead<P> implements AutoCloseable {
     return false;
   }
 
-  /** Whether the next page is there, or has failed. */
+  /** Whether the next page has arrived, or has failed. */
   public boolean isReady() {
     return next.isDone();
   }
@@ -102,7 +98,7 @@ public final class PagesAhead<P> implements AutoCloseable {
   }
 
   /**
-   * The next page; asks for it if nobody has.
+   * The next page, which this thread requests unless a prefetch has started.
    *
    * @throws io.cadastre.ufs.spi.UfsException as the store's listing does
    */
@@ -134,7 +130,7 @@ public final class PagesAhead<P> implements AutoCloseable {
     return page;
   }
 
-  /** A page that is being asked for is not waited for; who asked puts the listing away then. */
+  /** Does not wait for a running request, whose thread then closes the listing. */
   @Override
   public void close() {
     synchronized (this) {

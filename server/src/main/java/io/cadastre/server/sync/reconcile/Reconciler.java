@@ -5,6 +5,7 @@ import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
 import io.cadastre.server.sync.write.EmptyRoot;
@@ -188,9 +189,7 @@ public final class Reconciler {
   public void compareIfKept(SyncTarget directory, long id, Page nothing)
       throws InterruptedException {
     if (context.isKept(directory)) {
-      Scan scan = new Scan(ledger, directory, id, true);
-      scan.divide("");
-      compare(scan, nothing, names -> {});
+      compare(new Scan(ledger, directory, id, true, List.of(KeyRange.ALL)), nothing, names -> {});
     }
   }
 

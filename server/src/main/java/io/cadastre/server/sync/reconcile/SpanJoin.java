@@ -14,6 +14,7 @@ import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.ledger.Listed;
 import io.cadastre.server.sync.ledger.Scan;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Page;
@@ -348,7 +349,7 @@ final class SpanJoin {
         } else if (child.created && context.how().dryRun()) {
           child.id = Reconciler.NOT_THERE;
         } else if (child.created) {
-          context.progress().skipped.increment();
+          context.progress().add(Count.SKIPPED);
         }
       }
     }
@@ -383,7 +384,7 @@ final class SpanJoin {
 
   /** What the span has shown; empty if the directory's own entries were not compared. */
   Optional<Listed> listed(Map<String, List<KeyNote>> notes) {
-    context.progress().files.add(files);
+    context.progress().add(Count.FILES, files);
     notes.getOrDefault(span.key(), List.of()).forEach(listed::add);
     return whole ? Optional.of(listed) : Optional.empty();
   }

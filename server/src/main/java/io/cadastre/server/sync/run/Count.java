@@ -1,31 +1,20 @@
 package io.cadastre.server.sync.run;
 
-import java.util.concurrent.atomic.LongAdder;
-
-/** A count of a run, and of the whole that the run is a part of. Thread-safe. */
-public final class Count {
-  private final LongAdder own = new LongAdder();
-  private final Count whole;
-
-  /**
-   * @param whole counts along; null if the run is the whole
-   */
-  Count(Count whole) {
-    this.whole = whole;
-  }
-
-  public void increment() {
-    add(1);
-  }
-
-  public void add(long more) {
-    own.add(more);
-    if (whole != null) {
-      whole.add(more);
-    }
-  }
-
-  public long sum() {
-    return own.sum();
-  }
+/** What a run counts. */
+public enum Count {
+  DIRECTORIES,
+  FILES,
+  CREATED,
+  UPDATED,
+  REPLACED,
+  DELETED,
+  UNCHANGED,
+  /** The unchanged entries that a load only saw to be known. */
+  NOT_COMPARED,
+  SKIPPED,
+  FAILED,
+  LISTINGS,
+  LOOKUPS,
+  /** Directories and listings that are waiting. */
+  QUEUED
 }

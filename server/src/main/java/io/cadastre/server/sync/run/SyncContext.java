@@ -108,29 +108,6 @@ public record SyncContext(
     }
   }
 
-  /** The same run, which also compares known entries. */
-  public SyncContext refreshing() {
-    How compares =
-        new How(how.origin(), true, how.dryRun(), how.overrideGuard(), how.deadlineNanos());
-    return new SyncContext(
-        leadership,
-        stores,
-        freshness,
-        buffer,
-        progress,
-        settings,
-        compares,
-        pool,
-        listings,
-        pace,
-        throttle,
-        unsettled,
-        retries,
-        observations,
-        run,
-        failpoints);
-  }
-
   public Marks marks() {
     return freshness.marks();
   }
@@ -240,7 +217,7 @@ public record SyncContext(
   }
 
   private boolean listsNothing(SyncTarget directory) {
-    progress.listings.increment();
+    progress.add(Count.LISTINGS);
     try (UfsListing listing =
         directory.store().list(directory.storePath(), null, storeDeadline())) {
       UfsListing.Page page = listing.next(storeDeadline());
@@ -267,7 +244,7 @@ public record SyncContext(
 
   /** One lookup; any failure gives an unknown result. */
   public StoreLookup lookup(SyncTarget target) {
-    progress.lookups.increment();
+    progress.add(Count.LOOKUPS);
     try {
       return target.store().status(target.storePath(), storeDeadline());
     } catch (UfsException e) {

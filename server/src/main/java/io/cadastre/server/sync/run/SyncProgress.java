@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
@@ -40,19 +40,8 @@ public final class SyncProgress {
           ErrorCode.LOCK_TIMEOUT,
           ErrorCode.BUSY);
 
-  public final Count directories;
-  public final Count files;
-  public final Count created;
-  public final Count updated;
-  public final Count replaced;
-  public final Count deleted;
-  public final Count unchanged;
-  private final Count notCompared;
-  public final Count skipped;
-  public final Count failed;
-  public final Count listings;
-  public final Count lookups;
-  private final Count queued;
+  private final List<LongAdder> counts =
+      Stream.generate(LongAdder::new).limit(Count.values().length).toList();
   private final AtomicLong lastQueued = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private final List<SyncFailure> failures = new ArrayList<>();
@@ -95,23 +84,22 @@ public final class SyncProgress {
     this.positions = positions;
     this.listener = listener == null ? difference -> waiting(text(difference)) : listener;
     this.whole = whole;
-    directories = count(progress -> progress.directories);
-    files = count(progress -> progress.files);
-    created = count(progress -> progress.created);
-    updated = count(progress -> progress.updated);
-    replaced = count(progress -> progress.replaced);
-    deleted = count(progress -> progress.deleted);
-    unchanged = count(progress -> progress.unchanged);
-    notCompared = count(progress -> progress.notCompared);
-    skipped = count(progress -> progress.skipped);
-    failed = count(progress -> progress.failed);
-    listings = count(progress -> progress.listings);
-    lookups = count(progress -> progress.lookups);
-    queued = count(progress -> progress.queued);
   }
 
-  private Count count(Function<SyncProgress, Count> which) {
-    return new Count(whole == null ? null : which.apply(whole));
+  /** Adds to a count of this run, and of the whole. */
+  public void add(Count count, long more) {
+    counts.get(count.ordinal()).add(more);
+    if (whole != null) {
+      whole.add(count, more);
+    }
+  }
+
+  public void add(Count count) {
+    add(count, 1);
+  }
+
+  public long sum(Count... wanted) {
+    return Stream.of(wanted).mapToLong(count -> counts.get(count.ordinal()).sum()).sum();
   }
 
   /** Returns the progress of one of several runs that serve the same request. */
@@ -184,13 +172,7 @@ public final class SyncProgress {
 
   /** Sets the number of directories, or key ranges, that are waiting to be compared. */
   public void queue(long waiting) {
-    queued.add(waiting - lastQueued.getAndSet(waiting));
-  }
-
-  /** The number of directories and files that the run has compared so far. */
-  public long entries() {
-    LoadMetadataProgress.Builder sums = toProto();
-    return sums.getDirectories() + sums.getFiles();
+    add(Count.QUEUED, waiting - lastQueued.getAndSet(waiting));
   }
 
   public boolean isCancelled() {
@@ -209,15 +191,15 @@ public final class SyncProgress {
    * @param compared false if the run only saw that the entry is known
    */
   public void unchanged(boolean compared) {
-    unchanged.increment();
+    add(Count.UNCHANGED);
     if (!compared) {
-      notCompared.increment();
+      add(Count.NOT_COMPARED);
     }
   }
 
   /** Records a path that could not be read, or whose change could not be applied. */
   public void fail(NamespacePath path, ErrorCode code, String message) {
-    failed.increment();
+    add(Count.FAILED);
     for (SyncProgress each = this; each != null; each = each.whole) {
       each.block(code);
       each.name(each.failures, path.toString(), code.name(), message);
@@ -235,7 +217,7 @@ public final class SyncProgress {
    * @param lasting whether the entry stays unreadable until it is changed
    */
   public void unreadable(String path, String code, String message, boolean lasting) {
-    failed.increment();
+    add(Count.FAILED);
     if (!lasting) {
       missedAny = true;
     }
@@ -268,7 +250,7 @@ public final class SyncProgress {
 
   /** Whether nothing at all could be compared. */
   public boolean isFruitless() {
-    return isBlocked() && directories.sum() == 0;
+    return isBlocked() && sum(Count.DIRECTORIES) == 0;
   }
 
   /** Reports a difference that a dry run has found. May block until the consumer has room. */
@@ -333,7 +315,7 @@ public final class SyncProgress {
   }
 
   public boolean isClean() {
-    return failed.sum() == 0 && condition.isEmpty();
+    return sum(Count.FAILED) == 0 && condition.isEmpty();
   }
 
   /** Whether every entry that can be mirrored was read, so that the run may write its mark. */
@@ -354,29 +336,35 @@ public final class SyncProgress {
         .orElse("");
   }
 
+  /** The number of directories and files that the run has compared so far. */
+  public long entries() {
+    return sum(Count.DIRECTORIES, Count.FILES);
+  }
+
   /** Whether neither side had anything to compare. The run may still have created ancestors. */
   public boolean foundNothing() {
-    return directories.sum() + files.sum() + updated.sum() + replaced.sum() + deleted.sum() == 0
-        && unchanged.sum() + skipped.sum() == 0;
+    return entries()
+            + sum(Count.UPDATED, Count.REPLACED, Count.DELETED, Count.UNCHANGED, Count.SKIPPED)
+        == 0;
   }
 
   /** Returns the progress message for the caller. */
   public LoadMetadataProgress.Builder toProto() {
     LoadMetadataProgress.Builder proto =
         LoadMetadataProgress.newBuilder()
-            .setDirectories(directories.sum())
-            .setFiles(files.sum())
-            .setCreated(created.sum())
-            .setUpdated(updated.sum())
-            .setReplaced(replaced.sum())
-            .setDeleted(deleted.sum())
-            .setUnchanged(unchanged.sum())
-            .setNotCompared(notCompared.sum())
-            .setSkipped(skipped.sum())
-            .setFailed(failed.sum())
-            .setStoreListings(listings.sum())
-            .setStoreLookups(lookups.sum())
-            .setQueuedDirectories(queued.sum())
+            .setDirectories(sum(Count.DIRECTORIES))
+            .setFiles(sum(Count.FILES))
+            .setCreated(sum(Count.CREATED))
+            .setUpdated(sum(Count.UPDATED))
+            .setReplaced(sum(Count.REPLACED))
+            .setDeleted(sum(Count.DELETED))
+            .setUnchanged(sum(Count.UNCHANGED))
+            .setNotCompared(sum(Count.NOT_COMPARED))
+            .setSkipped(sum(Count.SKIPPED))
+            .setFailed(sum(Count.FAILED))
+            .setStoreListings(sum(Count.LISTINGS))
+            .setStoreLookups(sum(Count.LOOKUPS))
+            .setQueuedDirectories(sum(Count.QUEUED))
             .setCondition(condition)
             .setExpectedDirectories(expectedDirectories)
             .setExpectedFiles(expectedFiles)

@@ -4,6 +4,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.pool.PagesAhead;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.StoreRetries;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -68,9 +69,9 @@ public final class Listing implements AutoCloseable {
     return part != null;
   }
 
-  /** The keys to list. Call it before the first page is requested. */
-  public KeyRange range() {
-    return new KeyRange(after, endAt);
+  /** Where the range begins. Call it before the first page is requested. */
+  public String start() {
+    return after;
   }
 
   private final class Requests implements PagesAhead.Source<Response> {
@@ -85,7 +86,7 @@ public final class Listing implements AutoCloseable {
             page.entries().stream().map(one -> new Entry(one.name(), one)).toList();
         return new Response(take(entries, page.unreadable(), page.notes(), page.last()), null);
       }
-      context.progress().listings.increment();
+      context.progress().add(Count.LISTINGS);
       UfsFlatListing.Page listed = keys.next(context.storeDeadline());
       context.retries().allow();
       // A new listing starts after the last readable key, so it may repeat unreadable ones.
@@ -116,7 +117,7 @@ public final class Listing implements AutoCloseable {
         String start = lastReadable.isEmpty() ? null : lastReadable;
         keys = top.store().listFlat(top.storePath(), start, endAt, context.storeDeadline());
       } else {
-        context.progress().listings.increment();
+        context.progress().add(Count.LISTINGS);
         directory = top.store().list(top.storePath(), null, context.storeDeadline());
       }
     }

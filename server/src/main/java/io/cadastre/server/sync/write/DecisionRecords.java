@@ -12,8 +12,8 @@ import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Resolution;
@@ -21,7 +21,9 @@ import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,7 +32,7 @@ import java.util.Optional;
 final class DecisionRecords {
   private final SyncContext context;
   private final EvidenceRecords evidence;
-  private Counts made = new Counts();
+  private Map<Count, Long> made = new EnumMap<>(Count.class);
   // A run writes only within one mount. Looked up again for each journal entry, because its owner
   // may change.
   private InodeBody mountPoint;
@@ -40,31 +42,14 @@ final class DecisionRecords {
   private long parentId;
   private Optional<InodeAccess> inheritance = Optional.empty();
 
-  /** The number of decisions of each kind. */
-  private static final class Counts {
-    private long created;
-    private long updated;
-    private long replaced;
-    private long deleted;
-
-    void count(SyncDecision decision) {
-      if (decision instanceof SyncDecision.Create) {
-        created++;
-      } else if (decision instanceof SyncDecision.Update) {
-        updated++;
-      } else if (decision instanceof SyncDecision.Replace) {
-        replaced++;
-      } else {
-        deleted++;
-      }
+  private static Count kind(SyncDecision decision) {
+    if (decision instanceof SyncDecision.Create) {
+      return Count.CREATED;
     }
-
-    void addTo(SyncProgress progress) {
-      progress.created.add(created);
-      progress.updated.add(updated);
-      progress.replaced.add(replaced);
-      progress.deleted.add(deleted);
+    if (decision instanceof SyncDecision.Replace) {
+      return Count.REPLACED;
     }
+    return decision.isUpdate() ? Count.UPDATED : Count.DELETED;
   }
 
   DecisionRecords(SyncContext context, EvidenceRecords evidence) {
@@ -79,11 +64,11 @@ final class DecisionRecords {
    *     applied
    */
   Runnable takeMade() {
-    Counts taken = made;
-    made = new Counts();
+    Map<Count, Long> taken = made;
+    made = new EnumMap<>(Count.class);
     mountPoint = null;
     parentId = 0;
-    return () -> taken.addTo(context.progress());
+    return () -> taken.forEach(context.progress()::add);
   }
 
   /**
@@ -98,7 +83,7 @@ final class DecisionRecords {
   private List<JournalRecord> planned(AppliedView view, Pending pending, byte[] row) {
     SyncDecision decision = pending.decision();
     long directoryId = pending.directoryId();
-    made.count(decision);
+    made.merge(kind(decision), 1L, Long::sum);
     if (decision instanceof SyncDecision.Create create) {
       return create(view, pending, create.status());
     }
@@ -136,7 +121,7 @@ final class DecisionRecords {
     List<byte[]> rows = new ArrayList<>(creates.size());
     for (Pending pending : creates) {
       UfsStatus status = ((SyncDecision.Create) pending.decision()).status();
-      made.count(pending.decision());
+      made.merge(Count.CREATED, 1L, Long::sum);
       if (view.formatLevel() < FormatVersion.CREATE_INODES) {
         records.addAll(create(view, pending, status));
       } else {
@@ -284,8 +269,6 @@ final class DecisionRecords {
 
   /** Counts a decision in the summary of a run that writes nothing. */
   void count(SyncDecision decision) {
-    Counts one = new Counts();
-    one.count(decision);
-    one.addTo(context.progress());
+    context.progress().add(kind(decision));
   }
 }

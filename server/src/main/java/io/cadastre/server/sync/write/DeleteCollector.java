@@ -13,6 +13,7 @@ import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.SpillQueue;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.StaleEntries;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -90,7 +91,7 @@ public final class DeleteCollector implements AutoCloseable {
         delete -> {
           boolean dropped = matches.test(delete);
           if (dropped) {
-            context.progress().skipped.increment();
+            context.progress().add(Count.SKIPPED);
             context.unsettled().add(delete.directoryId());
           }
           return dropped;
@@ -190,7 +191,7 @@ public final class DeleteCollector implements AutoCloseable {
                                   view, context.freshness().rules(), top, Long.MAX_VALUE)
                               .entries())
                   .orElse(0L)
-              - context.progress().created.sum()
+              - context.progress().sum(Count.CREATED)
               - context.progress().positions().createdEarlier(mount.mountId());
       return entries > context.settings().guardShare() * all;
     }

@@ -12,6 +12,7 @@ import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -156,7 +157,7 @@ final class SecondPass {
     List<JournalRecord> made = List.of();
     try {
       if (agrees(pending)) {
-        context.progress().skipped.increment();
+        context.progress().add(Count.SKIPPED);
       } else {
         made = freshly(pending);
       }
@@ -211,7 +212,7 @@ final class SecondPass {
       if (decision.isPresent()) {
         made.addAll(plan(view, pending, decision.get(), index, row));
       } else {
-        context.progress().skipped.increment();
+        context.progress().add(Count.SKIPPED);
       }
       if (hasReturned(pending, row, lookup)) {
         made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));
@@ -250,7 +251,7 @@ final class SecondPass {
 
   /** Skips an entry. Its directory must then not be marked as compared. */
   private void leave(Pending pending) {
-    context.progress().skipped.increment();
+    context.progress().add(Count.SKIPPED);
     context.unsettled().add(pending.directoryId());
   }
 }

@@ -16,6 +16,7 @@ import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -166,11 +167,11 @@ public final class SyncWriter {
   private void report(Pending pending) throws InterruptedException {
     SyncDecision decision = pending.decision();
     if (!(decision instanceof SyncDecision.Create) && isOvertaken(pending)) {
-      context.progress().skipped.increment();
+      context.progress().add(Count.SKIPPED);
       return;
     }
     if (isKept(pending)) {
-      context.progress().skipped.increment();
+      context.progress().add(Count.SKIPPED);
       removeEntries(pending);
       return;
     }
@@ -383,7 +384,7 @@ public final class SyncWriter {
   private List<JournalRecord> recheck(AppliedView view, AbsentRange absent, List<Pending> run) {
     Pending first = run.get(0);
     if (!places.isInPlace(view, first)) {
-      context.progress().skipped.add(run.size());
+      context.progress().add(Count.SKIPPED, run.size());
       context.unsettled().add(first.directoryId());
       return List.of();
     }
@@ -413,7 +414,7 @@ public final class SyncWriter {
     SyncDecision decision = pending.decision();
     byte[] row = view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
     if (row == null && decision instanceof SyncDecision.Delete) {
-      context.progress().skipped.increment();
+      context.progress().add(Count.SKIPPED);
       return List.of();
     }
     if (row == null || InodeRow.id(row) != decision.inodeId()) {
@@ -433,7 +434,7 @@ public final class SyncWriter {
   /** The entry was created meanwhile. */
   private void recheckMade(AppliedView view, Pending pending, byte[] row) {
     if (pending.agreesWith(row) || !context.how().refresh()) {
-      context.progress().skipped.increment();
+      context.progress().add(Count.SKIPPED);
     } else {
       busy.add(pending);
     }

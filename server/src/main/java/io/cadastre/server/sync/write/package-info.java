@@ -4,7 +4,7 @@
  * retries those whose entries were locked. {@link io.cadastre.server.sync.write.DeleteCollector}
  * holds deletes back until the listing is complete and the mass-delete guard has passed.
  *
- * <p>Used by {@code traversal} and {@code flat}. Invariant: each decision is checked again under
+ * <p>Used by {@code reconcile} and {@code ledger}. Invariant: each decision is checked again under
  * the lock of its entry before it is journaled, so a sync never undoes a concurrent change.
  */
 package io.cadastre.server.sync.write;

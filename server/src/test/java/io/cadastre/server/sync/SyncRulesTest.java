@@ -209,6 +209,49 @@ class SyncRulesTest {
   }
 
   @Test
+  void aDirectoryAtTheEndOfAPageThatIsRewrittenDuringASyncLosesItsOldFiles() throws Exception {
+    sync.store.setPageEntries(2);
+    // These keys lie between the keys t/day and t/day/.
+    List<String> between = List.of("day.a", "day.b", "day.c", "day.d");
+    between.forEach(name -> sync.store.write("t/" + name, 1));
+    start(true);
+    files("/m");
+    sync.store.remove("t/day");
+    Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/day").times(1).pause();
+    CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    lookup.awaitArrival();
+    sync.store.write("t/day/rewritten", 1);
+    lookup.release();
+
+    assertThat(read.get(60, SECONDS)).contains("rewritten").doesNotContain("old");
+    assertThat(files("/m/t", AN_HOUR)).contains("rewritten").doesNotContain("old");
+  }
+
+  @Test
+  void whatARenameLeavesAtItsSourceDuringARecursiveSyncIsListed() throws Exception {
+    sync.store.setStepEntries(100);
+    sync.store.write("t/gone/part", 1);
+    start(true);
+    files("/m");
+    sync.store.remove("t/gone");
+    // The sync has compared everything else when it looks up the deleted directory.
+    Gate lastLookup = holdResponse(StoreOperation.STATUS, "t/gone");
+    CompletableFuture<List<String>> read = supplyAsync(() -> files("/m/t", AT_ONCE));
+    lastLookup.awaitArrival();
+    // The rename keeps a file that another program rewrites after its copy.
+    sync.store
+        .faults()
+        .on(StoreOperation.DELETE)
+        .at("t/day/old")
+        .times(1)
+        .run(() -> sync.store.write("t/day/old", 2));
+    sync.client.rename("/m/t/day", "/m/moved", false);
+    lastLookup.release();
+
+    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old");
+  }
+
+  @Test
   void aListingOfADirectoryThatIsSwappedDuringItsSyncIsNotEmpty() throws Exception {
     start(false);
     Gate slow = holdResponse(StoreOperation.PAGE, "t");

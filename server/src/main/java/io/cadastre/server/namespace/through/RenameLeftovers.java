@@ -63,8 +63,12 @@ final class RenameLeftovers {
             name.toStringUtf8(),
             InodeRow.encode(InodeRow.mtimeMillis(row), now, body.build()),
             now);
-    return directory
-        ? List.of(create, Invalidations.ofDirectory(view, body.getId()))
-        : List.of(create);
+    List<JournalRecord> records = new ArrayList<>(List.of(create));
+    if (directory) {
+      records.add(Invalidations.ofDirectory(view, body.getId()));
+      // A recursive read whose sync began earlier must not show it as empty.
+      records.addAll(Invalidations.ofArrival(view, parentId, name.toStringUtf8()));
+    }
+    return records;
   }
 }

@@ -227,7 +227,14 @@ public final class SyncRun {
   private void work(boolean subtree) throws InterruptedException {
     crew.work(own);
     for (Ledger.Doubt doubt : ledger.takeDoubts()) {
-      own.lookups.resolve(target.at(doubt.path()));
+      Optional<Long> known = context.directoryId(doubt.path());
+      PathSync.Outcome now = own.lookups.resolve(target.at(doubt.path()));
+      // No page had the entries of a directory that exists again.
+      if (now == PathSync.Outcome.DIRECTORY
+          && known.isPresent()
+          && known.equals(context.directoryId(doubt.path()))) {
+        own.writer.returned(doubt.path(), known.get());
+      }
     }
     ledger.finishDeletes(own.writer, subtree);
   }

@@ -77,7 +77,10 @@ final class FeedRun implements Run {
   public Optional<Throwable> run() {
     attempt(
         () -> {
-          store.mount(new SharedStore.Site("home", world.client, world.own), MOUNT);
+          store.mount(
+              new SharedStore.Site(
+                  "home", world.client, world.own, new PathPolicies(world.client, world.history)),
+              MOUNT);
           world.client.createDirectory(FEED, DirectoryOptions.DEFAULT.withParents(true));
           world.client.feeds().create(FEED, FeedOptions.DEFAULT);
           world.client.feeds().create(MOUNT, FeedOptions.DEFAULT);

@@ -1,5 +1,6 @@
 package io.cadastre.server.model;
 
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.ufs.spi.UfsPath;
 import java.math.BigInteger;
@@ -9,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -19,14 +22,15 @@ import java.util.function.ToLongFunction;
  * read may show any version, unless one of these happened before the read began:
  *
  * <ul>
- *   <li>The store replaced the version longer ago than the read's interval.
+ *   <li>The store replaced the version longer ago than the {@link Tolerance} of its directory.
  *   <li>A later change of the path was announced to the mount.
  *   <li>Another read showed a later version.
  * </ul>
  *
  * <p>A change through the mount itself (a {@link Call}) reaches the store and the namespace at
  * different times, so the versions of its paths stay valid until it ends. A rename also moves what
- * the mount knows, so its destination inherits the valid versions of its source.
+ * the mount knows, so its destination inherits the valid versions of its source. The late
+ * announcement of a call that changed the source outdates those too.
  *
  * <p>Paths are relative to the mount. At most one call is open. Used by simulated threads.
  */
@@ -41,8 +45,9 @@ final class FreshnessOracle {
    *
    * @param number ascends from 1
    * @param values the new values of the paths that changed
+   * @param byCall whether a call through some mount made it
    */
-  record StoreChange(long number, Map<String, StoreValue> values) {}
+  record StoreChange(long number, Map<String, StoreValue> values, boolean byCall) {}
 
   enum Outcome {
     DONE,
@@ -52,8 +57,8 @@ final class FreshnessOracle {
 
   /** A change through this mount. */
   static final class Call {
-    private final Optional<String> removed;
-    private final Optional<String> created;
+    final Optional<String> removed;
+    final Optional<String> created;
     private final List<Version> held = new ArrayList<>();
     private final List<Version> inherited = new ArrayList<>();
     private final List<StoreChange> deferred = new ArrayList<>();
@@ -95,21 +100,76 @@ final class FreshnessOracle {
     }
   }
 
+  /** The sync interval and the load type that a read applies to a directory. */
+  record Tolerance(long maxAgeNanos, LoadType loadType) {
+    /** Accepts whatever this one or the other accepts. */
+    Tolerance or(Tolerance other) {
+      boolean never = loadType == LoadType.NEVER || other.loadType == LoadType.NEVER;
+      return new Tolerance(
+          Math.max(maxAgeNanos, other.maxAgeNanos),
+          never ? LoadType.NEVER : loadType == other.loadType ? loadType : LoadType.ONCE);
+    }
+
+    long maxAgeOfAbsenceNanos() {
+      return loadType == LoadType.ALWAYS ? 0 : maxAgeNanos;
+    }
+  }
+
   /** A read that has begun. */
   static final class Read {
     private final long step;
-    private final long oldestNanos;
+    private final long startNanos;
     private final int firstCall;
+    private final String top;
+    private final Function<String, Tolerance> tolerances;
 
-    private Read(long step, long oldestNanos, int firstCall) {
+    private Read(
+        long step,
+        long startNanos,
+        int firstCall,
+        String top,
+        Function<String, Tolerance> tolerances) {
       this.step = step;
-      this.oldestNanos = oldestNanos;
+      this.startNanos = startNanos;
       this.firstCall = firstCall;
+      this.top = top;
+      this.tolerances = tolerances;
+    }
+
+    /**
+     * The tolerances that can explain a value. An absence outside a known directory can follow from
+     * the absence of any directory above it.
+     */
+    private List<Tolerance> tolerancesFor(String path, StoreValue value, boolean inDirectory) {
+      List<Tolerance> found = new ArrayList<>();
+      String directory = path;
+      do {
+        directory = directory.equals(top) ? top : UfsPath.parent(directory);
+        found.add(tolerances.apply(directory));
+      } while (value.isAbsent() && !inDirectory && !directory.equals(top));
+      return found;
+    }
+
+    /** Whether the path may be missing because the read does not load it. */
+    private boolean mayOmit(String path, boolean inDirectory) {
+      return tolerancesFor(path, StoreValue.ABSENT, inDirectory).stream()
+          .anyMatch(tolerance -> tolerance.loadType() == LoadType.NEVER);
+    }
+
+    private boolean isRecentEnough(Version version, boolean inDirectory) {
+      boolean absent = version.value.isAbsent();
+      return tolerancesFor(version.path, version.value, inDirectory).stream()
+          .mapToLong(each -> absent ? each.maxAgeOfAbsenceNanos() : each.maxAgeNanos())
+          .anyMatch(maxAge -> version.replacedNanos >= startNanos - maxAge);
     }
   }
 
   private static final class Version {
+    final String path;
     final StoreValue value;
+
+    /** What renames made of it after the store had replaced it. */
+    final List<Version> staleCopies = new ArrayList<>();
 
     /** The numbers of the changes that wrote and replaced it. */
     final long since;
@@ -129,7 +189,8 @@ final class FreshnessOracle {
     /** The path was absent only because its directory was, between two renames of this mount. */
     boolean betweenRenames;
 
-    Version(StoreValue value, long since) {
+    Version(String path, StoreValue value, long since) {
+      this.path = path;
       this.value = value;
       this.since = since;
     }
@@ -160,11 +221,11 @@ final class FreshnessOracle {
   FreshnessOracle(Invariants invariants, LongSupplier nanos, Map<String, StoreValue> initial) {
     this.invariants = invariants;
     this.nanos = nanos;
-    initial.forEach((path, value) -> current.put(path, add(path, new Version(value, 0))));
+    initial.forEach((path, value) -> current.put(path, add(new Version(path, value, 0))));
   }
 
-  private Version add(String path, Version version) {
-    versions.computeIfAbsent(path, unused -> new ArrayList<>()).add(version);
+  private Version add(Version version) {
+    versions.computeIfAbsent(version.path, unused -> new ArrayList<>()).add(version);
     return version;
   }
 
@@ -193,7 +254,7 @@ final class FreshnessOracle {
   }
 
   private void replace(String path, StoreValue value, boolean renames) {
-    Version next = add(path, new Version(value, lastChange));
+    Version next = add(new Version(path, value, lastChange));
     next.writtenByRename = renames;
     Version old = current.put(path, next);
     old.until = lastChange;
@@ -219,12 +280,22 @@ final class FreshnessOracle {
     }
     for (String path : change.values().keySet()) {
       for (Version version : versions.get(path)) {
-        if (!isHeld(path)
-            && version.until <= change.number()
-            && version.movedBy < change.number()) {
-          outdate(version, Invariant.ANNOUNCED);
+        if (version.until <= change.number() && version.movedBy < change.number()) {
+          announce(version, change.byCall());
         }
       }
+    }
+  }
+
+  /**
+   * @param withCopies false for an event, because a real store reports the rename too
+   */
+  private void announce(Version version, boolean withCopies) {
+    if (!isHeld(version.path)) {
+      outdate(version, Invariant.ANNOUNCED);
+    }
+    if (withCopies) {
+      version.staleCopies.forEach(copy -> announce(copy, true));
     }
   }
 
@@ -250,7 +321,10 @@ final class FreshnessOracle {
   private void inherit(String source, Version original) {
     String rest = source.substring(open.removed.orElseThrow().length());
     Version copy =
-        add(open.created.orElseThrow() + rest, new Version(original.value, original.since));
+        add(new Version(open.created.orElseThrow() + rest, original.value, original.since));
+    if (original.until != NEVER) {
+      original.staleCopies.add(copy);
+    }
     copy.until = Math.min(original.until, lastChange + 1);
     copy.replacedNanos = original.replacedNanos;
     open.inherited.add(copy);
@@ -273,34 +347,42 @@ final class FreshnessOracle {
     call.deferred.forEach(this::announce);
   }
 
-  /** Begins a read that accepts values which the store replaced at most this long ago. */
-  Read beginRead(long maxAgeNanos) {
-    return new Read(++step, nanos.getAsLong() - maxAgeNanos, calls.size() - (open == null ? 0 : 1));
+  /**
+   * Begins a read of a path.
+   *
+   * @param tolerances for that path, and for each directory below it
+   */
+  Read beginRead(String top, Function<String, Tolerance> tolerances) {
+    int firstCall = calls.size() - (open == null ? 0 : 1);
+    return new Read(++step, nanos.getAsLong(), firstCall, top, tolerances);
   }
 
   /**
    * Checks a response.
    *
    * @param shown the value of each path that the response covers, including the absent ones
+   * @param own whether a path shows this mount's store
    */
-  void check(Read read, Map<String, StoreValue> shown, String what) {
+  void check(Read read, Map<String, StoreValue> shown, Predicate<String> own, String what) {
     shown.forEach(
         (path, value) -> {
           boolean inDirectory =
               !path.isEmpty() && StoreValue.DIRECTORY.equals(shown.get(UfsPath.parent(path)));
-          check(read, path, value, inDirectory, what);
+          if (own.test(path)) {
+            check(read, path, value, inDirectory, what);
+          }
         });
   }
 
   private void check(Read read, String path, StoreValue value, boolean inDirectory, String what) {
-    if (isEffect(read, path, value, inDirectory)) {
+    if (value.isAbsent() && mayBeAbsent(read, path, inDirectory)) {
       return;
     }
     List<Version> all = versions.getOrDefault(path, List.of());
     List<Version> matches =
         all.stream()
             .filter(version -> version.value.equals(value))
-            .filter(version -> version.replacedNanos >= read.oldestNanos)
+            .filter(version -> read.isRecentEnough(version, inDirectory))
             .filter(version -> !(inDirectory && version.betweenRenames))
             .toList();
     Optional<Version> oldest =
@@ -330,37 +412,31 @@ final class FreshnessOracle {
     return calls.subList(read.firstCall, calls.size());
   }
 
-  /** Whether a concurrent call gives the path this value, whatever the store has. */
-  private boolean isEffect(Read read, String path, StoreValue value, boolean inDirectory) {
-    return value.isAbsent()
-        && overlapping(read).stream()
+  /** Whether the load type or a concurrent call explains an absence, whatever the store has. */
+  private boolean mayBeAbsent(Read read, String path, boolean inDirectory) {
+    return read.mayOmit(path, inDirectory)
+        || overlapping(read).stream()
             .anyMatch(
                 call -> inDirectory ? call.removed.equals(Optional.of(path)) : call.removes(path));
   }
 
-  /** Checks that some choice of valid versions of the paths has this sum of a measure. */
-  void checkSum(
-      Read read, List<String> paths, ToLongFunction<StoreValue> measure, long sum, String what) {
-    // Bit n is set if the paths so far can have the sum n.
-    BigInteger sums = BigInteger.ONE;
+  /**
+   * Extends a set of sums by every choice of valid versions of the paths.
+   *
+   * @param start has bit n set if n is a possible sum of the measure so far
+   */
+  BigInteger addSums(
+      BigInteger start, Read read, List<String> paths, ToLongFunction<StoreValue> measure) {
+    BigInteger sums = start;
     for (String path : paths) {
-      BigInteger next = isEffect(read, path, StoreValue.ABSENT, false) ? sums : BigInteger.ZERO;
+      BigInteger next = mayBeAbsent(read, path, false) ? sums : BigInteger.ZERO;
       for (Version version : versions.get(path)) {
-        if (version.replacedNanos >= read.oldestNanos && version.outdatedStep > read.step) {
+        if (read.isRecentEnough(version, false) && version.outdatedStep > read.step) {
           next = next.or(sums.shiftLeft(Math.toIntExact(measure.applyAsLong(version.value))));
         }
       }
       sums = next;
     }
-    invariants.check(
-        Invariant.FRESH,
-        sum >= 0 && sums.testBit(Math.toIntExact(sum)),
-        what
-            + " is "
-            + sum
-            + ", which no valid versions add up to; their sums range from "
-            + sums.getLowestSetBit()
-            + " to "
-            + (sums.bitLength() - 1));
+    return sums;
   }
 }

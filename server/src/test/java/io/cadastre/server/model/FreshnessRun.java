@@ -4,7 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.JoinClusters;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.ManageRequest;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.model.MountReader.Request;
@@ -12,6 +15,7 @@ import io.cadastre.server.model.SharedStore.Mount;
 import io.cadastre.server.model.SharedStore.Site;
 import io.cadastre.server.model.SimulatedCluster.Clocks;
 import io.cadastre.server.simulation.scheduler.Scheduler;
+import io.cadastre.ufs.spi.UfsPath;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +28,16 @@ import java.util.function.BooleanSupplier;
 /**
  * Runs concurrent readers of a store beside its writers, while a {@link FreshnessOracle} judges
  * each response. A run consists of rounds. Each round has a new, filled {@link SharedStore} that is
- * mounted twice in the cluster, and in some runs also in a peer cluster.
+ * mounted twice in the cluster, and in some runs also in a peer cluster. Some rounds add path
+ * policies, an {@link InnerMount} or a {@link LongRename}. Some runs end with {@link
+ * BackgroundCosts}.
  */
 final class FreshnessRun implements Run {
   private static final int OPERATIONS_PER_ROUND = 100;
   private static final int READERS = 4;
   private static final int READS_PER_READER = 15;
   private static final long HOUR_MILLIS = 3_600_000;
+  private static final long SHORT_LEASE_MILLIS = 1_000;
   private static final long POLL_NANOS = MILLISECONDS.toNanos(20);
 
   private static final long DISCOVERY_NANOS = MILLISECONDS.toNanos(1_500);
@@ -40,16 +47,23 @@ final class FreshnessRun implements Run {
   private final Faults injected;
   private final RandomFaults faults;
   private final Clocks clocks;
+  private final long leaseMillis;
+  private final Site home;
   private final Optional<PeerCluster> peer;
   private final List<SharedStore> stores = new ArrayList<>();
+  private final List<SharedStore> innerStores = new ArrayList<>();
   private Optional<Throwable> failure = Optional.empty();
 
   FreshnessRun(Scheduler scheduler, long seed, int operations, Path directory, PlantedBug bug) {
     this.dice = new Dice(seed);
     // Skewed clocks widen every positive interval by seconds, so most runs have exact ones.
     this.clocks = dice.chance(25) ? Clocks.SKEWED : Clocks.EXACT;
+    // With skewed clocks, a new leader could end a short lease immediately.
+    this.leaseMillis = clocks == Clocks.EXACT && dice.chance(40) ? SHORT_LEASE_MILLIS : HOUR_MILLIS;
     Map<String, String> settings = drawSettings();
     this.world = new World(scheduler, seed, directory, bug, settings, false, clocks);
+    this.home =
+        new Site("home", world.client, world.own, new PathPolicies(world.client, world.history));
     this.injected = new Faults(world);
     this.faults = new RandomFaults(world, injected, dice);
     this.peer =
@@ -77,6 +91,10 @@ final class FreshnessRun implements Run {
         dice.oneOf("10ms", "1s"),
         "cadastre.master.metadata.sync.read.ahead",
         dice.oneOf("1", "16"),
+        "cadastre.master.file.incomplete.scan.interval",
+        "1s",
+        "cadastre.master.file.incomplete.ttl",
+        leaseMillis + "ms",
         "cadastre.user.file.metadata.load.type",
         "ONCE");
   }
@@ -88,6 +106,11 @@ final class FreshnessRun implements Run {
           mount();
           for (int round = 0; round < stores.size() && failure.isEmpty(); round++) {
             round(stores.get(round));
+          }
+          if (failure.isEmpty() && dice.chance(25)) {
+            try (BackgroundCosts costs = new BackgroundCosts(world, dice, home.policies())) {
+              costs.check(stores);
+            }
           }
           if (failure.isEmpty()) {
             Comparison comparison = new Comparison(world);
@@ -108,7 +131,7 @@ final class FreshnessRun implements Run {
   }
 
   private void mount() {
-    Site home = new Site("home", world.client, world.own);
+
     for (int round = 0; round < stores.size(); round++) {
       stores.get(round).mount(home, "/m" + round);
       stores.get(round).mount(home, "/n" + round);
@@ -157,23 +180,106 @@ final class FreshnessRun implements Run {
       reader.expectFaults();
     }
     Mount readMost = dice.from(store.mounts);
-    for (int loads = dice.below(5); loads > 0; loads--) {
-      reader.act(mostly(readMost, store), -1);
+    boolean hasPolicies = dice.chance(35);
+    if (store.hasSteps && dice.chance(40)) {
+      preload(store, reader, readMost, dice.below(2));
+      LongRename.draw(world, store, readMost, dice)
+          .ifPresent(rename -> readDuring(rename, store, reader));
     }
-    race(store, reader, readMost);
+    Optional<InnerMount> inner =
+        dice.chance(25) ? mountBelow(store, reader, readMost) : Optional.empty();
+    preload(store, reader, readMost, dice.below(5));
+    if (hasPolicies) {
+      setPolicies(store, readMost);
+    }
+    race(store, reader, readMost, drawIntervals(hasPolicies));
     faults.heal();
     if (failure.isEmpty()) {
       await("the events are not read", store::collectEvents);
+      if (hasPolicies) {
+        reader.read(readMost, Request.LIST_RECURSIVE, "", MountReader.BY_POLICY);
+      }
+      inner.filter(InnerMount::isMounted).ifPresent(mounted -> unmountAtRest(mounted, reader));
       store.mounts.forEach(mount -> readAtRest(reader, mount));
       world.checkHalted();
     }
   }
 
+  private void preload(SharedStore store, MountReader reader, Mount readMost, int reads) {
+    for (int i = 0; i < reads; i++) {
+      reader.act(mostly(readMost, store), -1);
+    }
+  }
+
+  private void readDuring(LongRename rename, SharedStore store, MountReader reader) {
+    reader.expectLongRename(true);
+    CompletableFuture<Void> renaming =
+        CompletableFuture.runAsync(() -> attempt(() -> rename.run(writer(store, () -> {}))));
+    // A read in the first 2 s waits for the rename, so each reader starts at another time.
+    List<CompletableFuture<Void>> readers = new ArrayList<>();
+    for (int i = 0; i < READERS; i++) {
+      faults.sleepUpTo(2_000);
+      readers.add(
+          repeat(
+              () -> !renaming.isDone(),
+              () -> faults.sleepUpTo(1_000),
+              () -> rename.read(reader, dice.oneOf(-1L, 0L, HOUR_MILLIS))));
+    }
+    renaming.join();
+    readers.forEach(CompletableFuture::join);
+    reader.expectLongRename(false);
+  }
+
+  /** Empty if the namespace has no place for a mount point there. */
+  private Optional<InnerMount> mountBelow(SharedStore store, MountReader reader, Mount outer) {
+    String point = store.paths.directory();
+    // A mount does not load its parent. Only a listing loads the directory that it covers.
+    reader.read(outer, dice.oneOf(Request.STAT, Request.LIST), UfsPath.parent(point), -1);
+    SharedStore below = new SharedStore(world, dice, "inner-" + innerStores.size());
+    innerStores.add(below);
+    try {
+      InnerMount inner = new InnerMount(world, outer, point, below);
+      store.setInnerMount(inner);
+      return Optional.of(inner);
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.NOT_EMPTY) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private void unmountAtRest(InnerMount inner, MountReader reader) {
+    await("the events are not read", inner.store::collectEvents);
+    reader.read(inner.outer, Request.LIST_RECURSIVE, "", dice.oneOf(-1L, 0L));
+    inner.unmount();
+  }
+
+  private void setPolicies(SharedStore store, Mount mount) {
+    PathPolicies policies = mount.site().policies();
+    long brief = dice.between(20, 400);
+    if (dice.chance(50)) {
+      policies.setInterval(mount.point(), dice.oneOf(brief, HOUR_MILLIS));
+    }
+    for (int left = dice.between(1, 3); left > 0; left--) {
+      String path = mount.resolve(store.paths.directory());
+      if (dice.chance(70)) {
+        policies.setInterval(path, dice.oneOf(0L, brief, brief, -1L));
+      } else {
+        policies.setLoadType(path, dice.oneOf(LoadType.ALWAYS, LoadType.ALWAYS, LoadType.NEVER));
+      }
+    }
+  }
+
+  private MountWriter writer(SharedStore store, Runnable pause) {
+    return new MountWriter(world, store, dice, pause, peer, MILLISECONDS.toNanos(leaseMillis));
+  }
+
   /** Runs the readers to their end, beside the writers and faults that this round has. */
-  private void race(SharedStore store, MountReader reader, Mount readMost) {
+  private void race(SharedStore store, MountReader reader, Mount readMost, List<Long> intervals) {
     int paceMillis = dice.oneOf(10, 40, 100);
     Runnable pause = () -> faults.sleepUpTo(paceMillis);
-    List<Long> intervals = drawIntervals();
+    boolean hasFaults = dice.chance(25);
     CompletableFuture<?>[] readers = new CompletableFuture<?>[READERS];
     for (int i = 0; i < READERS; i++) {
       int[] left = {READS_PER_READER};
@@ -191,11 +297,15 @@ final class FreshnessRun implements Run {
       actors.add(write(reading, pause, outside::act));
     }
     if (!hasOutsideWriter || dice.chance(60)) {
-      MountWriter writer = new MountWriter(world, store, dice, pause);
+      MountWriter writer = writer(store, pause);
+      if (hasFaults) {
+        writer.expectFaults();
+      }
       Mount writtenMost = dice.from(store.mounts);
       actors.add(write(reading, pause, () -> writer.act(mostly(writtenMost, store))));
     }
-    if (dice.chance(25)) {
+    store.innerMountOf(readMost).ifPresent(inner -> actors.add(change(inner, reading, pause)));
+    if (hasFaults) {
       reader.expectFaults();
       if (dice.chance(40)) {
         faults.sleepUpTo(10 * paceMillis);
@@ -207,8 +317,26 @@ final class FreshnessRun implements Run {
     outside.report();
   }
 
+  /** Another program writes to the inner store, until it may be unmounted. */
+  private CompletableFuture<Void> change(
+      InnerMount inner, CompletableFuture<Void> reading, Runnable pause) {
+    OutsideWriter outside = new OutsideWriter(inner.store, dice, pause);
+    Runnable action =
+        () -> {
+          if (inner.isMounted() && dice.chance(5)) {
+            inner.unmount();
+          } else if (inner.isMounted()) {
+            outside.act();
+          }
+        };
+    return write(reading, pause, action).thenRun(outside::report);
+  }
+
   /** Reads at interval 0 repair what others would show wrongly, so some rounds have none. */
-  private List<Long> drawIntervals() {
+  private List<Long> drawIntervals(boolean hasPolicies) {
+    if (hasPolicies) {
+      return dice.oneOf(List.of(MountReader.BY_POLICY), List.of(MountReader.BY_POLICY, -1L, 0L));
+    }
     long brief = dice.between(20, 400);
     return dice.oneOf(
         List.of(-1L),
@@ -268,5 +396,6 @@ final class FreshnessRun implements Run {
     peer.ifPresent(PeerCluster::close);
     world.close();
     stores.forEach(SharedStore::close);
+    innerStores.forEach(SharedStore::close);
   }
 }

@@ -59,6 +59,8 @@ final class Invariants {
     ANNOUNCED("A read shows nothing older than a change that was announced before it began."),
     MONOTONIC("A read shows nothing older than an earlier read of the same mount has shown."),
     AVAILABLE("A read of a healthy store does not fail because of concurrent changes."),
+    COST(
+        "Events, leases and watchers cause a bounded number of requests, and an idle cluster none."),
     FEED(
         "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),
     MASTERS("No master halts.");
@@ -79,7 +81,7 @@ final class Invariants {
       EnumSet.range(Invariant.CONSERVATION, Invariant.TERMINATION);
 
   /** Only a freshness run checks these. */
-  static final Set<Invariant> OF_FRESHNESS = EnumSet.range(Invariant.FRESH, Invariant.AVAILABLE);
+  static final Set<Invariant> OF_FRESHNESS = EnumSet.range(Invariant.FRESH, Invariant.COST);
 
   /** An invariant that did not hold. */
   static final class Broken extends AssertionError {

@@ -16,19 +16,24 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.model.FreshnessOracle.Read;
+import io.cadastre.server.model.FreshnessOracle.Tolerance;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.model.SharedStore.Mount;
 import io.cadastre.ufs.spi.UfsPath;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Reads the mounts of a {@link SharedStore}, and passes each response to the mount's oracle. Used
  * by several simulated threads.
  */
 final class MountReader {
+  /** In place of an interval: the read has no options of its own, so path policies decide. */
+  static final long BY_POLICY = -2;
+
   /** Marks have whole milliseconds. */
   private static final long ROUNDING_NANOS = MILLISECONDS.toNanos(2);
 
@@ -45,6 +50,7 @@ final class MountReader {
   private final SimulatedCluster.Clocks clocks;
   private final long storeFaultsBefore;
   private boolean faults;
+  private boolean longRename;
   private int reads;
 
   MountReader(World world, SharedStore store, Dice dice, SimulatedCluster.Clocks clocks) {
@@ -60,6 +66,11 @@ final class MountReader {
     faults = true;
   }
 
+  /** While this is set, a read may refuse to show what the rename keeps it from loading. */
+  void expectLongRename(boolean expected) {
+    longRename = expected;
+  }
+
   /** Performs one random read, sometimes after waiting for the peer cluster. */
   void act(Mount mount, long intervalMillis) {
     if (dice.chance(20)) {
@@ -68,7 +79,8 @@ final class MountReader {
     if (dice.chance(3)) {
       load(mount);
     }
-    if (intervalMillis > 0 && dice.chance(40)) {
+    if ((intervalMillis > 0 && dice.chance(40))
+        || (intervalMillis == BY_POLICY && dice.chance(10))) {
       walk(mount, intervalMillis);
       return;
     }
@@ -78,14 +90,15 @@ final class MountReader {
     String path =
         request == Request.STAT && dice.chance(70)
             ? store.paths.file()
-            : dice.chance(5) ? "" : store.paths.directory();
+            : dice.chance(intervalMillis == BY_POLICY ? 25 : 5) ? "" : store.paths.directory();
     read(mount, request, path, intervalMillis);
   }
 
   /** Lists neighboring directories in order, as a query does, so that the leader reads ahead. */
   private void walk(Mount mount, long intervalMillis) {
+    Request request = dice.oneOf(Request.LIST, Request.LIST_RECURSIVE);
     for (String sibling : TablePaths.directories(UfsPath.parent(store.paths.directory()))) {
-      read(mount, Request.LIST, sibling, intervalMillis);
+      read(mount, request, sibling, intervalMillis);
     }
   }
 
@@ -110,7 +123,18 @@ final class MountReader {
     }
   }
 
-  void read(Mount mount, Request request, String path, long intervalMillis) {
+  /**
+   * Reads a path, or the parent of an inner mount that hides it.
+   *
+   * @return the value of each path that the response covers; empty for a count, an error, or a
+   *     response with a stale reason
+   */
+  Optional<Map<String, StoreValue>> read(
+      Mount mount, Request request, String path, long intervalMillis) {
+    Optional<InnerMount> inner = store.innerMountOf(mount);
+    if (inner.isPresent() && inner.get().hides(path)) {
+      return read(mount, request, UfsPath.parent(inner.get().point), intervalMillis);
+    }
     String what =
         "read "
             + ++reads
@@ -118,8 +142,7 @@ final class MountReader {
             + request
             + " "
             + mount.resolve(path)
-            + " at interval "
-            + intervalMillis;
+            + (intervalMillis == BY_POLICY ? " by policy" : " at interval " + intervalMillis);
     // Retries would hide an error that other clients report.
     MetadataClient client =
         mount
@@ -130,7 +153,8 @@ final class MountReader {
             .withReadOptions(options(intervalMillis));
     store.collectEvents();
     world.history.note(what);
-    Read read = mount.oracle().beginRead(maxAgeNanos(intervalMillis));
+    Judgment judgment =
+        new Judgment(world.invariants, mount, inner, path, tolerances(mount, intervalMillis), what);
     Map<String, StoreValue> shown = new TreeMap<>();
     covered(request, path).forEach(covered -> shown.put(covered, StoreValue.ABSENT));
     try {
@@ -145,28 +169,50 @@ final class MountReader {
               yield list(client, mount, path, options, shown, what);
             }
             case COUNT -> {
-              count(client, mount, path, read, what);
+              count(client, mount, path, judgment, what);
               yield false;
             }
           };
       if (judged) {
-        mount.oracle().check(read, shown, what);
+        judgment.check(shown, request == Request.LIST_RECURSIVE);
+        return Optional.of(shown);
       }
     } catch (MetadataException e) {
       world.history.note(what + ": " + e.code() + " " + e.getMessage());
       boolean absent = e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.NOT_A_DIRECTORY;
       world.invariants.check(
           Invariant.AVAILABLE,
-          absent || mayFail(e.code()),
+          absent || mayFail(e.code(), judgment),
           what + ": " + e.code() + " " + e.getMessage());
       if (absent) {
-        mount.oracle().check(read, Map.of(path, StoreValue.ABSENT), what);
+        judgment.check(Map.of(path, StoreValue.ABSENT), false);
+        return Optional.of(Map.of(path, StoreValue.ABSENT));
       }
     }
+    return Optional.empty();
   }
 
   private static ReadOptions options(long intervalMillis) {
-    return ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withSyncIntervalMillis(intervalMillis);
+    return intervalMillis == BY_POLICY
+        ? ReadOptions.DEFAULT
+        : ReadOptions.DEFAULT.withLoadType(LoadType.ONCE).withSyncIntervalMillis(intervalMillis);
+  }
+
+  /** The tolerance for each absolute path, of a read that begins now. */
+  private Function<String, Tolerance> tolerances(Mount mount, long intervalMillis) {
+    if (intervalMillis != BY_POLICY) {
+      Tolerance own = new Tolerance(maxAgeNanos(intervalMillis), LoadType.ONCE);
+      return path -> own;
+    }
+    PathPolicies policies = mount.site().policies();
+    int version = policies.version();
+    return path ->
+        policies.statesSince(version).stream()
+            .map(
+                state ->
+                    new Tolerance(maxAgeNanos(state.intervalMillis(path)), state.loadType(path)))
+            .reduce(Tolerance::or)
+            .orElseThrow();
   }
 
   private long maxAgeNanos(long intervalMillis) {
@@ -186,7 +232,12 @@ final class MountReader {
     };
   }
 
-  private boolean mayFail(ErrorCode code) {
+  private boolean mayFail(ErrorCode code, Judgment judgment) {
+    boolean lostItsStore = code == ErrorCode.STORE_UNAVAILABLE || code == ErrorCode.BUSY;
+    if ((longRename && code == ErrorCode.LOCK_TIMEOUT)
+        || (lostItsStore && judgment.hasMetUnmount())) {
+      return true;
+    }
     return code.fault() == ErrorCode.Fault.STORE
         ? world.storeFaults.injected() > storeFaultsBefore
         : faults && World.isPassing(code);
@@ -232,25 +283,18 @@ final class MountReader {
         : UfsPath.child(listed, entry.getName());
   }
 
-  private void count(MetadataClient client, Mount mount, String path, Read read, String what) {
+  private void count(
+      MetadataClient client, Mount mount, String path, Judgment judgment, String what) {
     Answer<CountResult> answer = client.count(mount.resolve(path));
-    CountResult count = answer.value();
-    if (isJudged(answer.served(), what + ": " + count.getFiles() + " files")) {
-      List<String> paths = TablePaths.subtree(path);
-      FreshnessOracle oracle = mount.oracle();
-      oracle.checkSum(
-          read, paths, value -> value.isFile() ? 1 : 0, count.getFiles(), what + ": files");
-      oracle.checkSum(
-          read,
-          paths,
-          value -> value.isDirectory() ? 1 : 0,
-          count.getDirectories(),
-          what + ": directories");
-      oracle.checkSum(read, paths, StoreValue::size, count.getBytes(), what + ": bytes");
+    if (isJudged(answer.served(), what + ": " + answer.value().getFiles() + " files")) {
+      judgment.check(answer.value());
     }
   }
 
-  /** Only a fault may give a response a stale reason, which exempts it from the oracle. */
+  /**
+   * Only a fault or a long rename may give a response a stale reason, which exempts it from the
+   * oracle.
+   */
   private boolean isJudged(Served served, String response) {
     String text =
         response
@@ -261,7 +305,8 @@ final class MountReader {
             + " "
             + served.staleReason();
     world.history.note(text);
-    world.invariants.check(Invariant.AVAILABLE, faults || served.staleReason().isEmpty(), text);
+    world.invariants.check(
+        Invariant.AVAILABLE, faults || longRename || served.staleReason().isEmpty(), text);
     return served.staleReason().isEmpty();
   }
 }

@@ -53,7 +53,21 @@ final class PeerCluster implements AutoCloseable {
             .callTimeout(SimulatedCluster.TIMEOUT)
             .build();
     this.site =
-        new SharedStore.Site(NAME, client, new OwnCalls(List.of(ADDRESS), 1, world.history::note));
+        new SharedStore.Site(
+            NAME,
+            client,
+            new OwnCalls(List.of(ADDRESS), 1, world.history::note),
+            new PathPolicies(client, world.history));
+  }
+
+  /** Keeps the two clusters from hearing of each other for a time. */
+  void cutOff(long nanos) {
+    world.history.note("   the clusters are cut off for " + nanos / 1_000_000 + " ms");
+    long until = world.scheduler.now() + nanos;
+    for (int member = 0; member < SimulatedCluster.SIZE; member++) {
+      world.network.cut(NAME, SimulatedCluster.name(member), until);
+      world.network.cut(SimulatedCluster.name(member), NAME, until);
+    }
   }
 
   @Override

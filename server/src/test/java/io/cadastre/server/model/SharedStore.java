@@ -1,6 +1,7 @@
 package io.cadastre.server.model;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * A store of a {@link FreshnessRun} with its mounts. It reports each change of the store to the
@@ -35,8 +38,13 @@ final class SharedStore implements AutoCloseable {
           StoreOperation.LIST_FLAT,
           StoreOperation.FLAT_PAGE);
 
+  /** Half of the store deadline. */
+  private static final long MAX_HOLD_NANOS = MILLISECONDS.toNanos(1_500);
+
+  private static final long POLL_NANOS = MILLISECONDS.toNanos(5);
+
   /** A cluster, under the name that its peer knows. */
-  record Site(String name, MetadataClient client, OwnCalls calls) {}
+  record Site(String name, MetadataClient client, OwnCalls calls, PathPolicies policies) {}
 
   record Mount(Site site, String point, FreshnessOracle oracle) {
     String resolve(String path) {
@@ -55,6 +63,7 @@ final class SharedStore implements AutoCloseable {
   final MemoryStore memory;
   final TablePaths paths;
   final boolean bucket;
+  final boolean hasSteps;
   final boolean hasEvents;
   final List<Mount> mounts = new ArrayList<>();
 
@@ -66,7 +75,13 @@ final class SharedStore implements AutoCloseable {
   private final Map<String, StoreValue> values = new TreeMap<>();
   private final Deque<Reported> reported = new ArrayDeque<>();
   private final List<Logged> logged = new ArrayList<>();
-  private Optional<OpenCall> open = Optional.empty();
+
+  /** Newest first, and at most one for each mount. */
+  private final Deque<OpenCall> open = new ArrayDeque<>();
+
+  private Optional<InnerMount> inner = Optional.empty();
+  private Runnable afterNextChange = () -> {};
+  private long changeDelayNanos;
   private long changes;
   private int files;
 
@@ -76,6 +91,7 @@ final class SharedStore implements AutoCloseable {
     this.name = name;
     this.paths = new TablePaths(dice);
     this.bucket = dice.chance(55);
+    this.hasSteps = bucket && dice.chance(50);
     this.hasEvents = dice.chance(60);
     this.slowPercent = dice.oneOf(5, 20, 40);
     this.maxDelayMillis = dice.oneOf(20, 60, 150);
@@ -86,7 +102,7 @@ final class SharedStore implements AutoCloseable {
             .setDirectories(!bucket)
             .setOwnership(!bucket)
             .setPageEntries(dice.oneOf(2, 4, 100))
-            .setStepEntries(bucket && dice.chance(50) ? dice.between(2, 8) : 0);
+            .setStepEntries(hasSteps ? dice.between(2, 8) : 0);
     memory.write(Scenario.KEPT, 1);
     fill("");
     values.putAll(snapshot());
@@ -97,7 +113,38 @@ final class SharedStore implements AutoCloseable {
       memory.faults().on(operation).run(() -> world.storeFaults.delay(drawDelay(slowPercent / 3)));
       memory.faults().on(operation).runAfter(path -> delayResponse(operation, path));
     }
-    memory.faults().on(StoreFaults.CHANGES).runAfter(path -> world.storeFaults.delay(drawDelay(5)));
+    memory.faults().on(StoreFaults.CHANGES).runAfter(path -> delayResponseOfChange());
+  }
+
+  private void delayResponseOfChange() {
+    Runnable hold = afterNextChange;
+    afterNextChange = () -> {};
+    hold.run();
+    world.storeFaults.delay(changeDelayNanos + drawDelay(5));
+  }
+
+  /** Adds this time to every request that changes the store. */
+  void slowDownChanges(long nanos) {
+    changeDelayNanos = nanos;
+  }
+
+  /**
+   * Holds the response to the next change of the store, until a condition is true or a time has
+   * passed.
+   *
+   * @return completes when the store has changed
+   */
+  CompletableFuture<Void> holdNextResponse(BooleanSupplier released) {
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    afterNextChange =
+        () -> {
+          changed.complete(null);
+          long giveUp = world.scheduler.now() + MAX_HOLD_NANOS;
+          while (!released.getAsBoolean() && world.scheduler.now() < giveUp) {
+            world.storeFaults.delay(POLL_NANOS);
+          }
+        };
+    return changed;
   }
 
   private void fill(String directory) {
@@ -141,8 +188,24 @@ final class SharedStore implements AutoCloseable {
             site, point, new FreshnessOracle(world.invariants, world.scheduler::now, values)));
   }
 
+  void setInnerMount(InnerMount mounted) {
+    inner = Optional.of(mounted);
+  }
+
+  /** The store that is, or may still be, mounted below one of these mounts. */
+  Optional<InnerMount> innerMountOf(Mount mount) {
+    return inner.filter(below -> below.outer.equals(mount) && !below.isUnmounted());
+  }
+
   StoreValue value(String path) {
     return values.get(path);
+  }
+
+  /** The paths to which an entry can be renamed without replacing another. */
+  List<String> freePlacesFor(String path) {
+    return TablePaths.alternatives(path).stream()
+        .filter(other -> value(other).isAbsent() && value(UfsPath.parent(other)).isDirectory())
+        .toList();
   }
 
   /** Whether no file is in the way of a new entry. */
@@ -159,18 +222,20 @@ final class SharedStore implements AutoCloseable {
   /** Changes the store as another program does, in one step. */
   StoreChange change(String what, Runnable action) {
     action.run();
-    StoreChange change = difference();
+    StoreChange change = difference(false);
     world.history.note("   change " + change.number() + ", " + what + ": " + change.values());
     mounts.forEach(mount -> mount.oracle().changed(change, false));
     return change;
   }
 
   private void requestChanged() {
-    StoreChange change = difference();
+    StoreChange change = difference(true);
     world.history.note("   change " + change.number() + ", by a request: " + change.values());
     // A request that arrives after its call has ended counts as an outside change.
     Optional<OpenCall> cause =
-        open.filter(call -> change.values().keySet().stream().allMatch(call.call()::touches));
+        open.stream()
+            .filter(call -> change.values().keySet().stream().allMatch(call.call()::touches))
+            .findFirst();
     cause.ifPresent(call -> call.changes().add(change));
     for (Mount mount : mounts) {
       mount.oracle().changed(change, cause.isPresent() && cause.get().mount().equals(mount));
@@ -188,11 +253,11 @@ final class SharedStore implements AutoCloseable {
     return all;
   }
 
-  private StoreChange difference() {
+  private StoreChange difference(boolean byCall) {
     Map<String, StoreValue> changed = snapshot();
     changed.entrySet().removeIf(entry -> entry.getValue().equals(values.get(entry.getKey())));
     values.putAll(changed);
-    return new StoreChange(++changes, changed);
+    return new StoreChange(++changes, changed, byCall);
   }
 
   /**
@@ -202,14 +267,15 @@ final class SharedStore implements AutoCloseable {
    */
   void begin(Mount mount, Call call, List<StoreChange> earlier) {
     collectEvents();
-    open = Optional.of(new OpenCall(mount, call, new ArrayList<>(earlier)));
+    open.addFirst(new OpenCall(mount, call, new ArrayList<>(earlier)));
     mount.oracle().begin(call);
   }
 
-  /** Ends the open call. Only a success announces its changes. */
-  void end(Outcome outcome, long stateIndex) {
-    OpenCall call = open.orElseThrow();
-    open = Optional.empty();
+  /** Ends the open call of a mount. Only a success announces its changes. */
+  void end(Mount mount, Outcome outcome, long stateIndex) {
+    OpenCall call =
+        open.stream().filter(each -> each.mount().equals(mount)).findFirst().orElseThrow();
+    open.remove(call);
     call.mount().oracle().end(outcome);
     if (outcome == Outcome.DONE) {
       call.changes().forEach(change -> journaled(call.mount().site(), change, stateIndex));

@@ -16,8 +16,8 @@ public interface SyncKeys {
           .defaultValue("-1")
           .doc(
               "The maximum age of a mounted path's metadata. An access to an older path first"
-                  + " compares it with the store. 0 compares on every access. -1 never compares a path"
-                  + " again after it is loaded.");
+                  + " compares it with the store. 0 compares on every access. With -1, a loaded path"
+                  + " never expires.");
 
   ConfigKey<MetadataLoadType> USER_FILE_METADATA_LOAD_TYPE =
       key("cadastre.user.file.metadata.load.type", ValueTypes.oneOf(MetadataLoadType.class))

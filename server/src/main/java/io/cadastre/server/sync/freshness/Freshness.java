@@ -70,21 +70,15 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
       return Verdict.of(parts);
     }
     Query whole = new Query(query.path(), query.depth(), WriteLeases.due(query.options()));
-    boolean oneMount = parts.size() == 1;
-    if (oneMount && synced.containsKey(whole)) {
-      return Verdict.FRESH;
-    }
-    Verdict inside =
-        Verdict.of(
-            inner.stream()
-                .map(
-                    part ->
-                        isEnclosed(view, part, synced.keySet())
-                            ? Verdict.FRESH
-                            : checkScope(view, part, nowMillis, synced))
-                .toList());
-    if (oneMount && isListingCheaper(view, query, inside.due().size())) {
-      return checkScope(view, whole, nowMillis, synced);
+    Optional<MountPoint> mount = view.mounts().resolve(query.path()).map(MountResolution::mount);
+    Predicate<Query> onOwnMount =
+        part -> view.mounts().resolve(part.path()).map(MountResolution::mount).equals(mount);
+    Verdict inside = checkAll(view, inner, nowMillis, synced);
+    long dueOnOwnMount = inside.due().stream().map(Due::query).filter(onOwnMount).count();
+    if (synced.containsKey(whole) || isListingCheaper(view, query, dueOnOwnMount)) {
+      parts.set(0, checkScope(view, whole, nowMillis, synced));
+      inside =
+          checkAll(view, inner.stream().filter(onOwnMount.negate()).toList(), nowMillis, synced);
     }
     // The sync of a due subtree may cover what is inside it, so that waits for the next check.
     if (parts.stream().allMatch(Verdict::isFresh)) {
@@ -98,6 +92,18 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
               inside.covered().stream().filter(part -> part.directoryId() != 0).toList()));
     }
     return Verdict.of(parts);
+  }
+
+  private Verdict checkAll(
+      AppliedView view, List<Query> parts, long now, Map<Query, Boolean> synced) {
+    return Verdict.of(
+        parts.stream()
+            .map(
+                part ->
+                    isEnclosed(view, part, synced.keySet())
+                        ? Verdict.FRESH
+                        : checkScope(view, part, now, synced))
+            .toList());
   }
 
   /** Whether a policy's directory is inside one of these subtrees, whose run follows the policy. */
@@ -116,7 +122,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
   }
 
   /** Whether a flat listing of the whole subtree takes fewer requests than its due parts. */
-  private boolean isListingCheaper(AppliedView view, Query query, int parts) {
+  private boolean isListingCheaper(AppliedView view, Query query, long parts) {
     return parts > FEW_PARTS
         && query.depth() == SyncDepth.ALL
         && view.hasTotals()

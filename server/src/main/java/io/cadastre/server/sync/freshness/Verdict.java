@@ -72,7 +72,7 @@ public record Verdict(
             parts.stream().flatMap(part -> part.due.stream()).toList(),
             parts.stream().allMatch(Verdict::loaded),
             MountAnswers.named(parts.stream().map(Verdict::staleReason).toList()),
-            parts.get(0).state,
+            parts.isEmpty() ? null : parts.get(0).state,
             parts.stream().flatMap(part -> part.covered.stream()).toList());
   }
 }

@@ -43,7 +43,7 @@ public final class PythonProcess {
   }
 
   /** Returns the program's output, and fails with it unless the exit code is 0. */
-  static String run(
+  public static String run(
       List<String> command, TestMaster master, Map<String, String> variables, Path log)
       throws Exception {
     ProcessBuilder builder =

@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds what no event has told of: compares mounts with their stores now and then, and waits for
- * events that are late. It changes nothing itself. For the thread of a reader.
+ * Finds the changes that no event has reported: it periodically compares mounts with their stores,
+ * and then waits for late events. It changes nothing itself. Used by the thread of one reader.
  */
 final class EventAudit {
   private static final Logger LOG = LoggerFactory.getLogger(EventAudit.class);
 
   /** Notifications of S3 may take a minute or longer. */
-  private static final long PATIENCE_MILLIS = 120_000;
+  private static final long LATE_EVENTS_MILLIS = 120_000;
 
   private final SyncService sync;
   private final long intervalMillis;
@@ -31,7 +31,7 @@ final class EventAudit {
   private long endedMillis;
 
   /**
-   * @param interval between comparisons; 0: never
+   * @param interval between comparisons; 0 disables them
    */
   EventAudit(SyncService sync, Duration interval, List<MountPoint> mounts) {
     this.sync = sync;
@@ -39,13 +39,13 @@ final class EventAudit {
     this.mounts = mounts;
   }
 
-  /** At most so long may pass between two calls of {@link #missed}. */
+  /** The longest allowed time between two calls of {@link #missed}. */
   long pauseMillis() {
     return intervalMillis == 0 ? Long.MAX_VALUE : Math.max(10, intervalMillis / 4);
   }
 
   /**
-   * Begins a comparison, goes on with it, or ends it.
+   * Begins, continues or ends a comparison.
    *
    * @param comparedMillis when the last one ended
    * @return what was missed, if one has ended now
@@ -65,7 +65,7 @@ final class EventAudit {
       return Optional.empty();
     }
     endedMillis = endedMillis == 0 ? now : endedMillis;
-    if (now - endedMillis < Math.min(PATIENCE_MILLIS, intervalMillis / 4)) {
+    if (now - endedMillis < Math.min(LATE_EVENTS_MILLIS, intervalMillis / 4)) {
       return Optional.empty();
     }
     return Optional.of(end());

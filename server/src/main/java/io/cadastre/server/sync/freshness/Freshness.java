@@ -316,6 +316,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         recursive
             && read.isDirectory()
             && read.mount().mount().isBucket()
+            && !rules.hasLongerIntervalBelow(view, read)
             && valid.wasLoaded(view, read.target(), read.mountPoint(), SyncDepth.ALL)
             && covering(view, read, SyncDepth.ALL).isOld(read.interval(), nowMillis);
     return (current, directory) -> {

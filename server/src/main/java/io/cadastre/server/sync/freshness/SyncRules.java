@@ -168,6 +168,13 @@ public final class SyncRules {
         .anyMatch(below -> interval(view, below, options) >= 0);
   }
 
+  /** Whether a subtree's mark can be older than its interval although nothing in it is due. */
+  boolean hasLongerIntervalBelow(AppliedView view, Read read) {
+    return policiesBelow(view, read.path(), read.options())
+        .map(below -> interval(view, below, read.options()))
+        .anyMatch(below -> below < 0 || below > read.interval());
+  }
+
   private static Stream<NamespacePath> policiesBelow(
       AppliedView view, NamespacePath path, SyncOptions options) {
     return view.policies().under(path).entrySet().stream()

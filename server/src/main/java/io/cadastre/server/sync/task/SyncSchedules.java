@@ -27,11 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps paths with a schedule no older than it says: the leader compares all of such a path with
- * its store by itself, whoever reads it or not. What was done is in the marks, so a new leader
- * knows when each path is due. Paths with a schedule: each mount for which one is in force, and
- * each path inside a mount that has one of its own. Thread-safe; {@link #runOnce} belongs to the
- * leader's thread.
+ * Syncs each mount that a schedule applies to, and each path inside a mount that has a schedule of
+ * its own. The marks record what was done, so a new leader knows when each path is due.
+ * Thread-safe; only the leader's thread calls {@link #runOnce}.
  */
 public final class SyncSchedules implements LeaderTask {
   private static final long PERIOD_MILLIS = 250;
@@ -50,18 +48,18 @@ public final class SyncSchedules implements LeaderTask {
   private PolicyTable policies;
   private volatile long lateMillis;
 
-  /** A path that is to be compared now, when it last was, and since when it is due. */
+  /** A due path, with the time of its last comparison and the time since which it is due. */
   private record Due(ScheduleBook.Target target, long comparedMillis, long nextMillis) {}
 
-  /** A run by schedule that is under way. */
+  /** A scheduled run that is in progress. */
   record Run(ScheduleBook.Target target, SyncProgress progress, long beginMillis) {}
 
-  /** How a path with a schedule stands; nextMillis is 0 while it is compared. */
+  /** The state of a scheduled path; nextMillis is 0 during its run. */
   record Standing(
       ScheduleBook.Target target, long comparedMillis, long nextMillis, String lastResult) {}
 
   /**
-   * @param mostRunning runs by schedule at a time
+   * @param mostRunning the maximum number of concurrent scheduled runs
    */
   public SyncSchedules(
       SyncService sync, Configuration configuration, int mostRunning, Metrics metrics) {
@@ -78,9 +76,9 @@ public final class SyncSchedules implements LeaderTask {
   }
 
   /**
-   * Begins what is due.
+   * Starts the runs that are due.
    *
-   * @return milliseconds until the next look
+   * @return the milliseconds until the next call
    */
   @Override
   public synchronized long runOnce(Leadership leadership) {
@@ -108,7 +106,7 @@ public final class SyncSchedules implements LeaderTask {
       book.targets(List.of(), now);
       mounts = null;
     }
-    // Immutable: another one only if something in it was changed.
+    // These tables are immutable, so a change replaces them.
     if (view.mounts() != mounts || view.policies() != policies) {
       mounts = view.mounts();
       policies = view.policies();
@@ -124,7 +122,7 @@ public final class SyncSchedules implements LeaderTask {
     for (ScheduleBook.Target target : targets) {
       long compared = sync.freshness(leadership).comparedMillis(view, target.path());
       late = Math.max(late, book.late(target.path(), compared, now));
-      // A run outlives a schedule that was taken away and set again.
+      // A run outlives a schedule that was removed and set again.
       if (!running.containsKey(target.path()) && book.isDue(target.path(), compared, now)) {
         due.add(new Due(target, compared, book.next(target.path(), compared)));
       }
@@ -200,7 +198,7 @@ public final class SyncSchedules implements LeaderTask {
     book.ended(path, result, leadership.clock().millis());
   }
 
-  /** Runs that are under way, by path. */
+  /** The runs in progress, by path. */
   synchronized List<Run> running() {
     return running.values().stream()
         .sorted(Comparator.comparing(run -> run.target().path()))

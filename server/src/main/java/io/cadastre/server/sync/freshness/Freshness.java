@@ -75,7 +75,9 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         part -> view.mounts().resolve(part.path()).map(MountResolution::mount).equals(mount);
     Verdict inside = checkAll(view, inner, nowMillis, synced);
     long dueOnOwnMount = inside.due().stream().map(Due::query).filter(onOwnMount).count();
-    if (synced.containsKey(whole) || isListingCheaper(view, query, dueOnOwnMount)) {
+    if (synced.containsKey(whole)
+        || inner.contains(whole)
+        || isListingCheaper(view, query, dueOnOwnMount)) {
       parts.set(0, checkScope(view, whole, nowMillis, synced));
       inside =
           checkAll(view, inner.stream().filter(onOwnMount.negate()).toList(), nowMillis, synced);

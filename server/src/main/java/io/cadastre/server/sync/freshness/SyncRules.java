@@ -2,10 +2,12 @@ package io.cadastre.server.sync.freshness;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.PolicyTable;
@@ -148,8 +150,9 @@ public final class SyncRules {
       return;
     }
     SyncOptions due = WriteLeases.due(options);
+    // Every read repeats these requests, so their number matters more than their size.
     if (directory(view, directory)
-        .filter(found -> StaleEntries.areMany(files.size(), found))
+        .filter(found -> files.size() > 1 + InodeRow.childCount(found.row()) / KeyLimits.MAX_KEYS)
         .isPresent()) {
       parts.add(new Query(directory, SyncDepth.CHILDREN, due));
     } else {

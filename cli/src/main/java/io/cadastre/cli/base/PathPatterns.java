@@ -1,13 +1,18 @@
 package io.cadastre.cli.base;
 
 import io.cadastre.cli.format.Glob;
+import io.cadastre.client.Answer;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.Page;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /**
@@ -27,6 +32,8 @@ public final class PathPatterns {
               + " with exactly that name exists.")
   private boolean literal;
 
+  private final Map<NamespacePath, Answer<FileStatus>> listed = new HashMap<>();
+
   /** The paths in their order, each pattern replaced by what it matches. */
   public List<NamespacePath> expand(MetadataClient client, List<NamespacePath> paths) {
     if (literal) {
@@ -44,12 +51,17 @@ public final class PathPatterns {
     return expanded;
   }
 
+  /** The status of a match as its directory's listing returned it. Empty for any other path. */
+  public Optional<Answer<FileStatus>> listedStatus(NamespacePath path) {
+    return Optional.ofNullable(listed.get(path));
+  }
+
   /** Whether a path or a name has a wildcard. */
   public static boolean isPattern(String text) {
     return text.indexOf('*') >= 0 || text.indexOf('?') >= 0;
   }
 
-  private static List<NamespacePath> matches(MetadataClient client, NamespacePath pattern) {
+  private List<NamespacePath> matches(MetadataClient client, NamespacePath pattern) {
     List<NamespacePath> found = List.of(NamespacePath.ROOT);
     for (int i = 0; i < pattern.depth(); i++) {
       String name = pattern.component(i);
@@ -81,7 +93,7 @@ public final class PathPatterns {
     }
   }
 
-  private static void addMatches(
+  private void addMatches(
       MetadataClient client,
       List<NamespacePath> found,
       NamespacePath directory,
@@ -92,10 +104,15 @@ public final class PathPatterns {
     }
     try (ListStream pages = client.list(directory.toString())) {
       while (pages.hasNext()) {
-        for (FileStatus entry : pages.next().entries()) {
+        Page page = pages.next();
+        for (FileStatus entry : page.entries()) {
           if (glob.matchesVisible(entry.getName())
               && (last || entry.getKind() == InodeKind.DIRECTORY)) {
-            found.add(directory.child(entry.getName()));
+            NamespacePath match = directory.child(entry.getName());
+            found.add(match);
+            if (last) {
+              listed.put(match, new Answer<>(entry, page.served()));
+            }
           }
         }
         requireBound(found);

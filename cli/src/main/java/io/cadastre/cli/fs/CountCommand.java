@@ -10,6 +10,7 @@ import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,6 +27,11 @@ final class CountCommand extends EachPathCommand {
   @Mixin private ReadMixin read;
 
   private final CountResult.Builder total = CountResult.newBuilder();
+
+  @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
+  }
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {

@@ -9,6 +9,7 @@ import io.cadastre.core.inode.ByteSums;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,6 +28,11 @@ final class DuCommand extends EachPathCommand {
   @Mixin private ReadMixin read;
 
   private long total;
+
+  @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
+  }
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {

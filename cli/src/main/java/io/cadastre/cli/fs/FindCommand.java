@@ -20,6 +20,7 @@ import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Stack;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterConsumer;
@@ -165,6 +166,11 @@ final class FindCommand extends EachPathCommand {
                   + " 1970");
     }
     return nowMillis - millis;
+  }
+
+  @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
   }
 
   @Override

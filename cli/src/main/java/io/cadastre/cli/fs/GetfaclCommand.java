@@ -18,6 +18,7 @@ import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,6 +37,11 @@ final class GetfaclCommand extends EachPathCommand {
   private boolean recursive;
 
   @Mixin private ReadMixin read;
+
+  @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
+  }
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {

@@ -11,6 +11,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Comparator;
@@ -65,9 +66,11 @@ final class LsCommand extends EachPathCommand {
 
   private ListingFormat format;
   private SortedListing themselves;
+  private Staleness statuses;
 
   @Override
   protected void check() {
+    statuses = new Staleness(output());
     if (itself) {
       themselves = sorted.order().map(order -> new SortedListing(order, limit)).orElse(null);
     }
@@ -77,12 +80,21 @@ final class LsCommand extends EachPathCommand {
   }
 
   @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
+  }
+
+  @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
     format = new ListingFormat(human, context().environment().zone(), output()::name);
     ReadOptions options = read.options(address().configuration());
-    if (itself) {
-      Answer<FileStatus> answer = client.getStatus(path.toString(), options);
-      new Staleness(output()).look(answer.served());
+    // Reading each match of a pattern again could cost one store request per match.
+    Optional<Answer<FileStatus>> listed =
+        listedStatus(path).filter(match -> itself || match.value().getKind() == InodeKind.FILE);
+    if (itself || listed.isPresent()) {
+      Answer<FileStatus> answer =
+          listed.orElseGet(() -> client.getStatus(path.toString(), options));
+      statuses.look(answer.served());
       List<Entry> entry = List.of(new Entry(answer.value(), path.toString()));
       if (themselves == null) {
         print(entry);

@@ -10,6 +10,7 @@ import io.cadastre.client.Served;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.path.NamespacePath;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,6 +21,11 @@ final class StatCommand extends EachPathCommand {
   @Mixin private ReadMixin read;
 
   private boolean shown;
+
+  @Override
+  protected Optional<ReadMixin> readMixin() {
+    return Optional.of(read);
+  }
 
   @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {

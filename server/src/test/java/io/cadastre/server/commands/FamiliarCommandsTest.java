@@ -81,6 +81,20 @@ final class FamiliarCommandsTest extends CommandsAgainstMaster {
   }
 
   @Test
+  void aPatternIsExpandedWithTheReadOptionsOfTheCommand() throws IOException {
+    make("/w/expanded");
+    onMount("expanded/known", "1");
+    fs("ls", "/w/expanded");
+
+    for (String command : List.of("ls", "stat", "du", "count", "find", "getfacl")) {
+      Files.writeString(directory.resolve("store/expanded/" + command), "1");
+
+      assertThat(fs(command, "--sync-interval", "0", "/w/expanded/*").out())
+          .contains("/w/expanded/known", "/w/expanded/" + command);
+    }
+  }
+
+  @Test
   void aPatternForManyEntriesIsAskedAbout() {
     make("/crowd/0", "/crowd/1");
     IntStream.range(0, 1_002)

@@ -251,6 +251,38 @@ class SyncRulesTest {
     assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOlderLookupDoesNotDeleteAPrefixThatALaterReadHasListed(boolean deletedFirst)
+      throws Exception {
+    start(true);
+    files("/m");
+    sync.store.move("t/day", "away");
+    Gate absent = holdResponse(StoreOperation.STATUS, "t/day");
+    CompletableFuture<?> older = supplyAsync(() -> sync.names("/m/t", AT_ONCE));
+    absent.awaitArrival();
+    sync.store.move("away", "t/day");
+    Gate listed = holdResponse(StoreOperation.FLAT_PAGE, "t/day");
+    CompletableFuture<List<String>> later = supplyAsync(() -> files("/m/t/day", AT_ONCE));
+    listed.awaitArrival();
+    if (deletedFirst) {
+      absent.release();
+      older.get(60, SECONDS);
+      listed.release();
+    } else {
+      listed.release();
+      await()
+          .atMost(TestMaster.PATIENCE)
+          .until(
+              () -> later.isDone() || sync.master.leadership().locks().snapshot(0).waiting() > 0);
+      absent.release();
+      older.get(60, SECONDS);
+    }
+
+    assertThat(later.get(60, SECONDS)).containsExactly("old");
+    assertThat(sync.names("/m/t", NEVER)).contains("day");
+  }
+
   @Test
   void aListingOfADirectoryThatIsSwappedDuringItsSyncIsNotEmpty() throws Exception {
     start(false);

@@ -198,6 +198,8 @@ public final class SyncRun {
     if (progress.isWhole()) {
       // A recursive run finds displaced directories as gaps.
       boolean lost = context.run().displaced && (covered.directoryId() == 0 || !isRecursive());
+      // Another run may have deleted the listed directory because of an older response.
+      lost |= covered.directoryId() != 0 && context.directoryId(target.path()).isEmpty();
       progress.cover(lost ? Coverage.none(target.path()) : covered);
     }
   }

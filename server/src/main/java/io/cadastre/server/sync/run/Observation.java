@@ -75,6 +75,11 @@ public final class Observation {
     return subject;
   }
 
+  /** Whether it is a page of this directory. */
+  public boolean lists(NamespacePath path) {
+    return directory.equals(path);
+  }
+
   /** The number of entries that it holds in memory. */
   int size() {
     return entries == null ? 0 : entries.size();

@@ -73,11 +73,12 @@ final class Overlaps {
     NamespacePath path = entry.path();
     try (AppliedView view = context.leadership().view()) {
       Resolution known = context.resolve(view, path).orElse(null);
-      if (known == null
-          || !known.parentExists()
-          || entry.isRoot()
-          || !entry.isOn(view.mounts())
-          || !observation.confirms(path, known.row(), sameAs(entry, known.row()))) {
+      if (known == null || !known.parentExists() || entry.isRoot() || !entry.isOn(view.mounts())) {
+        return;
+      }
+      // A prefix is listed without a lookup, while another sync may be about to delete it.
+      boolean listed = bySync && known.isDirectory() && observation.lists(path);
+      if (!listed && !observation.confirms(path, known.row(), sameAs(entry, known.row()))) {
         return;
       }
       if (bySync) {

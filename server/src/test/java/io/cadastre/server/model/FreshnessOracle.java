@@ -180,6 +180,9 @@ final class FreshnessOracle {
     /** The last change of the rename that moved it here. Only later changes outdate it. */
     long movedBy;
 
+    /** The last change before that rename. */
+    long movedAfter;
+
     /** The step from which new reads must not show it, and the reason. */
     long outdatedStep = NEVER;
 
@@ -281,22 +284,20 @@ final class FreshnessOracle {
     for (String path : change.values().keySet()) {
       for (Version version : versions.get(path)) {
         if (version.until <= change.number() && version.movedBy < change.number()) {
-          announce(version, change.byCall());
+          announce(version, change);
         }
       }
     }
   }
 
-  /**
-   * @param withCopies false for an event, because a real store reports the rename too
-   */
-  private void announce(Version version, boolean withCopies) {
+  private void announce(Version version, StoreChange change) {
     if (!isHeld(version.path)) {
       outdate(version, Invariant.ANNOUNCED);
     }
-    if (withCopies) {
-      version.staleCopies.forEach(copy -> announce(copy, true));
-    }
+    // An event need not follow a rename, because a real store reports the rename too.
+    version.staleCopies.stream()
+        .filter(copy -> change.byCall() && change.number() <= copy.movedAfter)
+        .forEach(copy -> announce(copy, change));
   }
 
   private void outdate(Version version, Invariant reason) {
@@ -327,6 +328,7 @@ final class FreshnessOracle {
     }
     copy.until = Math.min(original.until, lastChange + 1);
     copy.replacedNanos = original.replacedNanos;
+    copy.movedAfter = lastChange;
     open.inherited.add(copy);
     if (copy.replacedNanos == NEVER) {
       open.held.add(copy);

@@ -27,8 +27,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Runs concurrent readers of a store beside its writers, while a {@link FreshnessOracle} judges
- * each response. A run consists of rounds. Each round has a new, filled {@link SharedStore} that is
- * mounted twice in the cluster, and in some runs also in a peer cluster. Some rounds add path
+ * each response. A run consists of rounds. Each round has a new, filled {@link SharedStore}. Most
+ * are mounted twice in the cluster, and in some runs also in a peer cluster. Some rounds add path
  * policies, an {@link InnerMount} or a {@link LongRename}. Some runs end with {@link
  * BackgroundCosts}.
  */
@@ -134,6 +134,10 @@ final class FreshnessRun implements Run {
 
     for (int round = 0; round < stores.size(); round++) {
       stores.get(round).mount(home, "/m" + round);
+      // A rename in a shared store invalidates its destination, which hides a lost arrival.
+      if (round > 0 && dice.chance(40)) {
+        continue;
+      }
       stores.get(round).mount(home, "/n" + round);
       if (peer.isPresent()) {
         stores.get(round).mount(peer.get().site, "/peer" + round);

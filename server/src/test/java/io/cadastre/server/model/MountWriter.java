@@ -83,7 +83,7 @@ final class MountWriter {
       upload(mount, store.paths.file());
       return;
     }
-    if (dice.chance(15)) {
+    if (store.mounts.size() > 1 && dice.chance(15)) {
       renameBeforeNotification(mount, directory);
       return;
     }

@@ -38,6 +38,9 @@ final class ForwardedPage {
   private final List<Entry<Xml>> entries = new ArrayList<>();
   private int requests;
 
+  /** Whether the store has announced more keys. An empty check of a directory does not reset it. */
+  private boolean moreKeys;
+
   ForwardedPage(
       Store store,
       S3Call call,
@@ -109,7 +112,8 @@ final class ForwardedPage {
     if (entries.size() > list.limit() || cursor.ended()) {
       return respond(entries.size() > list.limit());
     }
-    boolean full = entries.size() == list.limit() && page.truncated();
+    moreKeys = page.truncated() || (moreKeys && page.entries().isEmpty());
+    boolean full = entries.size() == list.limit() && moreKeys;
     if (!full && ++requests < MAX_REQUESTS) {
       return completedFuture(true);
     }

@@ -157,9 +157,10 @@ final class FreshnessOracle {
     }
 
     private boolean isRecentEnough(Version version, boolean inDirectory) {
-      boolean absent = version.value.isAbsent();
+      // A load does not replace a known file, so it finds nothing below one.
+      boolean loadable = version.value.isAbsent() && inDirectory;
       return tolerancesFor(version.path, version.value, inDirectory).stream()
-          .mapToLong(each -> absent ? each.maxAgeOfAbsenceNanos() : each.maxAgeNanos())
+          .mapToLong(each -> loadable ? each.maxAgeOfAbsenceNanos() : each.maxAgeNanos())
           .anyMatch(maxAge -> version.replacedNanos >= startNanos - maxAge);
     }
   }

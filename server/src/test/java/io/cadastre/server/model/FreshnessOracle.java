@@ -156,9 +156,9 @@ final class FreshnessOracle {
           .anyMatch(tolerance -> tolerance.loadType() == LoadType.NEVER);
     }
 
-    private boolean isRecentEnough(Version version, boolean inDirectory) {
+    private boolean isRecentEnough(Version version, boolean inDirectory, boolean belowFile) {
       // A load does not replace a known file, so it finds nothing below one.
-      boolean loadable = version.value.isAbsent() && inDirectory;
+      boolean loadable = version.value.isAbsent() && !belowFile;
       return tolerancesFor(version.path, version.value, inDirectory).stream()
           .mapToLong(each -> loadable ? each.maxAgeOfAbsenceNanos() : each.maxAgeNanos())
           .anyMatch(maxAge -> version.replacedNanos >= startNanos - maxAge);
@@ -372,12 +372,27 @@ final class FreshnessOracle {
           boolean inDirectory =
               !path.isEmpty() && StoreValue.DIRECTORY.equals(shown.get(UfsPath.parent(path)));
           if (own.test(path)) {
-            check(read, path, value, inDirectory, what);
+            check(read, path, value, inDirectory, isBelowFile(path, shown), what);
           }
         });
   }
 
-  private void check(Read read, String path, StoreValue value, boolean inDirectory, String what) {
+  private static boolean isBelowFile(String path, Map<String, StoreValue> shown) {
+    if (path.isEmpty()) {
+      return false;
+    }
+    String parent = UfsPath.parent(path);
+    StoreValue value = shown.getOrDefault(parent, StoreValue.ABSENT);
+    return value.isAbsent() ? isBelowFile(parent, shown) : value.isFile();
+  }
+
+  private void check(
+      Read read,
+      String path,
+      StoreValue value,
+      boolean inDirectory,
+      boolean belowFile,
+      String what) {
     if (value.isAbsent() && mayBeAbsent(read, path, inDirectory)) {
       return;
     }
@@ -385,7 +400,7 @@ final class FreshnessOracle {
     List<Version> matches =
         all.stream()
             .filter(version -> version.value.equals(value))
-            .filter(version -> read.isRecentEnough(version, inDirectory))
+            .filter(version -> read.isRecentEnough(version, inDirectory, belowFile))
             .filter(version -> !(inDirectory && version.betweenRenames))
             .toList();
     Optional<Version> oldest =
@@ -434,7 +449,8 @@ final class FreshnessOracle {
     for (String path : paths) {
       BigInteger next = mayBeAbsent(read, path, false) ? sums : BigInteger.ZERO;
       for (Version version : versions.get(path)) {
-        if (read.isRecentEnough(version, false) && version.outdatedStep > read.step) {
+        // Totals do not show whether a stale file hides this path.
+        if (read.isRecentEnough(version, false, true) && version.outdatedStep > read.step) {
           next = next.or(sums.shiftLeft(Math.toIntExact(measure.applyAsLong(version.value))));
         }
       }

@@ -45,6 +45,15 @@ class FreshnessOracleTest {
   }
 
   @Test
+  void loadTypeAlwaysMayMissNewEntriesOnlyBelowAKnownFile() {
+    change(Map.of("b", FILE), false);
+    change(Map.of("b", DIRECTORY, "b/f", FILE), false);
+    Tolerance always = new Tolerance(FreshnessOracle.ANY_AGE, LoadType.ALWAYS);
+    read(always, always, Map.of("b", FILE, "b/f", ABSENT));
+    assertRejected("FRESH", () -> read(always, always, Map.of("b/f", ABSENT)));
+  }
+
+  @Test
   void loadTypeNeverExcusesOnlyAbsencesInItsOwnDirectory() {
     Tolerance never = new Tolerance(FreshnessOracle.ANY_AGE, LoadType.NEVER);
     Map<String, StoreValue> empty = Map.of("a", DIRECTORY, "a/f", ABSENT);

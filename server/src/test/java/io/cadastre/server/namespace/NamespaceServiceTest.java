@@ -13,6 +13,7 @@ import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.PathResolver;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class NamespaceServiceTest {
             new PathResolver(new DirectoryCache(0)),
             null,
             configuration,
-            null,
+            new SyncSettings(1, 1, 0, 0, 0, 0, null, 1, 0, 0, 0),
             new SyncService.Pools(null, null, null, null, pace),
             new Metrics(),
             () -> {},

@@ -101,7 +101,10 @@ def _take(idle: "deque[_Connection]") -> Optional[_Connection]:
     with suppress(IndexError):
         while idle[0].idle_since < oldest:
             idle.popleft()
-        return idle.pop()
+        while True:
+            connection = idle.pop()
+            if connection.http.sock:  # At exit, the collector may close idle connections before it finalizes open files.
+                return connection
     return None
 
 

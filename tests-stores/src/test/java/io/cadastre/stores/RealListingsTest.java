@@ -11,6 +11,7 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.RealS3;
@@ -92,7 +93,12 @@ class RealListingsTest {
         keys = plain(TOP, null);
         assertThat(keys).as("seed %d", seed).isEqualTo(List.copyOf(generated.keys));
         checkStore(store.server().options());
-        checkCluster(store.options());
+        try {
+          checkCluster(store.options());
+        } catch (MetadataException e) {
+          // Only the context says why a change was abandoned.
+          throw new AssertionError("seed " + seed + ": " + e.context(), e);
+        }
         softly.assertAll();
         System.out.printf("PROGRESS %s: seed %d%n", kind, seed);
       }

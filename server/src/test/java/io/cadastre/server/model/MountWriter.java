@@ -202,7 +202,7 @@ final class MountWriter {
   /** The writer may die before its upload, during it, or before its commit. */
   private void upload(Mount mount, String path) {
     Upload upload = new Upload(mount, path, world.scheduler.now() + leaseNanos);
-    // A commit ends the lease of its path, whoever took it.
+    // A commit ends the lease of its path, even that of another client.
     abandoned.removeIf(earlier -> earlier.path().equals(path));
     CreateFile.Builder create =
         CreateFile.newBuilder().setPath(mount.resolve(path)).setParents(true).setOverwrite(true);

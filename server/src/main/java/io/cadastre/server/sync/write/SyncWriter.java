@@ -125,7 +125,7 @@ public final class SyncWriter {
     }
   }
 
-  /** Takes a decision. A removal is held for the mass-delete guard. */
+  /** Writes a decision, or keeps it for the mass-delete guard if it is a removal. */
   public void accept(Pending pending) throws InterruptedException {
     if (pending.decision().removes()) {
       deletes.accept(pending);

@@ -106,9 +106,10 @@ final class CopyStep {
         bucket.options().conditionsHold() && !step.repeated() && step.replaced() == null
             ? Set.of()
             : to.find(small.stream().map(from::name).toList(), deadline).keySet();
-    List<Callable<ObjectStatus>> copies = new ArrayList<>();
+    MarkersFirst<ObjectStatus> copies = new MarkersFirst<>(!bucket.options().aws());
     for (ObjectStatus object : small) {
       copies.add(
+          object,
           () -> {
             Optional<Copy> copy =
                 taken.contains(from.name(object))
@@ -123,7 +124,7 @@ final class CopyStep {
             return object;
           });
     }
-    List<ObjectStatus> copied = threads.first(copies, step.proceed());
+    List<ObjectStatus> copied = threads.first(copies.requests(), step.proceed());
     return verified(page, copied, copied.stream().mapToLong(ObjectStatus::size).sum());
   }
 

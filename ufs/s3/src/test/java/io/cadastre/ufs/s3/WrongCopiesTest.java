@@ -10,7 +10,10 @@ import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Renames whose copy is not what was copied. */
 class WrongCopiesTest {
+  private static final Duration SLOW_MARKER = Duration.ofMillis(300);
+
   private final MemoryBucket bucket = new MemoryBucket(true, 404);
   private final MemoryS3 server = new MemoryS3(bucket);
   private final UnderFileSystem store = server.open("root", Map.of("s3.conditions", "on"));
@@ -79,5 +84,35 @@ class WrongCopiesTest {
     assertRenameEnds(Kind.UNKNOWN);
     assertThat(bucket.contents(""))
         .containsExactly(Map.entry("root/f", "precious"), Map.entry("root/g", "other"));
+  }
+
+  /** Like SeaweedFS, the store loses a marker if a key below it is written at the same time. */
+  @Test
+  void aMarkerIsCopiedBeforeTheKeysBelowIt() {
+    for (String key : List.of("p/", "p/f", "p/q/", "p/q/r/f")) {
+      bucket.write("root/d/" + key, "");
+    }
+    List<String> begun = new CopyOnWriteArrayList<>();
+    server.between(
+        (request, store) -> {
+          String key = request.key();
+          if (!copies(request)) {
+            return store.get();
+          }
+          begun.add(key);
+          Answer answer = store.get();
+          if (key.endsWith("/")) {
+            LockSupport.parkNanos(SLOW_MARKER.toNanos());
+            if (begun.stream().anyMatch(other -> other.startsWith(key) && !other.equals(key))) {
+              bucket.remove(key);
+            }
+          }
+          return answer;
+        });
+
+    store.rename("d", "e", null, StoreDeadline.after(Duration.ofSeconds(60)));
+
+    assertThat(bucket.contents("root/e/"))
+        .containsOnlyKeys("root/e/p/", "root/e/p/f", "root/e/p/q/", "root/e/p/q/r/f");
   }
 }

@@ -319,7 +319,10 @@ class S3LargeChangesTest {
     ReadOptions fresh = ReadOptions.DEFAULT.withSyncIntervalMillis(0);
     assertThat(client.exists("/m/new").value()).isTrue();
     assertThat(client.exists("/m/to", fresh).value()).isFalse();
-    assertThat(client.exists("/m/from/0001", fresh).value()).isTrue();
+    assertThat(client.exists("/m/to", fresh).served().staleReason()).isEmpty();
+    Answer<Boolean> source = client.exists("/m/from/0001", fresh);
+    assertThat(source.value()).isTrue();
+    assertThat(source.served().staleReason()).contains("a large rename or delete of /m/from");
     assertThat(client.count("/m/from").value().getFiles()).isEqualTo(OBJECTS);
     assertThat(code(() -> client.withRetries(false).unmount("/m")))
         .isEqualTo(ErrorCode.LOCK_TIMEOUT);

@@ -284,6 +284,29 @@ class SyncRulesTest {
   }
 
   @Test
+  void anOlderLookupDoesNotDeleteTheParentOfAFileThatALaterLookupHasFound() throws Exception {
+    start(false);
+    files("/m");
+    sync.store.move("t/day", "away");
+    Gate first = holdResponse(StoreOperation.STATUS, "t/day");
+    CompletableFuture<?> older = supplyAsync(() -> sync.client.exists("/m/t/day", AT_ONCE));
+    first.awaitArrival();
+    Gate underLock = holdResponse(StoreOperation.STATUS, "t/day");
+    first.release();
+    underLock.awaitArrival();
+    sync.store.move("away", "t/day");
+    Gate found = holdResponse(StoreOperation.STATUS, "t/day/old");
+    CompletableFuture<Boolean> later =
+        supplyAsync(() -> sync.client.exists("/m/t/day/old", AT_ONCE).value());
+    found.awaitArrival();
+    underLock.release();
+    older.get(60, SECONDS);
+    found.release();
+
+    assertThat(later.get(60, SECONDS)).isTrue();
+  }
+
+  @Test
   void aListingOfADirectoryThatIsSwappedDuringItsSyncIsNotEmpty() throws Exception {
     start(false);
     Gate slow = holdResponse(StoreOperation.PAGE, "t");

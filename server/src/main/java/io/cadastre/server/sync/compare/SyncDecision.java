@@ -15,12 +15,12 @@ public sealed interface SyncDecision {
 
   /** Whether the entry keeps its inode. */
   default boolean isUpdate() {
-    return false;
+    return this instanceof Update;
   }
 
   /** Whether this removes a file or a subtree, and so must wait for the mass-delete guard. */
   default boolean removes() {
-    return false;
+    return this instanceof Delete || (this instanceof Replace replace && replace.wasDirectory());
   }
 
   /** Only the store has the entry. */
@@ -42,11 +42,6 @@ public sealed interface SyncDecision {
    */
   record Update(UfsStatus status, long inodeId) implements SyncDecision {
     @Override
-    public boolean isUpdate() {
-      return true;
-    }
-
-    @Override
     public String name() {
       return status.name();
     }
@@ -62,11 +57,6 @@ public sealed interface SyncDecision {
     public String name() {
       return status.name();
     }
-
-    @Override
-    public boolean removes() {
-      return wasDirectory;
-    }
   }
 
   /**
@@ -78,10 +68,5 @@ public sealed interface SyncDecision {
   record Verify(String name, long inodeId, long index) implements SyncDecision {}
 
   /** Only the namespace has the entry. */
-  record Delete(String name, long inodeId, boolean directory) implements SyncDecision {
-    @Override
-    public boolean removes() {
-      return true;
-    }
-  }
+  record Delete(String name, long inodeId, boolean directory) implements SyncDecision {}
 }

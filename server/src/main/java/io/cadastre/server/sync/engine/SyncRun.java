@@ -168,7 +168,8 @@ public final class SyncRun {
     if (progress.positions().earlier(target.mount().mountId()).isPresent()) {
       context.retries().allow();
     }
-    PathSync.Outcome outcome = needsLookup() ? own.lookups.run(target) : PathSync.Outcome.DIRECTORY;
+    boolean lookup = needsLookup();
+    PathSync.Outcome outcome = lookup ? own.lookups.run(target) : PathSync.Outcome.DIRECTORY;
     Optional<Long> topId =
         context
             .directoryId(target.path())
@@ -198,8 +199,9 @@ public final class SyncRun {
     if (progress.isWhole()) {
       // A recursive run finds displaced directories as gaps.
       boolean lost = context.run().displaced && (covered.directoryId() == 0 || !isRecursive());
-      // Another run may have deleted the listed directory because of an older response.
-      lost |= covered.directoryId() != 0 && context.directoryId(target.path()).isEmpty();
+      // Another run may have deleted the known directory because of an older response.
+      lost |=
+          (covered.directoryId() != 0 || !lookup) && context.directoryId(target.path()).isEmpty();
       progress.cover(lost ? Coverage.none(target.path()) : covered);
     }
   }
@@ -282,6 +284,7 @@ public final class SyncRun {
 
   /**
    * During a lengthy rename or delete, reads show the state before it, and nothing is synced there.
+   * A difference in its source may be older than the change, so the caller gets a warning.
    *
    * @throws MetadataException LOCK_TIMEOUT if a caller needs a part of that state that was never
    *     loaded
@@ -293,6 +296,13 @@ public final class SyncRun {
     context.leadership().intents().stepped().stream()
         .filter(SteppedIntent::isLengthy)
         .forEach(context.run()::overlaps);
+    NamespacePath skipped = context.run().skippedSource;
+    if (skipped != null) {
+      String reason = "not synced while a large rename or delete of " + skipped + " is running";
+      context
+          .progress()
+          .unreadable(target.path().toString(), ErrorCode.LOCK_TIMEOUT.name(), reason, true);
+    }
     for (NamespacePath source : context.run().lengthySources) {
       boolean inside = source.isPrefixOf(target.path());
       if (inside || (isRecursive() && target.path().isPrefixOf(source))) {

@@ -12,6 +12,7 @@ import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.write.Pending;
+import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.WriteLeases;
@@ -123,6 +124,11 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     try (AppliedView view = context.leadership().view()) {
       row = view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name()));
       mount = view.mounts().isMountPointOrAbove(path);
+      // A deleted directory keeps its rows for a while, and they may agree with the response.
+      if (!PlaceCheck.isInPlace(
+          context, view, target.at(path.parent()), parentId, before.index())) {
+        context.run().displaced = true;
+      }
     }
     UfsStatus status = lookup.orThrow().orElse(null);
     if (status != null && mount) {

@@ -17,7 +17,9 @@ public final class RunState {
   /** Whether the run lists a whole subtree and skips nothing. */
   public volatile boolean listsAll;
 
-  /** A decision was dropped, because its directory was renamed or deleted meanwhile. */
+  /**
+   * A response or a decision was dropped, because its directory was renamed or deleted meanwhile.
+   */
   public volatile boolean displaced;
 
   /** A request was left too little of the caller's time for a healthy store to respond. */
@@ -28,6 +30,9 @@ public final class RunState {
 
   /** The sources of the lengthy renames and deletes that the run has seen. */
   public final Set<NamespacePath> lengthySources = new ConcurrentSkipListSet<>();
+
+  /** A source in which the run has left a difference unwritten; null if there is none. */
+  public volatile NamespacePath skippedSource;
 
   /** Sets the state index and cluster time from before the first request to the store. */
   public void begin(long index, long millis) {
@@ -43,7 +48,10 @@ public final class RunState {
     return beginMillis;
   }
 
-  public void overlaps(SteppedIntent change) {
-    lengthySources.add(NamespacePath.of(change.intent().getPaths(0)));
+  /** Returns the change's source. */
+  public NamespacePath overlaps(SteppedIntent change) {
+    NamespacePath source = NamespacePath.of(change.intent().getPaths(0));
+    lengthySources.add(source);
+    return source;
   }
 }

@@ -260,7 +260,10 @@ public record SyncContext(
   public boolean skipsForLengthyChange(NamespacePath path) {
     Optional<SteppedIntent> holder =
         leadership().intents().lengthyHolder(LockRequest.forWrite(path));
-    holder.ifPresent(run::overlaps);
+    holder
+        .map(run::overlaps)
+        .filter(source -> source.isPrefixOf(path))
+        .ifPresent(source -> run.skippedSource = source);
     if (holder.isPresent() && holder.get().isFrozen()) {
       progress()
           .unreadable(

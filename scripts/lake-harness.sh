@@ -67,27 +67,32 @@ stop() { # pid
 }
 
 # Formats and starts the masters m1, m2 and so on. Master N has its configuration, storage and logs in $WORK/mN.
-start_masters() { # number
+start_masters() { local numbers; mapfile -t numbers < <(seq "$1"); start_cluster_of "${numbers[@]}"; } # number
+
+# The installation whose masters are started.
+MASTER_COMMAND=$ROOT/scripts/cadastre
+
+start_cluster_of() { # masters' numbers...
   local n members='' masters='' id
-  for ((n = 1; n <= $1; n++)); do
+  for n in "$@"; do
     members+=,m$n=127.0.0.1:$((PORT + 3 * n - 3)):$((PORT + 3 * n - 2)):$((PORT + 3 * n - 1))
     masters+=,127.0.0.1:$((PORT + 3 * n - 2))
   done
   export CADASTRE_MASTERS=${masters#,}
   id=$(</proc/sys/kernel/random/uuid)
-  for ((n = 1; n <= $1; n++)); do
+  for n in "$@"; do
     mkdir "$WORK/m$n"
     printf 'cadastre.%s\n' "cluster.members=${members#,}" "master.name=m$n" "master.storage.dir=$WORK/m$n/data" \
       >"$WORK/m$n/cadastre.properties"
-    cadastre journal format --yes --conf "$WORK/m$n/cadastre.properties" --cluster-id "$id" >/dev/null
+    "$MASTER_COMMAND" journal format --yes --conf "$WORK/m$n/cadastre.properties" --cluster-id "$id" >/dev/null
     start_master "$n"
   done
-  eventually print_leader_number >/dev/null
+  eventually print_leader_number "$@" >/dev/null
   cadastre quorum wait >"$WORK/wait.out" 2>&1 || die "$(<"$WORK/wait.out")"
 }
 
 start_master() { # number
-  CADASTRE_LOGS_DIR=$WORK/m$1/logs "$ROOT/scripts/cadastre" master start --conf "$WORK/m$1/cadastre.properties" \
+  CADASTRE_LOGS_DIR=$WORK/m$1/logs "$MASTER_COMMAND" master start --conf "$WORK/m$1/cadastre.properties" \
     >>"$WORK/m$1/out.log" 2>&1 &
   MASTER_PID[$1]=$!
   disown
@@ -97,9 +102,10 @@ start_master() { # number
 metric_of() { metrics_at $((PORT + 3 * $1 - 1)) | awk -v name="$2" '$1 == name {printf "%.0f\n", $2}'; } # number, name
 
 # Prints the number of the leader. Fails if there is none.
-print_leader_number() {
+print_leader_number() { # masters' numbers; by default all
   local n
-  for n in "${!MASTER_PID[@]}"; do
+  [ $# -gt 0 ] || set -- "${!MASTER_PID[@]}"
+  for n in "$@"; do
     [ "$(metric_of "$n" cadastre_raft_leader 2>/dev/null)" != 1 ] || { echo "$n"; return; }
   done
   return 1

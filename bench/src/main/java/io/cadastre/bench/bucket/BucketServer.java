@@ -9,7 +9,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,13 +29,22 @@ final class BucketServer implements AutoCloseable {
   private static final String BUCKET = "/lake";
   private static final int BACKLOG = 1024;
 
+  private static final DateTimeFormatter HTTP_DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+          .withZone(ZoneOffset.UTC);
+
   static {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(BACKLOG));
   }
 
+  /** The delay of each response, and the further delay of a listing for each of its keys. */
+  record Latency(Duration request, Duration key) {
+    static final Latency NONE = new Latency(Duration.ZERO, Duration.ZERO);
+  }
+
   private volatile ComputedKeys keys;
-  private final Duration latency;
+  private final Latency latency;
   private final double errorPercent;
   private final LongAdder requests = new LongAdder();
   private final LongAdder errors = new LongAdder();
@@ -41,11 +53,10 @@ final class BucketServer implements AutoCloseable {
 
   /**
    * @param port 0 for any free port
-   * @param latency the delay of each response
    * @param errorPercent the share of LIST requests that fail: a third each with 500, with 503
    *     SlowDown, and with a connection that closes in the middle of the page
    */
-  BucketServer(ComputedKeys keys, int port, Duration latency, double errorPercent)
+  BucketServer(ComputedKeys keys, int port, Latency latency, double errorPercent)
       throws IOException {
     this.keys = keys;
     this.latency = latency;
@@ -76,11 +87,7 @@ final class BucketServer implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     requests.increment();
-    try {
-      TimeUnit.NANOSECONDS.sleep(latency.toNanos());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    sleep(latency.request().toNanos());
     String path = exchange.getRequestURI().getPath();
     String method = exchange.getRequestMethod();
     boolean bucket = path.equals(BUCKET) || path.equals(BUCKET + "/");
@@ -97,6 +104,14 @@ final class BucketServer implements AutoCloseable {
     }
   }
 
+  private static void sleep(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private void head(HttpExchange exchange, String key) throws IOException {
     long number = keys.firstAtOrAfter(key);
     if (number == keys.files() || !keys.key(number).equals(key)) {
@@ -105,18 +120,21 @@ final class BucketServer implements AutoCloseable {
     }
     exchange.getResponseHeaders().set("Content-Length", Long.toString(keys.size(number)));
     exchange.getResponseHeaders().set("ETag", '"' + keys.etag(number) + '"');
-    exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
+    exchange.getResponseHeaders().set("Last-Modified", HTTP_DATE.format(keys.modified(number)));
     send(exchange, 200, "");
   }
 
   private void list(HttpExchange exchange) throws IOException {
-    String page;
+    long start = System.nanoTime();
+    ListPages.Page listed;
     try {
-      page = ListPages.page(keys, parameters(exchange.getRequestURI().getRawQuery()));
+      listed = ListPages.page(keys, parameters(exchange.getRequestURI().getRawQuery()));
     } catch (IllegalArgumentException e) {
       sendError(exchange, 400, "InvalidArgument");
       return;
     }
+    sleep(start + latency.key().toNanos() * listed.keys() - System.nanoTime());
+    String page = listed.xml();
     ThreadLocalRandom random = ThreadLocalRandom.current();
     if (random.nextDouble(100) >= errorPercent) {
       send(exchange, 200, page);

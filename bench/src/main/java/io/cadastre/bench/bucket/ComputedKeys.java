@@ -1,9 +1,9 @@
 package io.cadastre.bench.bucket;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.stream.LongStream;
 
 /**
  * The objects of a data lake, numbered from 0 in key order. Names, sizes and ETags have the entropy
@@ -13,6 +13,8 @@ final class ComputedKeys {
   private static final int TABLE_DIGITS = 4;
   private static final int PARTITION_DIGITS = 7;
   private static final int FILE_DIGITS = 5;
+  private static final Instant FIRST_DAY = Instant.parse("2020-01-01T00:00:00Z");
+  private static final int DAYS = 2000;
   private static final HexFormat HEX = HexFormat.of();
 
   /** Sorts after every character of a key. */
@@ -79,25 +81,6 @@ final class ComputedKeys {
     return tableStarts.length - 1 + tableStarts[tableStarts.length - 1];
   }
 
-  int tables() {
-    return tableStarts.length - 1;
-  }
-
-  /** The directory of a table. */
-  static String table(int table) {
-    StringBuilder name = new StringBuilder("table");
-    appendDigits(name, table, TABLE_DIGITS);
-    return name.toString();
-  }
-
-  /** The directories of a table's partitions. */
-  List<String> partitions(int table) {
-    return LongStream.range(tableStarts[table], tableStarts[table + 1])
-        .mapToObj(partition -> key(partition * filesPerPartition))
-        .map(key -> key.substring(0, key.lastIndexOf('/')))
-        .toList();
-  }
-
   String key(long number) {
     long partition = number / filesPerPartition;
     int found = Arrays.binarySearch(tableStarts, partition);
@@ -115,6 +98,12 @@ final class ComputedKeys {
   /** Below 256 MiB. */
   long size(long number) {
     return mix(number, 5) >>> 36;
+  }
+
+  /** A whole second. The files of a partition were written within ten minutes of its day. */
+  Instant modified(long number) {
+    long day = number / filesPerPartition % DAYS;
+    return FIRST_DAY.plus(Duration.ofDays(day)).plusSeconds(Math.floorMod(mix(number, 6), 600));
   }
 
   String etag(long number) {

@@ -15,7 +15,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,7 +56,7 @@ public final class GrowingBucket implements AutoCloseable {
   public GrowingBucket(long files, int spare) throws IOException {
     this.files = files;
     keys = new ComputedKeys(files + spare, TABLES, FILES_PER_PARTITION, 0);
-    bucket = new BucketServer(keys.first(files), 0, Duration.ZERO, 0);
+    bucket = new BucketServer(keys.first(files), 0, BucketServer.Latency.NONE, 0);
     queue = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     queue.setExecutor(threads);
     queue.createContext("/", this::handle);

@@ -1,10 +1,12 @@
 package io.cadastre.bench.bucket;
 
+import io.cadastre.bench.bucket.BucketServer.Latency;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -76,59 +78,28 @@ public final class LakeCommand {
               description = "The delay of each response.")
           int latencyMillis,
       @Option(
+              names = "--key-latency",
+              defaultValue = "0",
+              paramLabel = "MICROS",
+              description = "The further delay of a listing for each of its keys.")
+          int keyLatencyMicros,
+      @Option(
               names = "--errors",
               defaultValue = "0",
               paramLabel = "PERCENT",
               description = "The share of LIST requests that fail.")
           double errorPercent)
       throws IOException, InterruptedException {
-    try (BucketServer server =
-        new BucketServer(shape.keys(), port, Duration.ofMillis(latencyMillis), errorPercent)) {
+    Latency latency =
+        new Latency(
+            Duration.ofMillis(latencyMillis), Duration.of(keyLatencyMicros, ChronoUnit.MICROS));
+    try (BucketServer server = new BucketServer(shape.keys(), port, latency, errorPercent)) {
       System.out.printf(
           "Serving. Mount the bucket with:%n  cadastre fs mount /lake s3://lake/"
               + " --option s3.endpoint=http://127.0.0.1:%d"
               + " --option s3.region=us-east-1 --option s3.anonymous=true%n",
           server.port());
       new CountDownLatch(1).await();
-    }
-  }
-
-  @Command(
-      description = {
-        "Plan queries on the served bucket, and through a master that has not loaded its mount yet.",
-        "Prints the times and the bucket's requests. Fails if a listing is wrong."
-      })
-  void plan(
-      @Mixin Shape shape,
-      @Option(
-              names = "--bucket",
-              required = true,
-              paramLabel = "URL",
-              description = "The bucket's endpoint.")
-          String bucket,
-      @Option(
-              names = "--master",
-              required = true,
-              paramLabel = "URL",
-              description = "A master's HTTP address.")
-          String master,
-      @Option(
-              names = "--two-levels",
-              defaultValue = "0",
-              paramLabel = "TABLES",
-              description = "Plan over this many tables at once, as over two levels of partitions.")
-          int tablesPerRound,
-      @Parameters(paramLabel = "PATH", description = "The mount point.") String mount)
-      throws IOException, InterruptedException {
-    try (QueryPlanner planner =
-        new QueryPlanner(bucket, QueryPlanner.overHttp(master, mount), shape.filesPerPartition)) {
-      PlanningCases cases = new PlanningCases(planner, shape.keys());
-      if (tablesPerRound > 0) {
-        cases.planTwoLevels(tablesPerRound);
-      } else {
-        cases.planTables();
-      }
-      cases.print();
     }
   }
 

@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +36,11 @@ class BucketTest {
 
   @Test
   void pagesContinueWithoutGapOrOverlap() {
-    String page = ListPages.page(keys, Map.of("start-after", all.get(6)));
+    String page = ListPages.page(keys, Map.of("start-after", all.get(6))).xml();
     List<String> listed = new ArrayList<>(values(page, "Key"));
     while (values(page, "IsTruncated").equals(List.of("true"))) {
       String token = values(page, "NextContinuationToken").get(0);
-      page = ListPages.page(keys, Map.of("continuation-token", token));
+      page = ListPages.page(keys, Map.of("continuation-token", token)).xml();
       listed.addAll(values(page, "Key"));
     }
     assertThat(listed).isEqualTo(all.subList(7, all.size()));
@@ -49,7 +48,7 @@ class BucketTest {
 
   @Test
   void delimiterGroupsTheKeysAfterTheStart() {
-    String page = ListPages.page(keys, Map.of("delimiter", "/", "start-after", "table0002/"));
+    String page = ListPages.page(keys, Map.of("delimiter", "/", "start-after", "table0002/")).xml();
     assertThat(values(page, "Prefix")).containsExactly("table0003/", "table0004/");
     assertThat(values(page, "Key")).isEmpty();
   }
@@ -57,7 +56,7 @@ class BucketTest {
   @Test
   void injectedErrorsNeverLookLikeAPage() throws Exception {
     HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    try (BucketServer server = new BucketServer(keys, 0, Duration.ZERO, 100)) {
+    try (BucketServer server = new BucketServer(keys, 0, BucketServer.Latency.NONE, 100)) {
       URI list = URI.create("http://127.0.0.1:" + server.port() + "/lake?list-type=2");
       for (int i = 0; i < 20; i++) {
         try {

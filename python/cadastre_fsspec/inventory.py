@@ -4,10 +4,14 @@ from itertools import chain
 from typing import Any, Iterator
 
 from .errors import NoAnswer
-from .namespace import Entry, Namespace
+from .namespace import Namespace
 
-_FIELDS = "path,type,size,modifiedMillis,owner,group,incomplete"
+# The members of an entry, by the name of their column.
+_MEMBERS = {"path": "path", "type": "type", "size": "size", "modified": "modifiedMillis", "owner": "owner", "group": "group",
+            "incomplete": "incomplete"}
 _BATCH_ROWS = 16_384
+
+Columns = dict[str, list[Any]]
 
 
 def read_inventory(namespace: Namespace, path: str, callback: Any, allow_skipped: bool) -> Any:
@@ -20,28 +24,33 @@ def read_inventory(namespace: Namespace, path: str, callback: Any, allow_skipped
                              "modified": pyarrow.timestamp("ms", "UTC"), "owner": text, "group": text,
                              "incomplete": pyarrow.bool_()})
 
-    def batches(groups: Iterator[list[Entry]]) -> Iterator[Any]:
-        for rows in groups:
-            callback.relative_update(len(rows))
-            yield pyarrow.RecordBatch.from_pylist(rows, schema)
+    def batches(groups: Iterator[Columns]) -> Iterator[Any]:
+        for columns in groups:
+            callback.relative_update(len(columns["path"]))
+            yield pyarrow.RecordBatch.from_pydict(columns, schema)
 
-    groups = _rows(namespace, path, allow_skipped)
+    groups = _groups(namespace, path, allow_skipped)
     first = next(groups)  # A wrong path fails here, and not inside the program that reads the batches.
     return pyarrow.RecordBatchReader.from_batches(schema, batches(chain([first], groups)))
 
 
-def _rows(namespace: Namespace, path: str, allow_skipped: bool) -> Iterator[list[Entry]]:
-    """Yields at least one list."""
+def _groups(namespace: Namespace, path: str, allow_skipped: bool) -> Iterator[Columns]:
+    """Yields at least one group. The columns of the listing's blocks are joined, without an object for each entry."""
     mounts = namespace.mounts().around(path)
-    rows: list[Entry] = []
-    with namespace.subtree(path, _FIELDS, allow_skipped) as entries:
+    columns: Columns = {name: [] for name in _MEMBERS}
+
+    def take() -> Columns:
+        group = {name: values[:_BATCH_ROWS] for name, values in columns.items()}
+        for values in columns.values():
+            del values[:_BATCH_ROWS]
+        return group | {"storeUri": mounts.find_uris(group["path"])}
+
+    with namespace.subtree(path, ",".join(_MEMBERS.values()), allow_skipped) as batches:
         if namespace.mounts().around(path).ids() != mounts.ids():
             raise NoAnswer("A mount changed while the inventory began; run it again")
-        for entry in entries:
-            entry["storeUri"] = mounts.find_uri(entry["path"])
-            entry["modified"] = entry["modifiedMillis"]
-            rows.append(entry)
-            if len(rows) == _BATCH_ROWS:
-                yield rows
-                rows = []
-    yield rows
+        for batch in batches:
+            for name, member in _MEMBERS.items():
+                columns[name] += batch.column(member)
+            while len(columns["path"]) >= _BATCH_ROWS:
+                yield take()
+    yield take()

@@ -5,11 +5,13 @@ import logging
 import zlib
 from functools import lru_cache
 from http.client import HTTPException, HTTPResponse
-from typing import Any, Iterator
+from typing import Any, Iterable, Iterator, Union
 
+from .blocks import MEDIA_TYPE, Block, read_frames
 from .errors import CutOff, Interrupted, NoAnswer
 
-_BLOCK_BYTES = 256 << 10
+ACCEPT = MEDIA_TYPE + ", application/x-ndjson;q=0.5"
+_CHUNK_BYTES = 256 << 10
 _GZIP = 16 + zlib.MAX_WBITS
 _LOG = logging.getLogger("cadastre_fsspec")
 
@@ -19,6 +21,32 @@ def warn_once_if_stale(reason: str) -> None:
     """An engine lists the same directories again and again."""
     if reason:
         _LOG.warning("A result may be stale or incomplete: %s", reason)
+
+
+def for_fsspec(status: dict[str, Any]) -> dict[str, Any]:
+    """Adds the members that fsspec's callers expect."""
+    status["name"] = status["path"]
+    status["mtime"] = (status.get("modifiedMillis") or 0) / 1000
+    return status
+
+
+class Lines:
+    """Like a Block, for the JSON lines that masters before 0.3.0 send."""
+
+    def __init__(self, lines: list[dict[str, Any]]) -> None:
+        self._lines = lines
+
+    def __len__(self) -> int:
+        return len(self._lines)
+
+    def column(self, member: str) -> list[Any]:
+        return [line.get(member) for line in self._lines]
+
+    def entries(self) -> list[dict[str, Any]]:
+        return [for_fsspec(line) for line in self._lines]
+
+
+Batch = Union[Block, Lines]
 
 
 class Listing:
@@ -35,15 +63,18 @@ class Listing:
     def read(self, response: HTTPResponse) -> None:
         """Adds the entries of a response. Raises Interrupted if the connection broke after some, else the error itself."""
         lines: list[dict[str, Any]] = []
+        last: dict[str, Any] = {}
         broken = False
         try:
-            for block in _blocks(response):
-                lines += _parse(block)
+            for part in _parts(response):
+                if isinstance(part, dict):
+                    last = part
+                else:
+                    lines += part.entries()
         except (HTTPException, OSError, zlib.error) as failure:
-            if not lines:
+            if not lines and not last:
                 raise OSError(str(failure)) from failure
             broken = True
-        last = lines.pop() if lines and "path" not in lines[-1] else {}
         if "error" in last and not (lines and CutOff(last["error"]).is_resumable()):
             raise CutOff(last["error"])
         if last.get("entries") != len(lines) if last.get("end") else not lines:
@@ -57,16 +88,17 @@ class Listing:
             raise Interrupted()
 
 
-def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[dict[str, Any]]:
+def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[Batch]:
     """The entries of a response as they arrive. Raises NoAnswer where a Listing would resume."""
     count = 0
     last: dict[str, Any] = {}
     try:
-        for block in _blocks(response):
-            for last in _parse(block):
-                if "path" in last:
-                    count += 1
-                    yield last
+        for part in _parts(response):
+            if isinstance(part, dict):
+                last = part
+            else:
+                count += len(part)
+                yield part
         why = "the response ended early"
     except (HTTPException, OSError, ValueError, zlib.error) as failure:
         why = str(failure)
@@ -84,17 +116,24 @@ def of_one_state(response: HTTPResponse, allow_skipped: bool) -> Iterator[dict[s
         _LOG.warning("The inventory may be stale or incomplete: %s", last["staleReason"])
 
 
-def _parse(block: bytes) -> Any:
-    """One call for many lines is faster, and the entries share the strings of their keys."""
-    return json.loads(b"[" + block.replace(b"\n", b",") + b"]")
+def _parts(response: HTTPResponse) -> Iterator[Union[Batch, dict[str, Any]]]:
+    """The entries of a response as they arrive, and then its last line."""
+    blocks = response.getheader("Content-Type", "").startswith(MEDIA_TYPE)
+    return read_frames(_chunks(response)) if blocks else _read_lines(_chunks(response))
 
 
-def _blocks(response: HTTPResponse) -> Iterator[bytes]:
-    """Whole lines as they arrive, without the last line break of each block."""
-    gzip = zlib.decompressobj(_GZIP) if response.getheader("Content-Encoding") == "gzip" else None
+def _read_lines(chunks: Iterable[bytes]) -> Iterator[Union[Batch, dict[str, Any]]]:
     rest = b""
-    while data := response.read1(_BLOCK_BYTES):
-        block, _, rest = (rest + (gzip.decompress(data) if gzip else data)).rpartition(b"\n")
-        if block:
-            yield block
+    for chunk in chunks:
+        text, _, rest = (rest + chunk).rpartition(b"\n")
+        # One call for many lines is faster, and the entries share the strings of their keys.
+        lines = json.loads(b"[" + text.replace(b"\n", b",") + b"]")
+        last = [lines.pop()] if lines and "path" not in lines[-1] else []
+        yield from [Lines(lines), *last]
+
+
+def _chunks(response: HTTPResponse) -> Iterator[bytes]:
+    gzip = zlib.decompressobj(_GZIP) if response.getheader("Content-Encoding") == "gzip" else None
+    while data := response.read1(_CHUNK_BYTES):
+        yield gzip.decompress(data) if gzip else data
     response.read()  # Marks a response with Content-Length as complete, which read1 does not in all versions of Python.

@@ -30,6 +30,14 @@ class Mounts:
         mount, rest = self._resolve(path)
         return str(mount["storeUri"]).removesuffix("/" if rest else "") + rest if mount else None
 
+    def find_uris(self, paths: list[str]) -> list[Optional[str]]:
+        """Like `find_uri` for each path, but fast if one mount holds them all."""
+        if len(self._innermost_first) == 1:
+            prefix = self._innermost_first[0]["path"].rstrip("/") + "/"
+            uri, start = self.find_uri(prefix), len(prefix)
+            return [f"{uri}{path[start:]}" if path.startswith(prefix) else self.find_uri(path) for path in paths]
+        return [self.find_uri(path) for path in paths]
+
     def around(self, path: str) -> "Mounts":
         """Only the mounts at, above and below this path."""
         return Mounts([mount for mount in self._innermost_first

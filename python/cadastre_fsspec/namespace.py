@@ -7,7 +7,7 @@ from typing import Any, Iterator, Optional
 
 from .errors import Interrupted, NoAnswer, Refusal, code_of
 from .identity import header_value
-from .listing import Listing, of_one_state, warn_once_if_stale
+from .listing import ACCEPT, Batch, Listing, for_fsspec, of_one_state, warn_once_if_stale
 from .masters import Masters
 from .mounts import Mounts
 
@@ -24,16 +24,16 @@ class Namespace:
         self._query = {"sync-interval": sync_interval} if sync_interval else {}
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
-        self._list_headers = self._read_headers | ({"Accept-Encoding": "gzip"} if list_gzip else {})
+        self._list_headers = self._read_headers | {"Accept": ACCEPT} | ({"Accept-Encoding": "gzip"} if list_gzip else {})
         interval = header_value("sync_interval", sync_interval.strip())
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
 
     def status(self, path: str) -> Entry:
-        return _entry(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
+        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
 
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
-        return _entry(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
+        return for_fsspec(self._masters.get("status", {"path": path, "sync-interval": sync_interval}, {}, json.load))
 
     def total_bytes(self, path: str) -> int:
         """The size of a file, or of all files below a directory; 0 if nothing is at this path."""
@@ -53,7 +53,7 @@ class Namespace:
         """
         query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
         try:
-            return _entry(self._masters.get("status", query, self._read_headers, json.load))
+            return for_fsspec(self._masters.get("status", query, self._read_headers, json.load))
         except FileNotFoundError:
             return None
         except NoAnswer as error:
@@ -89,10 +89,10 @@ class Namespace:
         while not listing.complete:
             with suppress(Interrupted):
                 self._masters.get("list", query | listing.resume_query(), headers, listing.read)
-        return [_entry(entry) for entry in listing.entries]
+        return listing.entries
 
     @contextmanager
-    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Entry]]:
+    def subtree(self, path: str, fields: str, allow_skipped: bool) -> Iterator[Iterator[Batch]]:
         """Streams all entries below a path. They show one state, which is fixed when the block begins."""
         query = {"path": path, "recursive": "true", **self._query}
         with self._masters.stream("list", query, self._list_headers | {"Cadastre-Fields": fields}) as response:
@@ -146,10 +146,3 @@ class Namespace:
     def change(self, route: str, **body: Any) -> Entry:
         done: Entry = self._masters.post(route, body, self._change_headers)
         return done
-
-
-def _entry(status: Entry) -> Entry:
-    """Adds the fields that fsspec's callers expect."""
-    status["name"] = status["path"]
-    status["mtime"] = (status.get("modifiedMillis") or 0) / 1000
-    return status

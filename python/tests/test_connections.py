@@ -310,20 +310,21 @@ def test_a_real_listing_can_break_off_after_every_entry(
     fill(fs, local, "a/x", "a/y/z", "a b", "a+%2F&ü/x", "a.b", "b")
     paths = [local.path, local.path + "/b"]
     whole = [[entry["name"] for entry in fs._namespace.children(path, recursive=True)] for path in paths]
-    blocks = listing._blocks
+    parts = listing._parts
 
-    def first_line(response: Any) -> Iterator[bytes]:
-        yield next(blocks(response)).split(b"\n")[0]
+    def first_entry(response: Any) -> Iterator[Any]:
+        first = next(parts(response))
+        yield first if isinstance(first, dict) else listing.Lines(first.entries()[:1])
         raise ConnectionResetError
 
-    monkeypatch.setattr(listing, "_blocks", first_line)
+    monkeypatch.setattr(listing, "_parts", first_entry)
     assert [[entry["name"] for entry in fs._namespace.children(path, recursive=True)] for path in paths] == whole
     assert [len(names) for names in whole] == [9, 1]
 
 
 def test_du_of_a_whole_subtree_lists_nothing(fs: CadastreFileSystem, local: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     fill(fs, local, "a/x", "bb")
-    monkeypatch.delattr(listing, "_blocks")
+    monkeypatch.delattr(listing, "_parts")
     assert [fs.du(local.path + name) for name in ("", "/a", "/absent", "/bb/below")] == [5, 3, 0, 0]
 
 

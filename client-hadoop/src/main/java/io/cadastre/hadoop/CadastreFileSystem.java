@@ -274,8 +274,8 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public FileStatus[] listStatus(Path path) throws IOException {
-    List<Entry> entries = list(path, cluster::listAll);
-    entries.removeIf(Entry::isIncomplete);
+    List<ListedEntry> entries = list(path, cluster::listAll);
+    entries.removeIf(entry -> entry.style.incomplete);
     FileStatus[] statuses = new FileStatus[entries.size()];
     for (int i = 0; i < statuses.length; i++) {
       statuses[i] = entries.get(i).status(root);
@@ -287,7 +287,7 @@ public final class CadastreFileSystem extends FileSystem {
   protected RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path, PathFilter filter)
       throws IOException {
     Listing listing = list(path, name -> cluster.list(name, false));
-    return new Statuses(listing, root, status -> filter.accept(status.getPath()));
+    return new Statuses(listing, root, true, filter);
   }
 
   /** Returns the listing's own iterator, unwrapped, so that the caller can close it. */
@@ -303,7 +303,7 @@ public final class CadastreFileSystem extends FileSystem {
   public RemoteIterator<LocatedFileStatus> listFiles(Path path, boolean recursive)
       throws IOException {
     Listing listing = find(path, name -> cluster.list(name, recursive));
-    return new Statuses(listing, root, status -> !status.isDirectory());
+    return new Statuses(listing, root, false, file -> true);
   }
 
   @Override

@@ -35,7 +35,8 @@ final class Cluster {
     syncInterval = Settings.syncInterval(configuration);
     timeout = Settings.timeoutMillis(configuration) + "ms";
     // A header, because masters of earlier releases refuse parameters that they do not know.
-    listHeaders.put("Cadastre-Fields", Entry.LISTED_FIELDS);
+    listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
+    listHeaders.put("Accept", BlockDecoder.MEDIA_TYPE + ", application/x-ndjson;q=0.5");
     if (Settings.compressesListings(configuration)) {
       listHeaders.put("Accept-Encoding", "gzip");
     }
@@ -160,15 +161,15 @@ final class Cluster {
   /**
    * Lists a directory at one state. The caller has seen nothing yet, so a broken listing restarts.
    */
-  List<Entry> listAll(String path) throws IOException {
+  List<ListedEntry> listAll(String path) throws IOException {
     return masters.lines(
         "/v1/list",
         listing(path, false, null),
         listHeaders,
         response -> {
-          List<Entry> entries = new ArrayList<>();
+          List<ListedEntry> entries = new ArrayList<>();
           try (ListResponse listed = new ListResponse(path, response, null, 0)) {
-            for (Entry entry = listed.next(); entry != null; entry = listed.next()) {
+            for (ListedEntry entry = listed.next(); entry != null; entry = listed.next()) {
               entries.add(entry);
             }
           }
@@ -206,7 +207,7 @@ final class Cluster {
     return parameters;
   }
 
-  private Map<String, String> listing(String path, boolean recursive, Entry after) {
+  private Map<String, String> listing(String path, boolean recursive, ListedEntry after) {
     Map<String, String> parameters = reading(path);
     if (recursive) {
       parameters.put("recursive", "true");

@@ -1,11 +1,8 @@
 package io.cadastre.hadoop;
 
-import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.apache.hadoop.fs.BlockLocation;
-import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
@@ -14,13 +11,6 @@ import org.apache.hadoop.fs.permission.FsPermission;
 final class Entry {
   /** The size by which engines split files. It is unrelated to the store's own blocks. */
   static final long BLOCK_SIZE = 128L << 20;
-
-  /** The fields that {@link #status} and {@link #isIncomplete} need. Listings request no others. */
-  static final String LISTED_FIELDS =
-      "path,type,size,mode,owner,group,modifiedMillis,linkTarget,incomplete,acl,aclUnreadable";
-
-  /** The host of every block, so that an engine prefers no worker for its locality. */
-  private static final String[] NOWHERE = {"localhost"};
 
   private final Map<String, Object> members;
 
@@ -105,37 +95,25 @@ final class Entry {
     return text("storeUri");
   }
 
-  /**
-   * Returns a status with block locations, so that engines need no further request for them.
-   *
-   * @param root the file system's own URI
-   */
-  LocatedFileStatus status(Path root) throws IOException {
-    Path path = new Path(root.toUri().getScheme(), root.toUri().getAuthority(), path());
-    String target = text("linkTarget");
-    FileStatus status =
-        new FileStatus(
-            isDirectory() ? 0 : size(),
-            isDirectory(),
-            isDirectory() ? 0 : 1,
-            isDirectory() ? 0 : BLOCK_SIZE,
-            number("modifiedMillis"),
-            0,
-            mode(),
-            owner(),
-            group(),
-            target.isEmpty() ? null : new Path(null, null, target),
-            path,
-            members.containsKey("acl") || members.containsKey("aclUnreadable"),
-            false,
-            false);
-    return new LocatedFileStatus(status, isDirectory() ? null : places(size()));
+  long modifiedMillis() {
+    return number("modifiedMillis");
   }
 
-  private static BlockLocation[] places(long size) {
-    return size == 0
-        ? new BlockLocation[0]
-        : new BlockLocation[] {new BlockLocation(NOWHERE, NOWHERE, 0, size)};
+  /** Empty unless this is a symbolic link. */
+  String linkTarget() {
+    return text("linkTarget");
+  }
+
+  /**
+   * @param root the file system's own URI
+   */
+  LocatedFileStatus status(Path root) {
+    return new Style(members).status(path(root, path()), size(), modifiedMillis());
+  }
+
+  /** A path of the namespace as a path of a file system. */
+  static Path path(Path root, String path) {
+    return new Path(root.toUri().getScheme(), root.toUri().getAuthority(), path);
   }
 
   private String text(String name) {

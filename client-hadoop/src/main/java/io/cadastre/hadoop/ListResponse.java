@@ -1,12 +1,10 @@
 package io.cadastre.hadoop;
 
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,10 +12,16 @@ import java.util.logging.Logger;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The entries in one response of {@code /v1/list}, a line each. The last line says that nothing is
- * missing; a response that ends without it fails. For one thread.
+ * The entries in one response of {@code /v1/list}. Its last line says that nothing is missing; a
+ * response that ends without it fails. For one thread.
  */
 final class ListResponse implements Closeable {
+  /** Reads one format of a response. */
+  interface Decoder {
+    /** Adds the next entries and returns null, or returns the last line. */
+    Map<String, Object> next(Collection<ListedEntry> entries) throws IOException;
+  }
+
   /**
    * Callers often drop an iterator without closing it. Reading ahead frees the connection and the
    * master's view of every shorter listing before the caller sees its first entry.
@@ -31,8 +35,9 @@ final class ListResponse implements Closeable {
   private final String path;
   private final long earlierEntries;
   private final Response response;
-  private final BufferedReader lines;
-  private final Deque<Entry> ahead = new ArrayDeque<>();
+  private final InputStream body;
+  private final Decoder decoder;
+  private final Deque<ListedEntry> ahead = new ArrayDeque<>();
   private long entries;
   private boolean ended;
   private IOException failure;
@@ -45,14 +50,16 @@ final class ListResponse implements Closeable {
    * @param after the last entry of earlier responses; null if this is the first
    * @param earlierEntries the number of entries in earlier responses
    */
-  ListResponse(String path, Response response, Entry after, long earlierEntries)
+  ListResponse(String path, Response response, ListedEntry after, long earlierEntries)
       throws IOException {
     this.path = path;
     this.earlierEntries = earlierEntries;
     this.response = response;
     boolean gzip = "gzip".equalsIgnoreCase(response.header("Content-Encoding"));
-    InputStream body = gzip ? new GZIPInputStream(response, GZIP_BUFFER_BYTES) : response;
-    lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+    body = gzip ? new GZIPInputStream(response, GZIP_BUFFER_BYTES) : response;
+    String type = String.valueOf(response.header("Content-Type"));
+    decoder =
+        type.startsWith(BlockDecoder.MEDIA_TYPE) ? new BlockDecoder(body) : new LineDecoder(body);
     readAhead();
     if (ahead.isEmpty() && failure != null) {
       throw failure;
@@ -63,7 +70,7 @@ final class ListResponse implements Closeable {
   }
 
   /** The next entry; null after the last one. */
-  Entry next() throws IOException {
+  ListedEntry next() throws IOException {
     if (ahead.isEmpty()) {
       readAhead();
     }
@@ -81,7 +88,7 @@ final class ListResponse implements Closeable {
   private void readAhead() throws IOException {
     while (ahead.size() < READ_AHEAD_ENTRIES && !ended && failure == null) {
       try {
-        readLine();
+        read();
       } catch (IOException e) {
         failure = cut(path, earlierEntries + entries, e);
         close();
@@ -89,20 +96,16 @@ final class ListResponse implements Closeable {
     }
   }
 
-  private void readLine() throws IOException {
-    String text = lines.readLine();
-    if (text == null) {
-      throw new IOException("The response ended before its last line");
-    }
-    Map<String, Object> line = Json.read(text);
-    if (line.containsKey("error")) {
+  private void read() throws IOException {
+    int before = ahead.size();
+    Map<String, Object> line = decoder.next(ahead);
+    if (line == null) {
+      entries += ahead.size() - before;
+    } else if (line.containsKey("error")) {
       Refusal refusal = Refusal.of(line);
       // The next request reads the token again, which may have been renewed during the listing.
       resumable = refusal.retry() != Refusal.Retry.NEVER || refusal.is("UNAUTHENTICATED");
       throw refusal;
-    } else if (!line.containsKey("end")) {
-      ahead.add(new Entry(line));
-      entries++;
     } else if (Long.valueOf(entries).equals(line.get("entries"))) {
       warnIfStale((String) line.get("staleReason"));
       end();
@@ -123,7 +126,7 @@ final class ListResponse implements Closeable {
   private void end() throws IOException {
     ended = true;
     try {
-      if (lines.readLine() == null) {
+      if (body.read() < 0) {
         String unused = response.text();
       }
     } catch (IOException e) {
@@ -144,6 +147,6 @@ final class ListResponse implements Closeable {
 
   @Override
   public void close() throws IOException {
-    lines.close();
+    body.close();
   }
 }

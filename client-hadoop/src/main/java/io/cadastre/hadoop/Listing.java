@@ -14,13 +14,13 @@ final class Listing implements Closeable {
     /**
      * The entries after {@code last}, which was entry number {@code entries}; all if it is null.
      */
-    ListResponse open(Entry last, long entries) throws IOException;
+    ListResponse open(ListedEntry last, long entries) throws IOException;
   }
 
   private final String path;
   private final Source source;
   private ListResponse response;
-  private Entry last;
+  private ListedEntry last;
   private long entries;
   private IOException failure;
   private boolean ended;
@@ -33,7 +33,7 @@ final class Listing implements Closeable {
   }
 
   /** The next entry; null after the last one. */
-  Entry next() throws IOException {
+  ListedEntry next() throws IOException {
     if (failure != null) {
       throw failure;
     } else if (ended) {
@@ -41,7 +41,7 @@ final class Listing implements Closeable {
     } else if (closed) {
       throw new IOException("The listing of " + path + " is closed");
     }
-    Entry entry;
+    ListedEntry entry;
     try {
       entry = response.next();
     } catch (IOException e) {
@@ -55,7 +55,7 @@ final class Listing implements Closeable {
     return entry;
   }
 
-  private Entry resume(IOException cut) throws IOException {
+  private ListedEntry resume(IOException cut) throws IOException {
     if (!response.isResumable()) {
       throw cut;
     } else if (last.path().equals(path)) {

@@ -152,7 +152,7 @@ final class Settings {
     return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
   }
 
-  /** Whether listings are requested with gzip. */
+  /** Whether listings of JSON lines are requested with gzip. Blocks are never compressed. */
   static boolean compressesListings(Configuration configuration) {
     return configuration.getBoolean(LIST_GZIP, true);
   }

@@ -3,33 +3,37 @@ package io.cadastre.hadoop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.NoSuchElementException;
-import java.util.function.Predicate;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathFilter;
 import org.apache.hadoop.fs.RemoteIterator;
 
 /** The complete entries of a listing that are wanted, as Hadoop wants them. For one thread. */
 final class Statuses implements RemoteIterator<LocatedFileStatus>, Closeable {
   private final Listing listing;
   private final Path root;
-  private final Predicate<LocatedFileStatus> wanted;
+  private final boolean withDirectories;
+  private final PathFilter filter;
   private LocatedFileStatus next;
 
-  Statuses(Listing listing, Path root, Predicate<LocatedFileStatus> wanted) {
+  Statuses(Listing listing, Path root, boolean withDirectories, PathFilter filter) {
     this.listing = listing;
     this.root = root;
-    this.wanted = wanted;
+    this.withDirectories = withDirectories;
+    this.filter = filter;
   }
 
   @Override
   public boolean hasNext() throws IOException {
     while (next == null) {
-      Entry entry = listing.next();
+      ListedEntry entry = listing.next();
       if (entry == null) {
         break;
       }
-      LocatedFileStatus status = entry.status(root);
-      next = !entry.isIncomplete() && wanted.test(status) ? status : null;
+      if (!entry.style.incomplete && (withDirectories || !entry.style.directory)) {
+        LocatedFileStatus status = entry.status(root);
+        next = filter.accept(status.getPath()) ? status : null;
+      }
     }
     return next != null;
   }

@@ -8,13 +8,19 @@ import static io.cadastre.hadoop.SocketServer.error;
 import static io.cadastre.hadoop.SocketServer.listing;
 import static io.cadastre.hadoop.SocketServer.unfinished;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -128,6 +134,23 @@ class ListingTest {
     assertThat(master.connections).hasSize(1);
     assertThat(master.requests.get(0).headers())
         .containsEntry("Accept-Encoding", "gzip")
-        .containsEntry("Cadastre-Fields", Entry.LISTED_FIELDS);
+        .containsEntry("Cadastre-Fields", Style.LISTED_FIELDS);
+  }
+
+  @Test
+  void damagedBlocksAreResumedOnAMasterThatSendsLines() throws IOException {
+    byte[] blocks = Files.readAllBytes(BlockDecoderTest.VECTORS.resolve("http-response.bin"));
+    List<ListedEntry> first = new ArrayList<>();
+    new BlockDecoder(new ByteArrayInputStream(blocks)).next(first);
+    blocks[20 + ByteBuffer.wrap(blocks).order(ByteOrder.LITTLE_ENDIAN).getInt()] ^= 1;
+    respondWith(
+        chunked(new String(blocks, ISO_8859_1), "Content-Type: " + BlockDecoder.MEDIA_TYPE),
+        chunked(listing(0, 3)));
+
+    assertThat(names()).endsWith("0", "1", "2");
+
+    assertThat(master.requests.get(0).headers().get("Accept")).startsWith(BlockDecoder.MEDIA_TYPE);
+    assertThat(URLDecoder.decode(master.requests.get(1).target(), UTF_8))
+        .endsWith("after=" + first.get(first.size() - 1).path());
   }
 }

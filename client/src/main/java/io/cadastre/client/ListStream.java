@@ -2,14 +2,18 @@ package io.cadastre.client;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ReadLevel;
+import io.cadastre.core.block.FrameReader;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.path.StartAfter;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
@@ -113,25 +117,25 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
     if (page.hasError()) {
       throw ErrorInfos.toException(page.getError());
     }
-    checkStart(page);
+    List<FileStatus> entries = FrameReader.entries(page);
+    checkStart(entries);
     Served served = Served.of(page.getServed(), "");
     engine.saw(page.getServed(), call);
     stream.delivered(served);
-    return new Page(
-        page.getEntriesList(), served, page.getResumeToken(), page.getNewerView(), page.getLast());
+    return new Page(entries, served, page.getResumeToken(), page.getNewerView(), page.getLast());
   }
 
   /** A master of an earlier release ignores the field, and begins at the first entry. */
-  private void checkStart(ListPage page) {
-    if (options.startAfter().isEmpty() || !token.isEmpty() || page.getEntriesCount() == 0) {
+  private void checkStart(List<FileStatus> entries) {
+    if (options.startAfter().isEmpty() || !token.isEmpty() || entries.isEmpty()) {
       return;
     }
     NamespacePath directory = NamespacePath.of(path);
     NamespacePath after = StartAfter.resolve(directory, options.startAfter(), "startAfter");
     NamespacePath first =
-        page.getEntries(0).getPath().isEmpty()
-            ? directory.child(page.getEntries(0).getName())
-            : NamespacePath.of(page.getEntries(0).getPath());
+        entries.get(0).getPath().isEmpty()
+            ? directory.child(entries.get(0).getName())
+            : NamespacePath.of(entries.get(0).getPath());
     if (first.compareTo(after) <= 0) {
       throw new MetadataException(
           ErrorCode.UNSUPPORTED, "This master does not support startAfter; upgrade the cluster");
@@ -154,6 +158,7 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
             .setAllowNewerView(options.allowNewerView())
             .setTimeoutMillis((int) Math.min(call.timeout().toMillis(), Integer.MAX_VALUE))
             .setTotals(options.totals())
+            .setBlockVersion(Frames.VERSION)
             .setClusterId(engine.settings().clusterId());
     options.skipOlderThanMillis().ifPresent(request::setSkipOlderThanMillis);
     if (options.read().readLevel() == ReadLevel.SESSION) {

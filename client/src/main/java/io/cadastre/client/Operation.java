@@ -56,6 +56,7 @@ import io.cadastre.core.api.proto.UnsetPolicy;
 import io.cadastre.core.api.proto.UpdateMount;
 import io.cadastre.core.api.proto.WhoAmI;
 import io.cadastre.core.api.proto.WriteKeys;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.inode.proto.Xattr;
 import io.cadastre.core.token.AccessToken;
 import java.time.Duration;
@@ -122,7 +123,12 @@ public final class Operation<T> {
 
   /** The result is a serialized page with the whole listing, or empty if a stream is needed. */
   static Operation<ByteString> shortList(String path, ReadOptions options) {
-    ShortList list = ShortList.newBuilder().setPath(path).setSync(options.toProto()).build();
+    ShortList list =
+        ShortList.newBuilder()
+            .setPath(path)
+            .setSync(options.toProto())
+            .setBlockVersion(Frames.VERSION)
+            .build();
     return read(
         Answerer.ANY,
         reading(options).setList(list),

@@ -3,6 +3,7 @@ package io.cadastre.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.ListPage;
+import io.cadastre.core.block.FrameReader;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.time.TimeSource;
@@ -61,7 +62,7 @@ final class ShortListings {
   private static Page page(Answer<ByteString> answer) {
     try {
       return new Page(
-          ListPage.parseFrom(answer.value()).getEntriesList(),
+          FrameReader.entries(ListPage.parseFrom(answer.value())),
           answer.served(),
           ByteString.EMPTY,
           false,

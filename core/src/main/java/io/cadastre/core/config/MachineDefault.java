@@ -46,6 +46,7 @@ enum MachineDefault {
   PLANNER_THREADS("cores", "max(2, cores)", machine -> clamp(machine.cores(), 2, 1024), ""),
   SYNC_THREADS("cores", "max(4, cores)", machine -> clamp(machine.cores(), 4, 4096), ""),
   DIRECTORY_CACHE("heap", "400 per MB of heap", machine -> 400 * heapMb(machine), ""),
+  LIST_CACHE("heap", "heap / 8", machine -> heapMb(machine) / 8, "MB"),
   ABSENT_CACHE("heap", "200 per MB of heap", machine -> 200 * heapMb(machine), ""),
   HEAP_BUFFER("heap", "heap / 8, at most 64MB", machine -> clamp(heapMb(machine) / 8, 8, 64), "MB"),
   // HTTP connections may take half of the descriptors.

@@ -41,6 +41,13 @@ public interface NamespaceKeys {
                   + " about 130 bytes each, and an eighth as many mounted files, at about 400 bytes"
                   + " each.");
 
+  ConfigKey<Long> LIST_CACHE_SIZE =
+      key("cadastre.master.list.cache.size", ByteSizeType.between("0", "1TB"))
+          .machineDefault(MachineDefault.LIST_CACHE)
+          .doc(
+              "The heap for the encoded entries of recently listed directories; 0 disables this"
+                  + " cache. A file in a bucket takes about 60 bytes plus its name.");
+
   ConfigKey<Integer> LIST_PAGE_ENTRIES =
       key("cadastre.master.list.page.entries", ValueTypes.integer(1, 10_000, "entries"))
           .defaultValue("2000")

@@ -3,6 +3,8 @@ package io.cadastre.core.json;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A selection of the fields of a listing's entries. It always includes {@code path}. Immutable. */
@@ -49,6 +51,10 @@ public final class EntryFields {
       Stream.concat(Stream.of("path"), Arrays.stream(Field.values()).map(field -> field.jsonName))
           .toList();
 
+  private static final Map<String, Field> BY_NAME =
+      Arrays.stream(Field.values())
+          .collect(Collectors.toMap(field -> field.jsonName, field -> field));
+
   public static final EntryFields ALL = of(NAMES);
 
   /** One bit for each {@link Field}. */
@@ -67,6 +73,11 @@ public final class EntryFields {
       }
     }
     return new EntryFields(selected);
+  }
+
+  /** Whether a field other than the path is selected. */
+  public boolean has(String name) {
+    return has(BY_NAME.get(name));
   }
 
   boolean has(Field field) {

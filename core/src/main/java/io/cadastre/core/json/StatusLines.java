@@ -76,7 +76,15 @@ public final class StatusLines {
 
   /** The line of one status at this path, with the members of another object at its end. */
   public byte[] line(FileStatus status, String path, Json more) {
-    byte[] bytes = status.toByteArray();
+    return line(status.toByteArray(), path, more);
+  }
+
+  /** The line of a serialized status, with an empty path. */
+  public byte[] withoutPath(byte[] status) {
+    return line(status, "", Json.object());
+  }
+
+  private byte[] line(byte[] bytes, String path, Json more) {
     try {
       read(CodedInputStream.newInstance(bytes), bytes);
     } catch (IOException e) {

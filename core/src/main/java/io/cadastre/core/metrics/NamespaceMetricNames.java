@@ -41,4 +41,22 @@ public interface NamespaceMetricNames {
           .counter("cadastre.list.entries")
           .unit("entries")
           .help("Entries returned by listings.");
+  MetricName LIST_CACHE_HITS =
+      LISTINGS
+          .counter("cadastre.list.cache.hits")
+          .unit("blocks")
+          .advice(
+              "If the hit rate is low although the listed directories rarely change, raise"
+                  + " `cadastre.master.list.cache.size`.")
+          .help("Blocks of directory entries that were found in the cache.");
+  MetricName LIST_CACHE_MISSES =
+      LISTINGS
+          .counter("cadastre.list.cache.misses")
+          .unit("blocks")
+          .help("Blocks of directory entries that were read from the inode store.");
+  MetricName LIST_CACHE_BYTES =
+      LISTINGS
+          .gauge("cadastre.list.cache.bytes")
+          .unit("bytes")
+          .help("The estimated heap of the cached blocks.");
 }

@@ -16,6 +16,7 @@ public final class AppliedChanges {
 
   private final List<Edge> directoryEdges = new ArrayList<>();
   private final Set<Long> directories = new HashSet<>();
+  private final Set<Long> markedParents = new HashSet<>();
   private boolean mountsChanged;
   private boolean policiesChanged;
   private boolean tasksChanged;
@@ -29,6 +30,11 @@ public final class AppliedChanges {
 
   void directory(long id) {
     directories.add(id);
+  }
+
+  void markedEntry(long parentId) {
+    directory(parentId);
+    markedParents.add(parentId);
   }
 
   void mountsChanged() {
@@ -67,6 +73,11 @@ public final class AppliedChanges {
    */
   public Set<Long> directories() {
     return directories;
+  }
+
+  /** Ids of directories in which an entry's row got a sync mark, which raises no change index. */
+  public Set<Long> markedParents() {
+    return markedParents;
   }
 
   public boolean areMountsChanged() {

@@ -69,7 +69,7 @@ final class RecordApplier {
     this.answers = answers;
     this.tables = tables;
     this.mounts = mounts;
-    this.marks = new SyncMarks(batch, state, id -> changes.directory(id));
+    this.marks = new SyncMarks(batch, state, () -> changes);
     this.keys = new KeyRows(batch, state);
     this.storeChanges = new ChangeLog(batch, state);
     this.peers = new PeerRows(batch, state);

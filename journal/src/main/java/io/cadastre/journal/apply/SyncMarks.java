@@ -10,7 +10,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.StoreBatch;
 import io.cadastre.journal.store.SyncRow;
 import java.util.OptionalLong;
-import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,14 +29,14 @@ final class SyncMarks {
 
   private final StoreBatch batch;
   private final ClusterState state;
-  private final LongConsumer changed;
+  private final Supplier<AppliedChanges> changes;
   private final KeyRows keys;
 
   /**
-   * @param changed receives the ids for {@link AppliedChanges#directories}
+   * @param changes returns those of the current batch
    */
-  SyncMarks(StoreBatch batch, ClusterState state, LongConsumer changed) {
-    this.changed = changed;
+  SyncMarks(StoreBatch batch, ClusterState state, Supplier<AppliedChanges> changes) {
+    this.changes = changes;
     this.batch = batch;
     this.state = state;
     this.keys = new KeyRows(batch, state);
@@ -88,7 +88,7 @@ final class SyncMarks {
       byte[] marked = row.clone();
       InodeRow.applySyncMark(marked, mark.getMillis(), mark.getStateIndex());
       batch.put(Family.CHILDREN, key, marked);
-      changed.accept(mark.getParentId());
+      changes.get().markedEntry(mark.getParentId());
     }
   }
 
@@ -276,6 +276,6 @@ final class SyncMarks {
 
   private void put(long id, SyncRow row) {
     batch.put(Family.SYNC, KeyLayout.id(id), row.encode());
-    changed.accept(id);
+    changes.get().directory(id);
   }
 }

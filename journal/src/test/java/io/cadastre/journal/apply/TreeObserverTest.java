@@ -48,7 +48,7 @@ class TreeObserverTest {
     harness.applyTogether(List.of(new LogEntry(1, 1, init)));
     batch = new StoreBatch(harness.store);
     ClusterState state = ClusterState.load(harness.store);
-    SyncMarks marks = new SyncMarks(batch, state, id -> {});
+    SyncMarks marks = new SyncMarks(batch, state, AppliedChanges::new);
     tree = new TreeRows(batch, state, marks, List.of(new Recorder()), AppliedChanges::new);
     tree.create(Records.create(ROOT_ID, "a", row(A, "alice"), 0).getCreateInode());
     tree.create(Records.create(A, "deep", row(DEEP, "alice"), 0).getCreateInode());

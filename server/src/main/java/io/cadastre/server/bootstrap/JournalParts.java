@@ -9,6 +9,7 @@ import io.cadastre.journal.raft.FatalHandler;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.RaftSettings;
 import io.cadastre.journal.raft.storage.NodeIdentity;
+import io.cadastre.server.cache.BlockCache;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.transaction.Failpoints;
@@ -44,7 +45,11 @@ record JournalParts(JournalMember journal, MasterRole role, DirectoryCache cache
                 fatal,
                 parts.termFence().get());
     DirectoryCache cache =
-        parts.directoryCache().apply(configuration.get(ConfigKeys.DIRECTORY_CACHE_ENTRIES));
+        parts
+            .directoryCache()
+            .apply(
+                configuration.get(ConfigKeys.DIRECTORY_CACHE_ENTRIES),
+                new BlockCache(configuration.get(ConfigKeys.LIST_CACHE_SIZE)));
     journal.engine().addListener(cache);
     if (failpoints.isSet(Failpoints.Point.APPLIED_BY_LEADER)) {
       journal.engine().addListener((changes, stateIndex) -> hitIfLeading(role, failpoints));

@@ -104,6 +104,9 @@ final class MasterMetrics {
     metrics.gauge(MetricNames.VIEWS_OPEN, views::size);
     metrics.count(MetricNames.VIEWS_EXPIRED, views::expired);
     metrics.count(MetricNames.LIST_ENTRIES, views::entriesSent);
+    metrics.count(MetricNames.LIST_CACHE_HITS, cache.blocks().hits()::sum);
+    metrics.count(MetricNames.LIST_CACHE_MISSES, cache.blocks().misses()::sum);
+    metrics.gauge(MetricNames.LIST_CACHE_BYTES, cache.blocks()::bytes);
     metrics.gauge(MetricNames.DIRECTORY_CACHE_ENTRIES, cache::size);
     metrics.count(MetricNames.DIRECTORY_CACHE_HITS, cache.hits()::sum);
     metrics.count(MetricNames.DIRECTORY_CACHE_MISSES, cache.misses()::sum);

@@ -3,13 +3,14 @@ package io.cadastre.server.bootstrap;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.TermFence;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.cache.BlockCache;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.lock.LockMetrics;
 import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  */
 record MasterParts(
     Supplier<TermFence> termFence,
-    IntFunction<DirectoryCache> directoryCache,
+    BiFunction<Integer, BlockCache, DirectoryCache> directoryCache,
     LockTables lockTables,
     TimeSource clusterTime,
     int formatLevel,
@@ -55,7 +56,7 @@ record MasterParts(
     return new MasterParts(other, directoryCache, lockTables, clusterTime, formatLevel, journals);
   }
 
-  MasterParts withDirectoryCache(IntFunction<DirectoryCache> other) {
+  MasterParts withDirectoryCache(BiFunction<Integer, BlockCache, DirectoryCache> other) {
     return new MasterParts(termFence, other, lockTables, clusterTime, formatLevel, journals);
   }
 

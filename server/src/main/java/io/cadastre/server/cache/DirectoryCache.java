@@ -36,18 +36,26 @@ public final class DirectoryCache implements AppliedListener {
   private final InvalidationTable invalidations;
   private final DirectoryFacts facts;
   private final FileRows files;
+  private final BlockCache blocks;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder refusals = new LongAdder();
 
+  /** Caches no blocks. */
+  public DirectoryCache(int maxEntries) {
+    this(maxEntries, BlockCache.NONE);
+  }
+
   /**
    * @param maxEntries the maximum number of directories; 0 disables the cache
    */
-  public DirectoryCache(int maxEntries) {
-    this(maxEntries, new InvalidationTable(STRIPES), new DirectoryFacts(maxEntries));
+  public DirectoryCache(int maxEntries, BlockCache blocks) {
+    this(maxEntries, new InvalidationTable(STRIPES), new DirectoryFacts(maxEntries), blocks);
   }
 
-  DirectoryCache(int maxEntries, InvalidationTable invalidations, DirectoryFacts facts) {
+  DirectoryCache(
+      int maxEntries, InvalidationTable invalidations, DirectoryFacts facts, BlockCache blocks) {
+    this.blocks = blocks;
     this.facts = facts;
     this.files = new FileRows(facts, maxEntries);
     this.invalidations = invalidations;
@@ -102,6 +110,9 @@ public final class DirectoryCache implements AppliedListener {
     for (long id : changes.directories()) {
       facts.invalidate(id, stateIndex);
     }
+    for (long id : changes.markedParents()) {
+      blocks.marked(id, stateIndex);
+    }
   }
 
   /** What is cached about directories by their ids. */
@@ -111,6 +122,10 @@ public final class DirectoryCache implements AppliedListener {
 
   public FileRows files() {
     return files;
+  }
+
+  public BlockCache blocks() {
+    return blocks;
   }
 
   /** Number of entries, estimated. */

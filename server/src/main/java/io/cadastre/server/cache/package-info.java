@@ -3,7 +3,8 @@
  * io.cadastre.server.cache.DirectoryCache} first: it holds directories by parent and name, for path
  * resolution. {@link io.cadastre.server.cache.DirectoryFacts} holds the state of each directory
  * that the freshness check of a mounted path needs, and {@link io.cadastre.server.cache.FileRows}
- * the files that it reads most.
+ * the files that it reads most. {@link io.cadastre.server.cache.BlockCache} holds the entries of
+ * listed directories.
  *
  * <p>The caches follow the applied records, on followers and on the leader: the applier invalidates
  * what it changes before it publishes the new state index. They are bounded, and an evicted entry

@@ -3,7 +3,6 @@ package io.cadastre.server.http;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.json.EntryFields;
 import io.cadastre.server.namespace.listing.Listing;
 import java.util.List;
 import java.util.Optional;
@@ -61,17 +60,17 @@ final class Etags {
   }
 
   /** Weak, as when an entry was compared with its store is no change. */
-  static String of(Listing listing, EntryFields fields) {
-    return "W/\"" + head(listing) + listing.view().stateIndex() + tail(listing, fields) + "\"";
+  static String of(Listing listing, String variant) {
+    return "W/\"" + head(listing) + listing.view().stateIndex() + tail(listing, variant) + "\"";
   }
 
   /** The tag in `If-None-Match` that still holds, if one does. Before the first page. */
-  static Optional<String> unchanged(String header, Listing listing, EntryFields fields) {
+  static Optional<String> unchanged(String header, Listing listing, String variant) {
     if (tags(header).anyMatch(ANY::equals)) {
-      return Optional.of(of(listing, fields));
+      return Optional.of(of(listing, variant));
     }
     String head = "\"" + head(listing);
-    String tail = tail(listing, fields) + "\"";
+    String tail = tail(listing, variant) + "\"";
     return tags(header)
         .filter(tag -> tag.startsWith(head) && tag.endsWith(tail))
         .map(
@@ -88,9 +87,9 @@ final class Etags {
     return listing.inodeId() + "-";
   }
 
-  /** Another selection of fields is another representation, but another encoding is not. */
-  private static String tail(Listing listing, EntryFields fields) {
-    return "-" + listing.view().groupId() + (fields.key().isEmpty() ? "" : "+" + fields.key());
+  /** Other fields or another format are another representation, but compression is not. */
+  private static String tail(Listing listing, String variant) {
+    return "-" + listing.view().groupId() + variant;
   }
 
   private static Stream<String> tags(String header) {

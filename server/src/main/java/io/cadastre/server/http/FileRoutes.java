@@ -3,6 +3,7 @@ package io.cadastre.server.http;
 import static io.cadastre.server.http.Field.optional;
 import static io.cadastre.server.http.Field.required;
 
+import io.cadastre.core.block.Frames;
 import java.util.List;
 
 /** The routes that read and change files and directories. */
@@ -88,7 +89,9 @@ final class FileRoutes {
     return Route.stream(
             "/v1/list",
             "Lists a directory, or a single file, like `fs ls`. Entries are sorted by the"
-                + " UTF-8 bytes of their names.",
+                + " UTF-8 bytes of their names. With the header `Accept: "
+                + Frames.MEDIA_TYPE
+                + "`, they are sent as blocks instead of lines.",
             ReadFields.after(
                 Field.PATH,
                 Field.RECURSIVE,

@@ -1,5 +1,8 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.block.FrameWriter;
+import io.cadastre.core.block.Frames;
+import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.json.Json;
 import io.cadastre.server.http.transport.Exchange;
 import java.io.ByteArrayOutputStream;
@@ -14,13 +17,13 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A response of JSON lines with the status 200, compressed if the client accepts gzip. It begins
- * with the first {@link #flush} or with {@link #end}. Used by one thread at a time, and not on an
- * event loop, because it compresses.
+ * A response of JSON lines or of frames, with the status 200. Lines are compressed if the client
+ * accepts gzip. It begins with the first {@link #flush} or with {@link #end}. Used by one thread at
+ * a time, and not on an event loop, because it compresses.
  */
 final class LineStream implements AutoCloseable {
-  /** A smaller response takes about as few packets without compression. */
-  private static final int MIN_COMPRESSED_BYTES = 4 << 10;
+  /** On a local network, compressing a smaller response takes longer than sending it. */
+  private static final int MIN_COMPRESSED_BYTES = 64 << 10;
 
   private static final int GZIP_BUFFER_BYTES = 16 << 10;
   private static final Pattern CODING =
@@ -33,8 +36,19 @@ final class LineStream implements AutoCloseable {
   private final Buffer compressed = new Buffer();
   private Gzip gzip;
 
+  /** Null for a response of lines. */
+  private FrameWriter frames;
+
   LineStream(Exchange exchange) {
     this.exchange = exchange;
+  }
+
+  /**
+   * Makes this a response of frames. They are never compressed, which would cost ten times more.
+   */
+  FrameWriter useFrames(EntryFields fields) {
+    frames = FrameWriter.ofFields(lines, fields);
+    return frames;
   }
 
   /** Whether this value of Accept-Encoding, or null, allows gzip (RFC 9110, section 12.5.3). */
@@ -59,7 +73,11 @@ final class LineStream implements AutoCloseable {
   }
 
   void add(Json line) {
-    lines.writeBytes(line.toLine());
+    if (frames == null) {
+      lines.writeBytes(line.toLine());
+    } else {
+      frames.writeLast(line);
+    }
   }
 
   /** Sends the lines so far. Add no more until the future completes; see {@link Exchange#write}. */
@@ -92,8 +110,8 @@ final class LineStream implements AutoCloseable {
   }
 
   private void describe(boolean large) {
-    exchange.setHeader("Content-Type", "application/x-ndjson");
-    if (large && acceptsGzip(exchange.request().header("Accept-Encoding"))) {
+    exchange.setHeader("Content-Type", frames == null ? "application/x-ndjson" : Frames.MEDIA_TYPE);
+    if (large && frames == null && acceptsGzip(exchange.request().header("Accept-Encoding"))) {
       exchange.setHeader("Content-Encoding", "gzip");
       try {
         gzip = new Gzip(compressed);

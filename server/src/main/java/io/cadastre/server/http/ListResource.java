@@ -2,6 +2,7 @@ package io.cadastre.server.http;
 
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.config.NearestName;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.EntryFields;
@@ -10,15 +11,18 @@ import io.cadastre.core.path.StartAfter;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.transaction.Caller;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Serves a listing as one line for each entry, written directly from the stored pages. A last line
- * gives the number of entries; a response without it was truncated.
+ * Serves a listing as one line for each entry, or as blocks if the client asks for them. A last
+ * line gives the number of entries; a response without it was truncated.
  */
 final class ListResource implements Route.Resource {
   /** Selects fields like the parameter, which masters of earlier releases refuse. */
   static final String FIELDS_HEADER = "Cadastre-Fields";
+
+  private static final Pattern NOT_ACCEPTABLE = Pattern.compile("\\s*[qQ]=0(\\.0*)?\\s*");
 
   private final Calls calls;
 
@@ -30,9 +34,23 @@ final class ListResource implements Route.Resource {
   public void answer(ApiExchange exchange) {
     ListRequest request = request(exchange);
     ListResponse.Options options =
-        new ListResponse.Options(fields(exchange), exchange.arguments().flag("allowNewerView"));
+        new ListResponse.Options(
+            fields(exchange),
+            acceptsBlocks(exchange.header("Accept").orElse("")),
+            exchange.arguments().flag("allowNewerView"));
     Caller caller = exchange.resolveCaller(calls, ListResponse.AUDIT_NAME, request.getPath());
     new ListResponse(calls, exchange, request, caller, options).start();
+  }
+
+  /** Whether this value of Accept names the block format. A wildcard does not select it. */
+  static boolean acceptsBlocks(String header) {
+    for (String range : header.split(",", -1)) {
+      String[] parts = range.split(";", -1);
+      if (parts[0].strip().equalsIgnoreCase(Frames.MEDIA_TYPE)) {
+        return Stream.of(parts).noneMatch(NOT_ACCEPTABLE.asMatchPredicate());
+      }
+    }
+    return false;
   }
 
   /** The header may name fields of later releases, so only the parameter is checked. */

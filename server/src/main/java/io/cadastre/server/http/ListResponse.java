@@ -3,6 +3,8 @@ package io.cadastre.server.http;
 import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.block.FrameWriter;
+import io.cadastre.core.block.Frames;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.EntryFields;
@@ -34,9 +36,16 @@ final class ListResponse implements RunningCalls.Cancellable {
   static final String AUDIT_NAME = "list";
 
   /**
+   * @param blocks whether the entries are sent as frames instead of lines
    * @param allowNewerView whether to continue on a newer state when the view expires
    */
-  record Options(EntryFields fields, boolean allowNewerView) {}
+  record Options(EntryFields fields, boolean blocks, boolean allowNewerView) {
+    /** Identifies the representation in an ETag; empty for lines with all fields. */
+    String variant() {
+      return (fields.key().isEmpty() ? "" : "+" + fields.key())
+          + (blocks ? "+blocks" + Frames.VERSION : "");
+    }
+  }
 
   private final Calls calls;
   private final ApiExchange api;
@@ -45,6 +54,7 @@ final class ListResponse implements RunningCalls.Cancellable {
   private final Caller caller;
   private final Options options;
   private final LineStream out;
+  private final FrameWriter frames;
   private final long startNanos = System.nanoTime();
   private final AtomicReference<Open> parked = new AtomicReference<>();
   private final RunningCalls.Registration running;
@@ -58,7 +68,7 @@ final class ListResponse implements RunningCalls.Cancellable {
   private ByteString position = ByteString.EMPTY;
   private boolean resumed;
 
-  /** A listing with the buffer for its pages, which is released with it. */
+  /** A listing with the buffer for its lines, which is released with it; null for frames. */
   private record Open(Listing listing, StatusLines lines) {}
 
   ListResponse(Calls calls, ApiExchange api, ListRequest request, Caller caller, Options options) {
@@ -69,6 +79,7 @@ final class ListResponse implements RunningCalls.Cancellable {
     this.caller = caller;
     this.options = options;
     this.out = new LineStream(http);
+    this.frames = options.blocks() ? out.useFrames(options.fields()) : null;
     this.running =
         calls.audit().activity().running().register(caller, AUDIT_NAME, request.getPath(), this);
   }
@@ -116,7 +127,9 @@ final class ListResponse implements RunningCalls.Cancellable {
             return;
           }
           String directory = listing.directory().toString();
-          parked.set(new Open(listing, new StatusLines(directory, options.fields())));
+          parked.set(
+              new Open(
+                  listing, frames == null ? new StatusLines(directory, options.fields()) : null));
           schedule(true);
         });
   }
@@ -169,7 +182,7 @@ final class ListResponse implements RunningCalls.Cancellable {
   private boolean answerIfUnchanged(Open open) {
     Optional<String> unchanged =
         api.header(Etags.IF_NONE_MATCH)
-            .flatMap(tags -> Etags.unchanged(tags, open.listing(), options.fields()));
+            .flatMap(tags -> Etags.unchanged(tags, open.listing(), options.variant()));
     if (unchanged.isPresent()) {
       close(open);
       describe(unchanged.get());
@@ -181,16 +194,20 @@ final class ListResponse implements RunningCalls.Cancellable {
 
   private void describe(String etag) {
     api.setHeader(Etags.ETAG, etag);
-    api.setHeader("Vary", "Accept-Encoding, " + ListResource.FIELDS_HEADER);
+    api.setHeader("Vary", "Accept, Accept-Encoding, " + ListResource.FIELDS_HEADER);
   }
 
   private void sendPage(Open open, boolean newView) throws IOException {
     Listing listing = open.listing();
     // Before the response begins, so that a failure of the first page has its own status.
-    open.lines().write(listing.nextPage(), out.lines());
+    if (frames == null) {
+      open.lines().write(listing.nextPage(), out.lines());
+    } else {
+      listing.nextPage(frames);
+    }
     if (served == null) {
       served = listing.served();
-      describe(Etags.of(listing, options.fields()));
+      describe(Etags.of(listing, options.variant()));
     }
     if (listing.isComplete() || http.request().isHead()) {
       boolean complete = listing.isComplete();

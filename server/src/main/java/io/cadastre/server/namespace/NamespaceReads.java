@@ -128,7 +128,7 @@ public final class NamespaceReads {
           ServedAt served =
               ResponseFilter.served(view, caller, request.getPath(), served(view, need, pass));
           return CallResponse.newBuilder()
-              .setPage(lists.onlyPage(need.path(), target, caller, view, served));
+              .setPage(lists.onlyPage(request, target, caller, view, served));
         });
   }
 

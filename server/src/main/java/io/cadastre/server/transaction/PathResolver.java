@@ -10,6 +10,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.cache.BlockCache;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryFacts;
@@ -31,6 +32,10 @@ public final class PathResolver {
   /** The cached facts about the directories that a resolution names. */
   public DirectoryFacts facts() {
     return cache.facts();
+  }
+
+  public BlockCache blocks() {
+    return cache.blocks();
   }
 
   /**

@@ -85,7 +85,7 @@ public final class InProcessMaster {
                     new UnderFileSystems(),
                     Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)),
                     () -> Long.MAX_VALUE,
-                    parts),
+                    MasterInside.checkingBlocks(parts, fatal)),
             fatal);
     try {
       lifecycle.start();

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.admission.BackPressure;
+import io.cadastre.server.cache.CheckedBlocks;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
@@ -47,7 +48,18 @@ public final class MasterInside {
             .withFormatLevel(formatLevel)
             .withClusterTime(time)
             .withJournals(log.<Journals>map(InMemoryJournals::new).orElse(Journals.RATIS));
-    return new MasterServer(configuration, fatal, stores, failpoints, diskSpace, parts);
+    return new MasterServer(
+        configuration, fatal, stores, failpoints, diskSpace, checkingBlocks(parts, fatal));
+  }
+
+  /** Makes a master halt if a block that it lists differs from the rows of the same view. */
+  static MasterParts checkingBlocks(MasterParts parts, FatalHandler fatal) {
+    return parts.withDirectoryCache(
+        (most, blocks) ->
+            parts
+                .directoryCache()
+                .apply(
+                    most, new CheckedBlocks(blocks, difference -> fatal.halt(difference, null))));
   }
 
   /** Closes it without waiting for calls in progress. */

@@ -48,7 +48,7 @@ class DirectoryCacheStressTest {
             return true;
           }
         };
-    run(new DirectoryCache(NAMES / 2, unchecked, new DirectoryFacts(0)));
+    run(new DirectoryCache(NAMES / 2, unchecked, new DirectoryFacts(0), BlockCache.NONE));
     assertThat(wrong.sum()).as("seed %s", seed).isPositive();
   }
 

@@ -55,7 +55,7 @@ class DirectoryFactsTest {
   /** Shows that the test above can fail. */
   @Test
   void aFactThatIsInsertedAfterItsInvalidationIsFound() throws Exception {
-    assertThat(wrongFacts(LateInsertions.facts(10_000, 1))).isNotEmpty();
+    assertThat(wrongFacts(LateInsertions.facts(10_000, BlockCache.NONE, 1))).isNotEmpty();
   }
 
   private List<String> wrongFacts(DirectoryCache cache) throws Exception {

@@ -13,16 +13,18 @@ public final class LateInsertions {
   private LateInsertions() {}
 
   /** A cache with this bug. */
-  public static DirectoryCache cache(int maxEntries, int everyNth) {
-    return new DirectoryCache(maxEntries, new Unchecked(everyNth), new DirectoryFacts(maxEntries));
+  public static DirectoryCache cache(int maxEntries, BlockCache blocks, int everyNth) {
+    return new DirectoryCache(
+        maxEntries, new Unchecked(everyNth), new DirectoryFacts(maxEntries), blocks);
   }
 
   /** A cache with the same bug in its {@link DirectoryFacts}, and only there. */
-  public static DirectoryCache facts(int maxEntries, int everyNth) {
+  public static DirectoryCache facts(int maxEntries, BlockCache blocks, int everyNth) {
     return new DirectoryCache(
         maxEntries,
         new InvalidationTable(64),
-        new DirectoryFacts(maxEntries, new Unchecked(everyNth)));
+        new DirectoryFacts(maxEntries, new Unchecked(everyNth)),
+        blocks);
   }
 
   private static final class Unchecked extends InvalidationTable {

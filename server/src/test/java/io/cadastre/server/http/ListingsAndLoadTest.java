@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.core.api.proto.TopRequest;
+import io.cadastre.core.block.Frames;
 import io.cadastre.server.http.transport.RawClient;
 import io.cadastre.server.testing.TestMaster;
 import java.io.ByteArrayInputStream;
@@ -157,8 +158,36 @@ class ListingsAndLoadTest {
     assertThat(other.statusCode()).isEqualTo(200);
     for (HttpResponse<byte[]> response : List.of(same, other)) {
       assertThat(response.headers().firstValue("Vary"))
-          .contains("Accept-Encoding, Cadastre-Fields");
+          .contains("Accept, Accept-Encoding, Cadastre-Fields");
     }
+  }
+
+  @Test
+  void onlyAClientThatNamesBlocksGetsThemAndNeverCompressed() throws Exception {
+    String blocks = Frames.MEDIA_TYPE;
+    for (String accept : List.of("*/*", blocks + ";q=0", blocks + "0", "application/*")) {
+      assertThat(get("/v1/list?path=/small", "Accept", accept).headers().firstValue("Content-Type"))
+          .as(accept)
+          .contains("application/x-ndjson");
+    }
+    String tag = get(LARGE + "&limit=500").headers().firstValue("ETag").orElseThrow();
+
+    HttpResponse<byte[]> response =
+        get(
+            LARGE + "&limit=500",
+            "Accept",
+            "text/plain, " + blocks + "; q=0.5",
+            "Accept-Encoding",
+            "gzip",
+            "If-None-Match",
+            tag);
+
+    assertThat(response.headers().firstValue("Content-Type")).contains(blocks);
+    assertThat(response.headers().firstValue("Content-Encoding")).isEmpty();
+    assertThat(new String(response.body(), StandardCharsets.ISO_8859_1))
+        .contains("\"end\":true,\"entries\":500,\"truncated\":true");
+    String own = response.headers().firstValue("ETag").orElseThrow();
+    assertThat(get(LARGE, "Accept", blocks, "If-None-Match", own).statusCode()).isEqualTo(304);
   }
 
   @Test
@@ -185,7 +214,7 @@ class ListingsAndLoadTest {
         assertThat(last(unpacked)).contains("\"end\":true");
       }
     }
-    assertThat(last(lines("/v1/list?path=/small", "Accept-Encoding", "gzip")))
+    assertThat(last(lines(LARGE + "&limit=10", "Accept-Encoding", "gzip")))
         .as("too small to compress")
         .contains("\"end\":true");
   }

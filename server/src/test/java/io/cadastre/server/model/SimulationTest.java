@@ -45,6 +45,8 @@ class SimulationTest {
           Set.of(Invariant.ANSWERS, Invariant.LISTINGS, Invariant.IDS, Invariant.MASTERS),
           PlantedBug.STALE_FRESHNESS,
           Set.of(Invariant.ANSWERS, Invariant.LISTINGS),
+          PlantedBug.STALE_BLOCK,
+          Set.of(Invariant.LISTINGS, Invariant.CHANGE_INDEX, Invariant.CHILD_COUNTS),
           PlantedBug.LATE_ATTEMPT,
           Set.of(Invariant.FINAL_ANSWERS),
           PlantedBug.NO_LEASE,

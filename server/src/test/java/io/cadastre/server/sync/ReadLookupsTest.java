@@ -16,6 +16,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.Records;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.cache.CheckedBlocks;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.sync.freshness.Query;
@@ -101,7 +102,7 @@ class ReadLookupsTest {
   @ParameterizedTest
   @ValueSource(strings = {NEVER_AGAIN, HOURLY})
   void aListingTakesTwoLookupsAndItsScan(String top) {
-    lookups.assertAtMost(3, () -> sync.names(top + DIRECTORY));
+    lookups.assertAtMost(3 + CheckedBlocks.OWN_SCANS, () -> sync.names(top + DIRECTORY));
   }
 
   /** The change is refused when it is planned, so that no write adds to the count. */

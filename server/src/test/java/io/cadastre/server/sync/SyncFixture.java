@@ -26,7 +26,7 @@ public final class SyncFixture implements AutoCloseable {
 
   private final String name = "sync-" + UUID.randomUUID();
   public final MemoryStore store = MemoryStore.named(name);
-  final TestMaster master;
+  public final TestMaster master;
   final List<String> differences = new ArrayList<>();
   public MetadataClient client;
 

@@ -1,205 +1,171 @@
 package io.cadastre.server.namespace.listing;
 
+import io.cadastre.core.block.BlockBuilder;
+import io.cadastre.core.block.BlockSlice;
+import io.cadastre.core.block.Column;
+import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
-import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.cache.BlockCache;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Permissions;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
- * Iterates over the entries of a directory in key order. With `recursive`, each directory is
- * followed immediately by its contents. A file is its own only entry. The walk holds one view and
- * one open cursor for each level, and nothing else. Used by one thread at a time.
+ * Iterates over the entries of a directory in key order, in slices of blocks. In a recursive walk,
+ * each directory is a slice of its own, and its contents follow immediately. The walk reads one
+ * view, and holds one block for each level. Used by one thread at a time.
  */
-public final class DirectoryWalk implements AutoCloseable {
-  private final AppliedView view;
-  private final NamespacePath top;
-  private final boolean recursive;
-  private final Caller caller;
+public final class DirectoryWalk {
+  /** What is walked, and for whom. */
+  public record Scope(
+      AppliedView view, BlockCache blocks, NamespacePath top, boolean recursive, Caller caller) {}
+
+  private final Scope scope;
   private final LongPredicate skipped;
   private final Deque<Level> levels = new ArrayDeque<>();
-  private boolean fresh = true;
+
+  /** Whether the last entry that was taken is a directory whose contents come next. */
+  private boolean entering;
 
   private static final class Level {
+    final long directoryId;
     final String prefix;
-    final RowCursor cursor;
+    final String after;
+    EntryBlock block;
+    int next;
 
-    Level(String prefix, RowCursor cursor) {
+    Level(long directoryId, String prefix, String after) {
+      this.directoryId = directoryId;
       this.prefix = prefix;
-      this.cursor = cursor;
+      this.after = after;
     }
   }
 
   /**
-   * @param after the last entry that was returned, relative to the top; empty to start at the
-   *     beginning
+   * Begins with no entries; call {@link #in} or {@link #onlyFile}.
+   *
    * @param skipped the ids of directories whose contents may be left out
    */
-  DirectoryWalk(
-      AppliedView view,
-      NamespacePath top,
-      long directoryId,
-      boolean recursive,
-      Caller caller,
-      String after,
-      LongPredicate skipped) {
-    this(view, top, recursive, caller, skipped);
-    begin(directoryId, after, true);
-  }
-
-  /**
-   * @param enters whether the walk resumes with the contents of the last returned entry, or after
-   *     them
-   */
-  public DirectoryWalk(
-      AppliedView view,
-      NamespacePath top,
-      long directoryId,
-      boolean recursive,
-      Caller caller,
-      String after,
-      boolean enters) {
-    this(view, top, recursive, caller, id -> false);
-    begin(directoryId, after, enters);
-  }
-
-  private DirectoryWalk(
-      AppliedView view,
-      NamespacePath top,
-      boolean recursive,
-      Caller caller,
-      LongPredicate skipped) {
-    this.view = view;
-    this.top = top;
-    this.recursive = recursive;
-    this.caller = caller;
+  public DirectoryWalk(Scope scope, LongPredicate skipped) {
+    this.scope = scope;
     this.skipped = skipped;
   }
 
-  private void begin(long directoryId, String after, boolean enters) {
-    if (after.isEmpty()) {
-      push(directoryId, "", null);
-    } else {
-      seekAfter(directoryId, after, enters);
-    }
-  }
-
   /**
-   * Returns a walk whose only entry is a file, as an entry of its directory.
+   * Walks the top directory.
    *
-   * @param after the file's name if it was already returned; otherwise empty
+   * @param after the last entry that was returned, relative to the top; empty for none
+   * @param enters whether the walk resumes with the contents of that entry, or after them
    */
-  static DirectoryWalk ofFile(
-      AppliedView view, NamespacePath file, long parentId, Caller caller, String after) {
-    DirectoryWalk walk = new DirectoryWalk(view, file.parent(), false, caller, id -> false);
-    byte[] key = KeyLayout.child(parentId, file.name());
-    byte[] end = KeyLayout.after(key);
-    walk.push("", after.isEmpty() ? key : end, end);
-    return walk;
-  }
-
-  private void push(long directoryId, String prefix, byte[] from) {
-    if (!skipped.test(directoryId)) {
-      push(
-          prefix,
-          from == null ? KeyLayout.firstChild(directoryId) : from,
-          KeyLayout.afterChildren(directoryId));
-    }
-  }
-
-  private void push(String prefix, byte[] from, byte[] end) {
-    levels.push(new Level(prefix, view.scan(Family.CHILDREN, from, end)));
-  }
-
-  /** Restores the levels to their state just after `after` was returned. */
-  private void seekAfter(long directoryId, String after, boolean enters) {
-    List<String> names = new ArrayList<>(List.of(after.split("/")));
+  public DirectoryWalk in(long directoryId, String after, boolean enters) {
     long id = directoryId;
     String prefix = "";
-    for (int i = 0; i < names.size(); i++) {
-      byte[] key = KeyLayout.child(id, names.get(i));
-      byte[] row = view.get(Family.CHILDREN, key);
-      push(id, prefix, KeyLayout.after(key));
-      boolean enter = row != null && recursive && InodeRow.isDirectory(row);
-      boolean last = i == names.size() - 1;
-      if (!enter || (last && !enters)) {
-        break;
+    for (String name : after.isEmpty() ? new String[0] : after.split("/")) {
+      push(id, prefix, name);
+      byte[] row = scope.view().get(Family.CHILDREN, KeyLayout.child(id, name));
+      String relative = prefix + name;
+      if (row == null
+          || !scope.recursive()
+          || !InodeRow.isDirectory(row)
+          || (!enters && relative.equals(after))) {
+        return this;
       }
-      checkReadable(prefix + names.get(i), InodeRow.body(row));
+      checkReadable(relative, () -> InodeRow.body(row));
       id = InodeRow.id(row);
-      prefix = prefix + names.get(i) + "/";
-      if (last) {
-        // The directory was already returned, so its contents come next.
-        push(id, prefix, null);
-      }
+      prefix = relative + "/";
     }
+    push(id, prefix, "");
+    return this;
   }
 
-  /** Moves to the next entry; false at the end. */
-  public boolean next() {
-    if (!fresh) {
-      Level level = levels.peek();
-      byte[] row = recursive ? level.cursor.value() : null;
-      String name = recursive ? KeyLayout.nameOf(level.cursor.key()) : null;
-      level.cursor.next();
-      if (recursive && InodeRow.isDirectory(row)) {
-        enter(level.prefix + name, row);
-      }
-    }
-    fresh = false;
-    while (!levels.isEmpty() && !levels.peek().cursor.valid()) {
-      levels.pop().cursor.close();
-    }
-    return !levels.isEmpty();
+  /** Walks one file of the top directory. */
+  DirectoryWalk onlyFile(String name, byte[] row) {
+    levels.push(new Level(0, "", ""));
+    levels.element().block = BlockBuilder.ofOne(name, row);
+    return this;
   }
 
-  private void enter(String relative, byte[] row) {
-    InodeBody body = InodeRow.body(row);
-    if (body.getKind() == InodeKind.DIRECTORY) {
-      checkReadable(relative, body);
-      push(body.getId(), relative + "/", null);
+  private void push(long directoryId, String prefix, String after) {
+    if (!skipped.test(directoryId)) {
+      levels.push(new Level(directoryId, prefix, after));
     }
-  }
-
-  private void checkReadable(String relative, InodeBody body) {
-    if (!caller.superuser()) {
-      Permissions.check(
-          caller,
-          NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative),
-          InodeAccess.of(body),
-          Permissions.READ | Permissions.EXECUTE);
-    }
-  }
-
-  public byte[] key() {
-    return levels.peek().cursor.key();
-  }
-
-  public byte[] row() {
-    return levels.peek().cursor.value();
   }
 
   /**
-   * The path of the current entry's directory, relative to the top. It is empty or ends in a slash.
+   * The next entries, which are all in one directory; null at the end. They stay the next until
+   * they are taken.
+   *
+   * @param wanted how many more entries the caller needs at most
    */
-  public String prefix() {
-    return levels.peek().prefix;
+  public BlockSlice peek(long wanted) {
+    if (entering) {
+      entering = false;
+      enter(levels.element());
+    }
+    while (!levels.isEmpty()) {
+      Level level = levels.element();
+      EntryBlock block = level.block;
+      if (block != null && level.next < block.count()) {
+        return slice(block, level.next, (int) Math.min(wanted, block.count() - level.next));
+      }
+      if (block != null && block.isLast()) {
+        levels.pop();
+      } else {
+        String after = block == null ? level.after : block.names().get(block.count() - 1);
+        level.block = scope.blocks().get(scope.view(), level.directoryId, after, wanted);
+        level.next = 0;
+      }
+    }
+    return null;
   }
 
-  @Override
-  public void close() {
-    levels.forEach(level -> level.cursor.close());
-    levels.clear();
+  private BlockSlice slice(EntryBlock block, int from, int size) {
+    BlockSlice all = new BlockSlice(block, from, from + size);
+    return scope.recursive() ? all.upToDirectory() : all;
+  }
+
+  /** Moves past this many entries of the last slice, at least one. */
+  public void take(int count) {
+    Level level = levels.element();
+    level.next += count;
+    entering = scope.recursive() && level.block.style(level.next - 1).directory();
+  }
+
+  private void enter(Level parent) {
+    int index = parent.next - 1;
+    String relative = parent.prefix + parent.block.names().get(index);
+    checkReadable(relative, parent.block.style(index)::body);
+    push(parent.block.get(Column.ID, index), relative + "/", "");
+  }
+
+  private void checkReadable(String relative, Supplier<InodeBody> directory) {
+    if (!scope.caller().superuser()) {
+      NamespacePath top = scope.top();
+      Permissions.check(
+          scope.caller(),
+          NamespacePath.of(top.isRoot() ? "/" + relative : top + "/" + relative),
+          InodeAccess.of(directory.get()),
+          ReadableTotals.LIST);
+    }
+  }
+
+  /** The directory of the last slice, relative to the top. It is empty or ends in a slash. */
+  public String prefix() {
+    return levels.element().prefix;
+  }
+
+  /** The entry that has just been taken, relative to the top. */
+  public String position() {
+    Level level = levels.element();
+    return level.prefix + level.block.names().get(level.next - 1);
   }
 }

@@ -6,10 +6,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.api.proto.ShortList;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
@@ -86,12 +86,12 @@ public final class ListService {
    * @param resolution of the path in this view, which the caller may reach
    */
   public ByteString onlyPage(
-      NamespacePath path, Resolution resolution, Caller caller, AppliedView view, ServedAt served) {
+      ShortList request, Resolution resolution, Caller caller, AppliedView view, ServedAt served) {
     try (Listing listing =
         open(
-            ListRequest.getDefaultInstance(),
+            ListRequest.newBuilder().setBlockVersion(request.getBlockVersion()).build(),
             caller,
-            path,
+            resolution.path(),
             resolution,
             ListToken.getDefaultInstance(),
             views.unregistered(view),
@@ -179,20 +179,18 @@ public final class ListService {
             .setRecursive(request.getRecursive())
             .setTotals(totals)
             .setSent(token.getSent());
+    NamespacePath top = directory ? path : path.parent();
+    DirectoryWalk.Scope scope =
+        new DirectoryWalk.Scope(
+            lease.view(), resolver.blocks(), top, request.getRecursive(), caller);
     Function<LongPredicate, DirectoryWalk> walks =
-        directory
-            ? skipped ->
-                new DirectoryWalk(
-                    lease.view(),
-                    path,
-                    InodeRow.id(resolution.row()),
-                    request.getRecursive(),
-                    caller,
-                    token.getAfter(),
-                    skipped)
-            : skipped ->
-                DirectoryWalk.ofFile(
-                    lease.view(), path, resolution.parentId(), caller, token.getAfter());
+        skipped -> {
+          DirectoryWalk walk = new DirectoryWalk(scope, skipped);
+          if (directory) {
+            return walk.in(body.getId(), token.getAfter(), true);
+          }
+          return token.getAfter().isEmpty() ? walk.onlyFile(path.name(), resolution.row()) : walk;
+        };
     return new Listing(
         views,
         lease,
@@ -208,7 +206,7 @@ public final class ListService {
             .setTerm(lease.view().term())
             .setNode(node)
             .build(),
-        directory ? path : path.parent(),
+        top,
         newerView,
         request.getPageEntries() > 0 ? request.getPageEntries() : pageEntries);
   }

@@ -1,17 +1,22 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.ByteString;
-import io.cadastre.core.api.proto.CountResult;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.ServedAt;
+import io.cadastre.core.block.BlockSlice;
+import io.cadastre.core.block.Column;
+import io.cadastre.core.block.EntryBlock;
+import io.cadastre.core.block.FrameWriter;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.TotalsRow;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,12 +46,47 @@ public final class Listing implements AutoCloseable {
   private final long limit;
   private final boolean anyMounts;
   private final boolean withTotals;
-  private final PageWriter writer = new PageWriter();
+  private PageWriter writer;
   private boolean started;
   private boolean complete;
   private boolean exhausted;
   private boolean closed;
   private long sent;
+
+  /** Receives the entries of one page. */
+  interface Sink {
+    /**
+     * Adds at least the first entry of a slice, and returns how many it has added.
+     *
+     * @param directory what precedes the names in their paths
+     * @param maxBytes the size at which the page is full
+     */
+    int add(String directory, BlockSlice slice, int maxBytes);
+
+    int bytes();
+  }
+
+  private static final class BlockSink implements Sink {
+    private final FrameWriter frames;
+    private final boolean withPaths;
+    private int bytes;
+
+    BlockSink(FrameWriter frames, boolean withPaths) {
+      this.frames = frames;
+      this.withPaths = withPaths;
+    }
+
+    @Override
+    public int add(String directory, BlockSlice slice, int maxBytes) {
+      bytes += frames.write(withPaths ? directory : null, slice);
+      return slice.size();
+    }
+
+    @Override
+    public int bytes() {
+      return bytes;
+    }
+  }
 
   /**
    * What is listed.
@@ -96,9 +136,15 @@ public final class Listing implements AutoCloseable {
   public byte[] nextPage() {
     listed.access().caller().checkAgain();
     long before = sent;
-    byte[] page = nextPage(PAGE_BYTES);
+    byte[] page = page(PAGE_BYTES);
     views.sent(lease, sent - before);
     return page;
+  }
+
+  /** Like {@link #nextPage}, but writes the entries as frames. */
+  public void nextPage(FrameWriter frames) {
+    listed.access().caller().checkAgain();
+    views.sent(lease, fill(new BlockSink(frames, true), PAGE_BYTES));
   }
 
   /** The whole listing as its first page; empty if it does not fit. */
@@ -106,7 +152,7 @@ public final class Listing implements AutoCloseable {
     if (InodeRow.childCount(listed.row()) >= Math.min(FIRST_PAGE_ENTRIES, pageEntries)) {
       return Optional.empty();
     }
-    byte[] page = nextPage(ONLY_PAGE_BYTES);
+    byte[] page = page(ONLY_PAGE_BYTES);
     if (!complete) {
       return Optional.empty();
     }
@@ -114,7 +160,32 @@ public final class Listing implements AutoCloseable {
     return Optional.of(page);
   }
 
-  private byte[] nextPage(int maxBytes) {
+  private byte[] page(int maxBytes) {
+    if (request.getBlockVersion() == 0) {
+      writer = writer == null ? new PageWriter(request.getRecursive()) : writer;
+      fill(writer, maxBytes);
+      return writer.finish(otherFields().build());
+    }
+    ByteString.Output blocks = ByteString.newOutput();
+    int entries =
+        fill(new BlockSink(FrameWriter.ofStatuses(blocks), request.getRecursive()), maxBytes);
+    return otherFields()
+        .setBlocks(blocks.toByteString())
+        .setBlockEntries(entries)
+        .build()
+        .toByteArray();
+  }
+
+  private ListPage.Builder otherFields() {
+    return ListPage.newBuilder()
+        .setServed(served)
+        .setLast(complete)
+        .setNewerView(newerView)
+        .setResumeToken(complete ? ByteString.EMPTY : token.build().toByteString());
+  }
+
+  /** Adds the entries of the next page to a sink, and returns their number. */
+  private int fill(Sink sink, int maxBytes) {
     int wanted =
         request.getPageEntries() > 0 || started
             ? pageEntries
@@ -123,52 +194,55 @@ public final class Listing implements AutoCloseable {
         (started || !request.getResumeToken().isEmpty()) && InodeRow.isDirectory(listed.row());
     started = true;
     long left = limit - sent;
+    String top = path.isRoot() ? "/" : path + "/";
     String checkedPrefix = null;
-    String prefix = null;
-    byte[] pathPrefix = null;
-    String lastPrefix = "";
-    byte[] lastKey = null;
-    boolean more = true;
-    while (writer.entries() < Math.min(wanted, left) && writer.bytes() < maxBytes) {
-      more = walk.next();
-      if (!more) {
+    int entries = 0;
+    while (entries < Math.min(wanted, left) && sink.bytes() < maxBytes) {
+      BlockSlice slice = walk.peek(left - entries);
+      exhausted = slice == null;
+      if (exhausted) {
         break;
       }
       if (mayBeOld && !walk.prefix().equals(checkedPrefix)) {
         checkedPrefix = walk.prefix();
         listed.access().checkListable(path, checkedPrefix, view().stateIndex());
       }
-      byte[] key = walk.key();
-      if (request.getRecursive() && !walk.prefix().equals(prefix)) {
-        prefix = walk.prefix();
-        pathPrefix = PageWriter.utf8((path.isRoot() ? "/" : path + "/") + prefix);
-      }
-      byte[] row = walk.row();
-      writer.add(key, row, pathPrefix, isMountPoint(key), totalsOf(row));
-      lastPrefix = walk.prefix();
-      lastKey = key;
+      String directory = top + walk.prefix();
+      int added =
+          sink.add(directory, withExtras(directory, slice.first(wanted - entries)), maxBytes);
+      walk.take(added);
+      entries += added;
     }
-    sent += writer.entries();
-    exhausted = !more;
+    sent += entries;
     // More than the limit if a later request has a lower one: that is an end too.
-    complete = !more || sent >= limit;
-    ByteString resume = ByteString.EMPTY;
-    if (!complete && lastKey != null) {
-      resume =
-          token
-              .setAfter(lastPrefix + KeyLayout.nameOf(lastKey))
-              .setSent(sent)
-              .build()
-              .toByteString();
+    complete = exhausted || sent >= limit;
+    if (!complete) {
+      token.setAfter(walk.position()).setSent(sent);
     }
-    return writer.finish(served, resume, complete, newerView);
+    return entries;
   }
 
-  /** Null for an entry that is listed without totals. */
-  private CountResult totalsOf(byte[] row) {
-    return withTotals && InodeRow.isDirectory(row)
-        ? listed.totals().count(InodeRow.body(row)).orElse(null)
-        : null;
+  /** A directory that may be a mount point or have totals gets a slice of its own. */
+  private BlockSlice withExtras(String directory, BlockSlice all) {
+    if (!anyMounts && !withTotals) {
+      return all;
+    }
+    BlockSlice slice = all.upToDirectory();
+    EntryBlock block = slice.block();
+    EntryBlock.Style style = block.style(slice.from());
+    if (!style.directory()) {
+      return slice;
+    }
+    FileStatus.Builder extras = FileStatus.newBuilder();
+    if (anyMounts) {
+      NamespacePath entry = NamespacePath.of(directory + block.names().get(slice.from()));
+      extras.setMountPoint(view().mounts().isMountPoint(entry));
+    }
+    if (withTotals) {
+      InodeBody body = style.body().toBuilder().setId(block.get(Column.ID, slice.from())).build();
+      listed.totals().count(body).ifPresent(extras::setTotals);
+    }
+    return slice.with(extras.build());
   }
 
   private boolean holdsOnlyOlderEntries(long directoryId) {
@@ -200,11 +274,7 @@ public final class Listing implements AutoCloseable {
     if (!changed && !(nothingNewer && readable)) {
       LongPredicate unchanged =
           id -> skippable(id).filter(totals -> totals.changeIndex() <= stateIndex).isPresent();
-      try (DirectoryWalk entries = listed.walks().apply(unchanged)) {
-        while (!changed && entries.next()) {
-          changed = InodeRow.changeIndex(entries.row()) > stateIndex;
-        }
-      }
+      changed = hasNewerEntry(listed.walks().apply(unchanged), stateIndex);
     }
     complete = !changed;
     return changed;
@@ -215,15 +285,16 @@ public final class Listing implements AutoCloseable {
     return InodeRow.id(listed.row());
   }
 
-  private boolean isMountPoint(byte[] key) {
-    if (!anyMounts) {
-      return false;
+  private static boolean hasNewerEntry(DirectoryWalk entries, long stateIndex) {
+    for (BlockSlice slice; (slice = entries.peek(Long.MAX_VALUE)) != null; ) {
+      for (int i = slice.from(); i < slice.to(); i++) {
+        if (slice.block().get(Column.CHANGE_INDEX, i) > stateIndex) {
+          return true;
+        }
+      }
+      entries.take(slice.size());
     }
-    String below = walk.prefix() + KeyLayout.nameOf(key);
-    return lease
-        .view()
-        .mounts()
-        .isMountPoint(NamespacePath.of(path.isRoot() ? "/" + below : path + "/" + below));
+    return false;
   }
 
   /** What the entries without a path of their own lie in. */
@@ -244,7 +315,7 @@ public final class Listing implements AutoCloseable {
   /** After the last page: whether the limit has left entries out. Call it at most once. */
   public boolean isTruncated() {
     try {
-      return !exhausted && walk.next();
+      return !exhausted && walk.peek(1) != null;
     } catch (MetadataException e) {
       // The next entry would be in a directory that the caller may not read.
       if (e.code() == ErrorCode.PERMISSION_DENIED) {
@@ -298,7 +369,6 @@ public final class Listing implements AutoCloseable {
     // A second release could hit the listing that has resumed with this view.
     if (!closed) {
       closed = true;
-      walk.close();
       views.release(lease, complete);
     }
   }

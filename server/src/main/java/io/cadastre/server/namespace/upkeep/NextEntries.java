@@ -1,14 +1,14 @@
 package io.cadastre.server.namespace.upkeep;
 
+import io.cadastre.core.block.BlockSlice;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.TreeChange;
-import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.cache.BlockCache;
 import io.cadastre.server.namespace.listing.DirectoryWalk;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Leadership;
@@ -32,6 +32,9 @@ final class NextEntries {
    * long.
    */
   private static final int MAX_IN_STORES = 8;
+
+  /** Entries that are read at a time. A batch often ends after a few. */
+  private static final int READ_ENTRIES = 32;
 
   private static final Caller SYSTEM = Caller.system("internal");
 
@@ -90,17 +93,24 @@ final class NextEntries {
       return;
     }
     int inStores = 0;
-    try (DirectoryWalk walk = new DirectoryWalk(view, top, topId, true, SYSTEM, last, enters)) {
-      while (paths.size() < MAX_ENTRIES && inStores < MAX_IN_STORES && walk.next()) {
-        after = walk.prefix() + KeyLayout.nameOf(walk.key());
-        NamespacePath path = below(top, after);
-        paths.add(path);
-        if (view.mounts().resolve(path).isPresent()) {
-          inStores++;
-        }
-        if (!caller.superuser() && InodeRow.isDirectory(walk.row())) {
-          return;
-        }
+    DirectoryWalk walk =
+        new DirectoryWalk(
+                new DirectoryWalk.Scope(view, BlockCache.NONE, top, true, SYSTEM), id -> false)
+            .in(topId, last, enters);
+    while (paths.size() < MAX_ENTRIES && inStores < MAX_IN_STORES) {
+      BlockSlice next = walk.peek(READ_ENTRIES);
+      if (next == null) {
+        return;
+      }
+      walk.take(1);
+      after = walk.position();
+      NamespacePath path = below(top, after);
+      paths.add(path);
+      if (view.mounts().resolve(path).isPresent()) {
+        inStores++;
+      }
+      if (!caller.superuser() && next.block().style(next.from()).directory()) {
+        return;
       }
     }
   }

@@ -1,7 +1,6 @@
 package io.cadastre.server.sync.keys;
 
 import io.cadastre.core.inode.InodeAccess;
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.mount.LoadedOwnership;
@@ -80,15 +79,15 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
   public Optional<Resolution> checkList(KeyPath prefix) {
     Resolution found = resolve(prefix.directory());
     if (found.isDirectory()) {
-      checkList(found.path(), found.row());
+      Permissions.check(caller, found.path(), InodeAccess.of(found.body()), LIST);
       return Optional.of(found);
     }
     checkInherited(prefix, found);
     return Optional.empty();
   }
 
-  void checkList(NamespacePath directory, byte[] row) {
-    Permissions.check(caller, directory, InodeAccess.of(InodeRow.body(row)), LIST);
+  void checkList(NamespacePath path, Known directory) {
+    Permissions.check(caller, path, InodeAccess.of(directory.style().body()), LIST);
   }
 
   /** Whether a directory below this one may refuse a listing. */
@@ -116,7 +115,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     if (!mayBeClosedBelow(id)) {
       return;
     }
-    KeyCursor entries = new KeyCursor(view, id, range, KnownChildren.CHUNK_ROWS);
+    KeyCursor entries = new KeyCursor(this, id, range, KnownChildren.CHUNK_ROWS);
     for (Known entry = entries.next(); entry != null; entry = entries.next()) {
       String key = range.directory() + entry.key();
       if (last != null && NamespacePath.compareNames(key, last) > 0) {
@@ -124,8 +123,8 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
       }
       if (entry.directory()) {
         NamespacePath child = path.child(entry.name());
-        checkList(child, entry.row());
-        checkBelow(child, InodeRow.id(entry.row()), range.below(key), last);
+        checkList(child, entry);
+        checkBelow(child, entry.id(), range.below(key), last);
       }
     }
   }

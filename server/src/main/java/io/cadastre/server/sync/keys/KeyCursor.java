@@ -1,10 +1,7 @@
 package io.cadastre.server.sync.keys;
 
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
 
@@ -31,7 +28,8 @@ final class KeyCursor {
   /** The entry at the start of the range, which {@link #children} leaves out; or null. */
   private Known first;
 
-  KeyCursor(AppliedView view, long directoryId, Range range, int chunkRows) {
+  KeyCursor(KeyAccess access, long directoryId, Range range, long wanted) {
+    AppliedView view = access.view();
     namePrefix = range.namePrefix();
     boolean inside = range.after().startsWith(range.directory());
     passed =
@@ -41,17 +39,12 @@ final class KeyCursor {
     int slash = start.indexOf('/');
     if (NamespacePath.compareNames(start, namePrefix) < 0) {
       start = namePrefix;
-      first = find(view, directoryId, namePrefix, false);
+      first = Known.find(view, directoryId, namePrefix, false);
     } else if (slash >= 0) {
-      first = find(view, directoryId, start.substring(0, slash), true);
+      first = Known.find(view, directoryId, start.substring(0, slash), true);
       start = start.substring(0, slash + 1);
     }
-    children = new KnownChildren(view, directoryId, start, chunkRows);
-  }
-
-  private static Known find(AppliedView view, long directoryId, String name, boolean directory) {
-    byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
-    return row != null && InodeRow.isDirectory(row) == directory ? new Known(name, row) : null;
+    children = new KnownChildren(view, access.resolver().blocks(), directoryId, start, wanted);
   }
 
   /** Returns null at the end of the range. */

@@ -3,11 +3,11 @@ package io.cadastre.server.sync.keys;
 import io.cadastre.core.api.proto.KeyEntry;
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.api.proto.ListKeys;
-import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.block.Column;
+import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
-import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
@@ -95,12 +95,11 @@ public final class KeyWalk {
   }
 
   private void entries(NamespacePath path, long id, KeyCursor.Range range) {
-    KeyCursor entries =
-        new KeyCursor(access.view(), id, range, (int) Math.min(KnownChildren.CHUNK_ROWS, room + 2));
+    KeyCursor entries = new KeyCursor(access, id, range, room + 2);
     for (Known entry = entries.next(); entry != null && !ended; entry = entries.next()) {
       String key = range.directory() + entry.key();
       if (!entry.directory()) {
-        file(key, entry.row());
+        file(key, entry);
       } else if (!request.getDelimiter().isEmpty()) {
         if (isAfterStart(key) && take(key)) {
           page.addCommonPrefixes(key);
@@ -109,21 +108,28 @@ public final class KeyWalk {
         NamespacePath child = path.child(entry.name());
         if (outcome == KeyPage.Outcome.SERVED) {
           // After a due directory, it is unknown whether the page gets this far.
-          access.checkList(child, entry.row());
+          access.checkList(child, entry);
         }
-        enter(child, InodeRow.id(entry.row()), range.below(key));
+        enter(child, entry.id(), range.below(key));
       }
     }
   }
 
-  private void file(String key, byte[] row) {
-    InodeBody body = InodeRow.body(row);
+  private void file(String key, Known file) {
+    InodeBody body = file.style().body();
     if (body.getIncomplete()) {
       giveUp(KeyPage.Outcome.WRITING);
     } else if (body.hasMtimeFromStore() && !body.getMtimeFromStore()) {
       giveUp(KeyPage.Outcome.INEXACT);
     } else if (take(key)) {
-      page.addObjects(entry(key, body.getSize(), body.getFingerprint(), InodeRow.mtimeMillis(row)));
+      EntryBlock block = file.block();
+      int i = file.index();
+      page.addObjects(
+          entry(
+              key,
+              block.get(Column.SIZE, i),
+              block.fingerprints().get(i),
+              block.get(Column.MODIFIED, i)));
     }
   }
 

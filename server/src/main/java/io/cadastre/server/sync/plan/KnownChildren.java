@@ -1,14 +1,18 @@
 package io.cadastre.server.sync.plan;
 
+import io.cadastre.core.block.BlockBuilder;
+import io.cadastre.core.block.Column;
+import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.cache.BlockCache;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -19,10 +23,26 @@ import java.util.stream.Stream;
 public final class KnownChildren {
   public static final int CHUNK_ROWS = 256;
 
-  /** An entry. */
-  public record Known(String name, byte[] row) {
+  /** An entry, at its index in a block. */
+  public record Known(String name, EntryBlock block, int index) {
+    /** Looks an entry up; null if the directory has none of this name and kind. */
+    public static Known find(AppliedView view, long directoryId, String name, boolean directory) {
+      byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
+      return row == null || InodeRow.isDirectory(row) != directory
+          ? null
+          : new Known(name, BlockBuilder.ofOne(name, row), 0);
+    }
+
+    public EntryBlock.Style style() {
+      return block.style(index);
+    }
+
     public boolean directory() {
-      return InodeRow.isDirectory(row);
+      return style().directory();
+    }
+
+    public long id() {
+      return block.get(Column.ID, index);
     }
 
     /** Its position among its siblings. */
@@ -33,44 +53,45 @@ public final class KnownChildren {
 
   private final AppliedView view;
   private final long directoryId;
-  private final int chunkRows;
+  private final BlockCache blocks;
+  private final long wanted;
   private final Deque<Known> rows = new ArrayDeque<>();
   private final Deque<Known> held = new ArrayDeque<>();
 
-  /** Null when all rows were read. */
-  private byte[] from;
+  /** The last name that was read; null when all were. */
+  private String after;
 
   /**
    * @param startAfter only greater keys are returned; empty for all
-   * @param chunkRows the rows to read with one cursor
+   * @param wanted how many entries the caller is likely to need
    */
-  public KnownChildren(AppliedView view, long directoryId, String startAfter, int chunkRows) {
+  public KnownChildren(
+      AppliedView view, BlockCache blocks, long directoryId, String startAfter, long wanted) {
     this.view = view;
+    this.blocks = blocks;
     this.directoryId = directoryId;
-    this.chunkRows = chunkRows;
-    this.from = KeyLayout.after(KeyLayout.child(directoryId, startAfter));
+    this.wanted = wanted;
+    this.after = startAfter;
     for (int end = 1; end <= startAfter.length(); end++) {
       String name = startAfter.substring(0, end);
       if (NamespacePath.isValidComponent(name)
           && NamespacePath.compareNames(name + "/", startAfter) > 0) {
-        byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
-        if (row != null && InodeRow.isDirectory(row)) {
-          held.addLast(new Known(name, row));
-        }
+        Optional.ofNullable(Known.find(view, directoryId, name, true)).ifPresent(held::addLast);
       }
     }
   }
 
   /** The entries after a key, for one loop. */
   static Iterable<Known> in(AppliedView view, long directoryId, String startAfter) {
-    KnownChildren children = new KnownChildren(view, directoryId, startAfter, CHUNK_ROWS);
+    KnownChildren children =
+        new KnownChildren(view, BlockCache.NONE, directoryId, startAfter, CHUNK_ROWS);
     return Stream.generate(children::next).takeWhile(Objects::nonNull)::iterator;
   }
 
   /** Null after the last entry. */
   public Known next() {
     while (true) {
-      if (rows.isEmpty() && from != null) {
+      if (rows.isEmpty() && after != null) {
         read();
       }
       Known row = rows.peekFirst();
@@ -86,12 +107,10 @@ public final class KnownChildren {
   }
 
   private void read() {
-    try (RowCursor cursor =
-        view.scan(Family.CHILDREN, from, KeyLayout.afterChildren(directoryId))) {
-      for (; cursor.valid() && rows.size() < chunkRows; cursor.next()) {
-        rows.addLast(new Known(KeyLayout.nameOf(cursor.key()), cursor.value()));
-      }
-      from = cursor.valid() ? cursor.key() : null;
+    EntryBlock block = blocks.get(view, directoryId, after, wanted);
+    for (int i = 0; i < block.count(); i++) {
+      rows.addLast(new Known(block.names().get(i), block, i));
     }
+    after = block.isLast() ? null : rows.getLast().name();
   }
 }

@@ -164,7 +164,7 @@ public final class Planner {
     }
     double requests = new Estimate(view).of(directory, need);
     return requests > 0
-        && 2 * Math.ceil(requests) >= pages(RangeCutter.keys(view, target, directory.row()));
+        && 2 * Math.ceil(requests) >= pages(RangeCutter.keys(view, target, directory.id()));
   }
 
   private double pages(long keys) {
@@ -185,7 +185,7 @@ public final class Planner {
       if (need.fresh() == Demand.Fresh.SUBTREE) {
         return 0;
       }
-      long keys = RangeCutter.keys(view, target, directory.row());
+      long keys = RangeCutter.keys(view, target, directory.id());
       double own =
           need.listing() ? pages(InodeRow.childCount(directory.row())) : need.invalid().size();
       if (keys <= pageKeys) {
@@ -204,7 +204,7 @@ public final class Planner {
         if (directories >= MAX_ESTIMATED && seen > 0) {
           return requests * keys / seen;
         }
-        seen += RangeCutter.keys(view, target, child.row());
+        seen += RangeCutter.keys(view, target, child);
         requests +=
             subdirectory(view, directory.path(), child)
                 .map(found -> of(found, demand.of(view, found)))
@@ -254,7 +254,7 @@ public final class Planner {
       boolean wanted = names == null || names.remove(child.name());
       Resolution found =
           wanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
-      long keys = sized ? RangeCutter.keys(view, target, child.row()) : 0;
+      long keys = sized ? RangeCutter.keys(view, target, child) : 0;
       if (found != null
           && sized
           && keys <= pageKeys

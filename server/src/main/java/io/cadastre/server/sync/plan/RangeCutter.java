@@ -1,6 +1,5 @@
 package io.cadastre.server.sync.plan;
 
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.KeyRows;
@@ -46,11 +45,11 @@ final class RangeCutter {
   }
 
   /** The keys that an entry is known to have. */
-  static long keys(AppliedView view, SyncTarget top, byte[] row) {
-    if (!InodeRow.isDirectory(row)) {
-      return 1;
-    }
-    long id = InodeRow.id(row);
+  static long keys(AppliedView view, SyncTarget top, Known entry) {
+    return entry.directory() ? keys(view, top, entry.id()) : 1;
+  }
+
+  static long keys(AppliedView view, SyncTarget top, long id) {
     TotalsRow totals = view.totals(id);
     // Directories usually have markers if the one above them has one.
     boolean markers =
@@ -113,10 +112,10 @@ final class RangeCutter {
         entry.directory()
             && view.mounts().holdsMountBelow(top.path())
             && view.mounts().isMountPointOrAbove(top.below(path).path());
-    long size = mount ? 1 : keys(view, top, entry.row());
+    long size = mount ? 1 : keys(view, top, entry);
     if (keys + size > FULL * pageKeys && mayCut()) {
       if (size > 1 && (keys < NEARLY_FULL * pageKeys || size > FULL * pageKeys)) {
-        addAll(path + "/", InodeRow.id(entry.row()));
+        addAll(path + "/", entry.id());
         return;
       }
       String point = entry.directory() ? KeyRange.before(path) : path;

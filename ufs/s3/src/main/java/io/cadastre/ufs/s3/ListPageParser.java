@@ -2,31 +2,26 @@ package io.cadastre.ufs.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
+import java.io.SequenceInputStream;
 import java.net.URLDecoder;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import javax.xml.stream.XMLInputFactory;
-import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
 
 /**
- * Reads the body of a ListObjectsV2 answer as a stream. The SDK builds a tree of it first and fills
- * its own objects from that, several times the work. What is not needed is passed over; anything
- * but a whole `ListBucketResult` is an error, never an empty page. Used by one thread, for one
- * body.
+ * Parses the body of a ListObjectsV2 response, several times faster than the SDK. Anything but a
+ * complete {@code ListBucketResult} is an error, never an empty page. Used once, by one thread.
  */
 final class ListPageParser {
-  private static final ThreadLocal<XMLInputFactory> READERS =
-      ThreadLocal.withInitial(ListPageParser::readers);
+  /** Holds 1,000 keys of the maximum length, if few of their bytes are encoded. */
+  private static final int MAX_PLAIN_BYTES = 2 << 20;
 
   private static final String ROOT = "ListBucketResult";
 
@@ -35,10 +30,7 @@ final class ListPageParser {
 
   private static final long SECONDS_OF_DAY = 86_400;
 
-  private static final char BYTE_ORDER_MARK = '\ufeff';
-
-  private final XMLStreamReader reader;
-  private final StringBuilder text = new StringBuilder();
+  private final Elements elements;
   private final List<ObjectStatus> objects = new ArrayList<>();
   private final List<String> prefixes = new ArrayList<>();
   private Boolean truncated;
@@ -46,68 +38,55 @@ final class ListPageParser {
   private boolean encoded;
   private long entriesTold;
 
-  private ListPageParser(XMLStreamReader reader) {
-    this.reader = reader;
-  }
-
-  private static XMLInputFactory readers() {
-    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-    factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
-    return factory;
+  private ListPageParser(Elements elements) {
+    this.elements = elements;
   }
 
   /**
-   * Reads a whole page. Does not close the body.
+   * Reads a whole page. The caller closes the body.
    *
-   * @throws XMLStreamException if it is none, or is cut off; {@link
-   *     XMLStreamException#getNestedException} if the body could not be read
+   * @throws XMLStreamException if it is no page, or is cut off; with a {@link
+   *     XMLStreamException#getNestedException cause} if the body could not be read
    */
   static ListPage parse(InputStream body) throws XMLStreamException {
-    XMLStreamReader reader = READERS.get().createXMLStreamReader(text(body));
+    byte[] start;
     try {
-      return new ListPageParser(reader).page();
-    } finally {
-      reader.close();
-    }
-  }
-
-  /**
-   * S3 writes UTF-8. Whatever is not counts as a body that was damaged on its way; the XML reader
-   * would write on standard error about it.
-   */
-  private static Reader text(InputStream body) throws XMLStreamException {
-    Reader text = new BufferedReader(new InputStreamReader(body, UTF_8.newDecoder()));
-    try {
-      text.mark(1);
-      if (text.read() != BYTE_ORDER_MARK) {
-        text.reset();
-      }
-      return text;
+      start = body.readNBytes(MAX_PLAIN_BYTES);
     } catch (IOException e) {
       throw new XMLStreamException(e);
     }
+    InputStream again = new ByteArrayInputStream(start);
+    if (start.length == MAX_PLAIN_BYTES) {
+      return parse(new StaxElements(new SequenceInputStream(again, body)));
+    }
+    try {
+      return parse(new PlainElements(start));
+    } catch (XMLStreamException unusual) {
+      return parse(new StaxElements(again));
+    }
+  }
+
+  static ListPage parse(Elements elements) throws XMLStreamException {
+    return new ListPageParser(elements).page();
   }
 
   private ListPage page() throws XMLStreamException {
-    reader.nextTag();
-    if (!reader.getLocalName().equals(ROOT)) {
-      throw malformed("it is a " + reader.getLocalName() + ", not a " + ROOT);
+    String root = elements.nextChild();
+    if (!ROOT.equals(root)) {
+      throw malformed("it is a " + root + ", not a " + ROOT);
     }
-    while (reader.nextTag() == XMLStreamConstants.START_ELEMENT) {
-      switch (reader.getLocalName()) {
+    for (String name = elements.nextChild(); name != null; name = elements.nextChild()) {
+      switch (name) {
         case "Contents" -> object();
         case "CommonPrefixes" -> commonPrefix();
-        case "IsTruncated" -> truncated = truth(text().trim());
-        case "NextContinuationToken" -> nextToken = text();
-        case "KeyCount" -> entriesTold = size(text());
-        case "EncodingType" -> encoded = text().equals("url");
-        default -> skip();
+        case "IsTruncated" -> truncated = truth(elements.text().trim());
+        case "NextContinuationToken" -> nextToken = elements.text();
+        case "KeyCount" -> entriesTold = size(elements.text());
+        case "EncodingType" -> encoded = elements.text().equals("url");
+        default -> elements.skip();
       }
     }
-    while (reader.hasNext()) {
-      reader.next();
-    }
+    elements.finish();
     if (truncated == null) {
       // What follows would else be taken for deleted.
       throw malformed("it does not say whether it is truncated");
@@ -129,19 +108,19 @@ final class ListPageParser {
     String etag = "";
     Instant modified = null;
     String storageClass = "";
-    while (reader.nextTag() == XMLStreamConstants.START_ELEMENT) {
-      switch (reader.getLocalName()) {
+    for (String name = elements.nextChild(); name != null; name = elements.nextChild()) {
+      switch (name) {
         case "Key" -> {
           if (key != null) {
             throw malformed("an object has two keys");
           }
-          key = text();
+          key = elements.text();
         }
-        case "Size" -> size = size(text());
-        case "ETag" -> etag = text();
-        case "LastModified" -> modified = time(text());
-        case "StorageClass" -> storageClass = text();
-        default -> skip();
+        case "Size" -> size = size(elements.text());
+        case "ETag" -> etag = elements.text();
+        case "LastModified" -> modified = time(elements.text());
+        case "StorageClass" -> storageClass = elements.text();
+        default -> elements.skip();
       }
     }
     if (key == null) {
@@ -151,41 +130,11 @@ final class ListPageParser {
   }
 
   private void commonPrefix() throws XMLStreamException {
-    while (reader.nextTag() == XMLStreamConstants.START_ELEMENT) {
-      if (reader.getLocalName().equals("Prefix")) {
-        prefixes.add(text());
+    for (String name = elements.nextChild(); name != null; name = elements.nextChild()) {
+      if (name.equals("Prefix")) {
+        prefixes.add(elements.text());
       } else {
-        skip();
-      }
-    }
-  }
-
-  /** The text of the element that begins here; goes to its end. */
-  private String text() throws XMLStreamException {
-    text.setLength(0);
-    for (int event = reader.next();
-        event != XMLStreamConstants.END_ELEMENT;
-        event = reader.next()) {
-      if (event == XMLStreamConstants.CHARACTERS
-          || event == XMLStreamConstants.CDATA
-          || event == XMLStreamConstants.SPACE) {
-        text.append(reader.getTextCharacters(), reader.getTextStart(), reader.getTextLength());
-      } else if (event == XMLStreamConstants.START_ELEMENT) {
-        throw malformed("found the element " + reader.getLocalName() + " where text was expected");
-      }
-    }
-    return text.toString();
-  }
-
-  /** Passes over the element that begins here, with all that is in it. */
-  private void skip() throws XMLStreamException {
-    int depth = 1;
-    while (depth > 0) {
-      int event = reader.next();
-      if (event == XMLStreamConstants.START_ELEMENT) {
-        depth++;
-      } else if (event == XMLStreamConstants.END_ELEMENT) {
-        depth--;
+        elements.skip();
       }
     }
   }
@@ -271,8 +220,29 @@ final class ListPageParser {
     }
   }
 
+  /** Most keys need only a few ASCII characters decoded, for which URLDecoder is slow. */
   private static String decode(String key) {
-    return URLDecoder.decode(key, UTF_8);
+    if (key.indexOf('+') >= 0) {
+      return URLDecoder.decode(key, UTF_8);
+    }
+    int escape = key.indexOf('%');
+    if (escape < 0) {
+      return key;
+    }
+    StringBuilder plain = new StringBuilder(key.length());
+    int from = 0;
+    for (; escape >= 0; escape = key.indexOf('%', from)) {
+      if (escape + 3 > key.length()
+          || key.charAt(escape + 1) < '0'
+          || key.charAt(escape + 1) > '7'
+          || !HexFormat.isHexDigit(key.charAt(escape + 2))) {
+        return URLDecoder.decode(key, UTF_8);
+      }
+      plain.append(key.substring(from, escape));
+      from = escape + 3;
+      plain.append((char) HexFormat.fromHexDigits(key, escape + 1, from));
+    }
+    return plain.append(key.substring(from)).toString();
   }
 
   private static XMLStreamException malformed(String what) {

@@ -27,6 +27,7 @@ class DamagedPagesTest {
   /** So many at least must pass, or the test would say nothing of what is believed. */
   private static final int BELIEVED = 500;
 
+  private static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
   private static final String HEAD = "<?xml version=\"1.0\" encoding=\"UTF-8\"?><ListBucketResult>";
   private static final String TAIL = "<IsTruncated>false</IsTruncated></ListBucketResult>";
   private static final List<String> SCRAPS =
@@ -137,6 +138,54 @@ class DamagedPagesTest {
     }
     assertThat(wrong).isEmpty();
     assertThat(refused).isLessThan(PAGES - BELIEVED);
+  }
+
+  @Test
+  void whatIsReadFromBytesIsWhatTheXmlParserReads() throws XMLStreamException {
+    int accepted = 0;
+    for (int seed = 0; seed < PAGES; seed++) {
+      Random random = new Random(seed);
+      String whole = inStyleOfAStore(page(random), random);
+      byte[] intact = whole.getBytes(StandardCharsets.UTF_8);
+      assertThat(ListPageParser.parse(new PlainElements(intact))).isEqualTo(byStax(intact));
+      byte[] damaged = random.nextBoolean() ? damaged(whole, random) : oneByteOff(intact, random);
+      ListPage plain;
+      try {
+        plain = ListPageParser.parse(new PlainElements(damaged));
+      } catch (XMLStreamException e) {
+        continue;
+      }
+      accepted++;
+      assertThat(plain).as("seed %d", seed).isEqualTo(byStax(damaged));
+    }
+    assertThat(accepted).isGreaterThan(BELIEVED);
+  }
+
+  private static ListPage byStax(byte[] page) throws XMLStreamException {
+    return ListPageParser.parse(new StaxElements(new ByteArrayInputStream(page)));
+  }
+
+  /** Applies some of the spellings of AWS, MinIO, Ceph and S3Proxy. */
+  private static String inStyleOfAStore(String page, Random random) {
+    String styled = page;
+    for (List<String> spelling :
+        List.of(
+            List.of("&quot;", "&#34;"),
+            List.of("\"1.0\" encoding=\"UTF-8\"", "'1.0' encoding='UTF-8'"),
+            List.of("<ListBucketResult>", "\n<ListBucketResult xmlns=\"" + NAMESPACE + "\">"),
+            List.of("<KeyCount>", "<Name>b</Name><Prefix/><Delimiter></Delimiter><KeyCount>"),
+            List.of("</Size>", "</Size><Owner><ID>1</ID><DisplayName/></Owner>"),
+            List.of("</Key>", "&amp;+%C3%BC</Key><StorageClass/>"),
+            List.of("</Contents>", "\r\n\t</Contents> "))) {
+      styled = random.nextBoolean() ? styled.replace(spelling.get(0), spelling.get(1)) : styled;
+    }
+    return styled;
+  }
+
+  private static byte[] oneByteOff(byte[] page, Random random) {
+    byte[] changed = page.clone();
+    changed[random.nextInt(page.length)] = (byte) random.nextInt(160);
+    return changed;
   }
 
   @Test

@@ -1,12 +1,15 @@
 package io.cadastre.ufs.s3;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Random;
 import javax.xml.stream.XMLStreamException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +82,30 @@ class ListPageParserTest {
     assertThat(page.objects()).extracting(ObjectStatus::key).containsExactly("a/b c+\u0001");
     assertThat(page.objects()).extracting(ObjectStatus::size).containsExactly(1L);
     assertThat(page.prefixes()).containsExactly("a/d/");
+  }
+
+  @Test
+  void aKeyIsDecodedAsByTheJdk() throws XMLStreamException {
+    Random random = new Random(1);
+    List<String> parts = List.of("a", "%", "%3D", "%7f", "%2", "%25", "+", "%C3%BC", "%80", "-1");
+    for (int i = 0; i < 5_000; i++) {
+      String key = random.ints(4, 0, parts.size()).mapToObj(parts::get).collect(joining());
+      String xml = "<EncodingType>url</EncodingType>" + object("<Key>" + key + "</Key>");
+      String expected;
+      try {
+        expected = URLDecoder.decode(key, StandardCharsets.UTF_8);
+      } catch (IllegalArgumentException e) {
+        assertThatThrownBy(() -> page(xml)).as(key).isInstanceOf(XMLStreamException.class);
+        continue;
+      }
+      assertThat(page(xml).objects().get(0).key()).as(key).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void aPageOfSeveralMegabytesIsReadWhole() throws XMLStreamException {
+    String key = "%C3%BC".repeat(512);
+    assertThat(page(object("<Key>" + key + "</Key>").repeat(1_000)).objects()).hasSize(1_000);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.ListedEntry.Style;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.ListedEntry.Style;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -115,7 +115,7 @@ public final class EntryBlock {
   }
 
   /** The index of the first directory in a range; the range's end if it has none. */
-  int firstDirectory(int from, int to) {
+  public int firstDirectory(int from, int to) {
     int index = anyDirectory ? from : to;
     while (index < to && !style(index).directory()) {
       index++;

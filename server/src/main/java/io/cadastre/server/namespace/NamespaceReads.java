@@ -260,8 +260,7 @@ public final class NamespaceReads {
   private CompletableFuture<ReadPass> withTablesBelow(ReadNeed need, ReadPass pass, Caller caller) {
     List<NamespacePath> tables;
     try (AppliedView view = replica.view(need.recency())) {
-      tables =
-          TableSearch.below(view, resolver.facts(), resolver.resolve(view, need.path(), caller));
+      tables = TableSearch.below(view, resolver, resolver.resolve(view, need.path(), caller));
     }
     CompletableFuture<ReadPass> all = CompletableFuture.completedFuture(pass);
     for (NamespacePath table : tables) {

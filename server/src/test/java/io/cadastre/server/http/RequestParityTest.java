@@ -32,8 +32,8 @@ class RequestParityTest {
   /** Fields by reason. An exempt field covers the fields of its message. */
   private static final Map<String, List<String>> NOT_IN_HTTP =
       Map.of(
-          "HTTP matches responses and paces a listing by itself",
-          List.of("CallRequest.call_id", "ListRequest.page_entries"),
+          "HTTP matches responses, paces a listing and negotiates its format by itself",
+          List.of("CallRequest.call_id", "ListRequest.page_entries", "ListRequest.block_version"),
           "HTTP has no sessions; the epoch header identifies the cluster",
           List.of(
               "CallRequest.session_index",

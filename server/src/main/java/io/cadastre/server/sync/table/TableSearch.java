@@ -1,11 +1,11 @@
 package io.cadastre.server.sync.table;
 
-import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.block.Column;
+import io.cadastre.core.block.EntryBlock;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.cache.DirectoryFacts;
+import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,33 +19,33 @@ public final class TableSearch {
    */
   static final int MAX_ENTRIES = 10_000;
 
-  private record Directory(NamespacePath path, long id) {}
+  private record Directory(NamespacePath path, long id, String after) {}
 
   private TableSearch() {}
 
   /** The outermost tables strictly below a path; none if the path is a table itself. */
-  public static List<NamespacePath> below(AppliedView view, DirectoryFacts facts, Resolution top) {
+  public static List<NamespacePath> below(AppliedView view, PathResolver resolver, Resolution top) {
+    DirectoryFacts facts = resolver.facts();
     List<NamespacePath> tables = new ArrayList<>();
     ArrayDeque<Directory> pending = new ArrayDeque<>();
     if (top.isDirectory() && !TableLayouts.isTable(view, facts, top.id())) {
-      pending.add(new Directory(top.path(), top.id()));
+      pending.add(new Directory(top.path(), top.id(), ""));
     }
-    int seen = 0;
-    while (!pending.isEmpty() && seen < MAX_ENTRIES) {
+    for (int left = MAX_ENTRIES; !pending.isEmpty() && left > 0; ) {
       Directory directory = pending.remove();
-      try (RowCursor entries = view.children(directory.id())) {
-        for (; entries.valid() && seen < MAX_ENTRIES; entries.next()) {
-          seen++;
-          byte[] row = entries.value();
-          if (InodeRow.isDirectory(row)) {
-            NamespacePath path = directory.path().child(KeyLayout.nameOf(entries.key()));
-            if (TableLayouts.isTable(view, facts, InodeRow.id(row))) {
-              tables.add(path);
-            } else {
-              pending.add(new Directory(path, InodeRow.id(row)));
-            }
-          }
+      EntryBlock block = resolver.blocks().get(view, directory.id(), directory.after(), left);
+      int end = Math.min(left, block.count());
+      left -= end;
+      for (int i = block.firstDirectory(0, end); i < end; i = block.firstDirectory(i + 1, end)) {
+        NamespacePath path = directory.path().child(block.names().get(i));
+        if (TableLayouts.isTable(view, facts, block.get(Column.ID, i))) {
+          tables.add(path);
+        } else {
+          pending.add(new Directory(path, block.get(Column.ID, i), ""));
         }
+      }
+      if (!block.isLast()) {
+        pending.push(new Directory(directory.path(), directory.id(), block.names().get(end - 1)));
       }
     }
     return tables;

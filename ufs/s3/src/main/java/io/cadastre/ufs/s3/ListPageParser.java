@@ -2,6 +2,9 @@ package io.cadastre.ufs.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.ufs.s3.xml.Elements;
+import io.cadastre.ufs.s3.xml.PlainElements;
+import io.cadastre.ufs.s3.xml.StaxElements;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.xml;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,7 +13,7 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
 /** Reads any XML in UTF-8 with the JDK's parser. It does not close the stream. */
-final class StaxElements implements Elements {
+public final class StaxElements implements Elements {
   private static final ThreadLocal<XMLInputFactory> READERS =
       ThreadLocal.withInitial(StaxElements::readers);
 
@@ -22,7 +22,7 @@ final class StaxElements implements Elements {
   private final XMLStreamReader reader;
   private final StringBuilder text = new StringBuilder();
 
-  StaxElements(InputStream body) throws XMLStreamException {
+  public StaxElements(InputStream body) throws XMLStreamException {
     reader = READERS.get().createXMLStreamReader(decoded(body));
   }
 

@@ -1,9 +1,9 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.xml;
 
 import javax.xml.stream.XMLStreamException;
 
 /** The elements of an XML document in order, without attributes. Used once, by one thread. */
-interface Elements {
+public interface Elements {
   /**
    * Enters the next child of the current element, or at first the root.
    *

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.xml;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -11,7 +11,7 @@ import javax.xml.stream.XMLStreamException;
  * ASCII, three entities, and no attribute except S3's namespace. It refuses everything else, even
  * if it is well-formed, so only {@link StaxElements} can say that a page is invalid.
  */
-final class PlainElements implements Elements {
+public final class PlainElements implements Elements {
   private static final List<byte[]> DECLARATIONS =
       List.of(
           ascii("<?xml version=\"1.0\" encoding=\"UTF-8\"?>"),
@@ -50,7 +50,7 @@ final class PlainElements implements Elements {
     }
   }
 
-  PlainElements(byte[] xml) {
+  public PlainElements(byte[] xml) {
     this.xml = xml;
     for (byte[] declaration : DECLARATIONS) {
       if (take(declaration)) {

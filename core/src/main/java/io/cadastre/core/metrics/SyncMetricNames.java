@@ -31,6 +31,10 @@ public interface SyncMetricNames {
       SYNC.meter("cadastre.sync.unchanged")
           .unit("inodes")
           .help("Inodes that syncs compared and left unchanged.");
+  MetricName SYNC_RECOGNIZED =
+      SYNC.counter("cadastre.sync.recognized")
+          .unit("inodes")
+          .help("Unchanged inodes that syncs recognized by a digest, without reading their rows.");
   MetricName SYNC_SKIPPED =
       SYNC.counter("cadastre.sync.skipped")
           .unit("inodes")

@@ -7,6 +7,7 @@ import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.Observations;
+import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.Optional;
@@ -23,7 +24,11 @@ final class SyncMemory {
    * @param buffer the marks that are not journaled yet
    */
   record Term(
-      Leadership leadership, MarkBuffer buffer, Freshness freshness, Observations observations) {}
+      Leadership leadership,
+      MarkBuffer buffer,
+      Freshness freshness,
+      Observations observations,
+      SpanDigests digests) {}
 
   SyncMemory(
       int maxAbsentPaths,
@@ -61,7 +66,7 @@ final class SyncMemory {
       MarkBuffer buffer = new MarkBuffer(leadership, metrics.marks);
       AbsentPathCache absent = new AbsentPathCache(maxAbsentPaths, facts, metrics.absent);
       Freshness freshness = new Freshness(rules(), new Marks(facts, buffer, failpoints), absent);
-      term = new Term(leadership, buffer, freshness, new Observations());
+      term = new Term(leadership, buffer, freshness, new Observations(), new SpanDigests());
     }
     return term;
   }

@@ -39,6 +39,7 @@ final class SyncMetrics {
     found.put(Count.LISTINGS, metrics.meter(MetricNames.SYNC_STORE_LISTINGS)::mark);
     found.put(Count.LOOKUPS, metrics.meter(MetricNames.SYNC_STORE_LOOKUPS)::mark);
     found.put(Count.UNCHANGED, metrics.meter(MetricNames.SYNC_UNCHANGED)::mark);
+    found.put(Count.RECOGNIZED, metrics.counter(MetricNames.SYNC_RECOGNIZED)::inc);
     found.put(Count.SKIPPED, metrics.counter(MetricNames.SYNC_SKIPPED)::inc);
     found.put(Count.FAILED, metrics.counter(MetricNames.SYNC_FAILED)::inc);
     written.put(Count.CREATED, metrics.meter(MetricNames.SYNC_CREATED)::mark);

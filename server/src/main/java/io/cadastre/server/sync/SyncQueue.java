@@ -223,6 +223,7 @@ final class SyncQueue {
               new UnsettledDirectories(),
               retries,
               term.observations(),
+              term.digests(),
               new RunState(),
               memory.failpoints());
       request

@@ -52,8 +52,8 @@ public final class Listed {
     millis = Math.min(millis, requestMillis);
   }
 
-  public void countEntry() {
-    entries++;
+  public void countEntries(int more) {
+    entries += more;
   }
 
   public void setIncomplete() {

@@ -15,6 +15,7 @@ import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.ledger.Listed;
 import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.run.Count;
+import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Page;
@@ -62,6 +63,9 @@ final class SpanJoin {
   private int lookups;
   private long files;
   private boolean repeat;
+
+  /** The joined names, less the files that are equal on both sides until one of them changes. */
+  private int unequal;
 
   /** A subdirectory whose entries are to be compared. */
   private static final class Child {
@@ -117,12 +121,44 @@ final class SpanJoin {
         }
         return;
       }
-      byte[] from = KeyLayout.after(KeyLayout.child(directory.id(), span.after()));
-      try (RowCursor rows =
-          view.scan(Family.CHILDREN, from, KeyLayout.afterChildren(directory.id()))) {
-        MergeJoin.join(entries, rows, span.upTo(), this::pair);
-      }
+      join(view, entries);
     }
+  }
+
+  private void join(AppliedView view, List<UfsStatus> entries) throws InterruptedException {
+    SpanDigests.Digest digest = digest(view, entries);
+    if (digest != null && context.digests().contains(digest)) {
+      listed.countEntries(entries.size());
+      files += entries.size();
+      context.progress().add(Count.UNCHANGED, entries.size());
+      context.progress().add(Count.RECOGNIZED, entries.size());
+      return;
+    }
+    unequal = 0;
+    byte[] from = KeyLayout.after(KeyLayout.child(directory.id(), span.after()));
+    try (RowCursor rows =
+        view.scan(Family.CHILDREN, from, KeyLayout.afterChildren(directory.id()))) {
+      MergeJoin.join(entries, rows, span.upTo(), this::pair);
+    }
+    if (digest != null && unequal == 0) {
+      context.digests().add(digest);
+    }
+  }
+
+  /** Null unless the comparison would only count equal entries. A dry run reads every row. */
+  private SpanDigests.Digest digest(AppliedView view, List<UfsStatus> entries) {
+    if (!whole
+        || !context.how().refresh()
+        || context.how().dryRun()
+        || !view.hasTotals()
+        || mounts.holdsMountBelow(target.path())
+        || entries.isEmpty()
+        || entries.stream().anyMatch(UfsStatus::isDirectory)) {
+      return null;
+    }
+    long changeIndex = view.totals(directory.id()).changeIndex();
+    return SpanDigests.of(
+        directory.id(), changeIndex, span.after(), span.upTo(), holds.toString(), entries);
   }
 
   private byte[] row(AppliedView view, String name) {
@@ -131,6 +167,7 @@ final class SpanJoin {
 
   /** At least one side has this name. */
   private void pair(String name, UfsStatus status, byte[] row) throws InterruptedException {
+    unequal++;
     boolean known = row != null && InodeRow.isDirectory(row);
     if ((!whole && !known) || (status == null && !context.how().refresh())) {
       return;
@@ -227,10 +264,10 @@ final class SpanJoin {
     boolean refresh = context.how().refresh();
     Optional<SyncDecision> decision =
         refresh || row == null || target.mount().isBucket()
-            ? Decider.decide(name, status, row, mount, holds, () -> context.isEnded(target, status))
+            ? Decider.decide(name, status, row, mount, holds, () -> isEnded(status))
             : Optional.empty();
     if (status != null) {
-      listed.countEntry();
+      listed.countEntries(1);
       files += status.isDirectory() ? 0 : 1;
     }
     if (status != null && row != null && !(refresh && decision.isPresent())) {
@@ -249,6 +286,12 @@ final class SpanJoin {
     return mount && !isMountPoint(name) && (refresh || status.isDirectory());
   }
 
+  /** Called for an incomplete file, whose decision depends on more than its row. */
+  private boolean isEnded(UfsStatus status) {
+    unequal++;
+    return context.isEnded(target, status);
+  }
+
   private Pending.Source source() {
     if (!whole) {
       return Pending.Source.LOOKUP;
@@ -264,6 +307,7 @@ final class SpanJoin {
     } else if (otherTime && !InodeRow.body(row).getIncomplete()) {
       listed.setInexact();
     }
+    unequal -= differs || otherTime || status.isDirectory() ? 0 : 1;
     context.progress().unchanged(context.how().refresh());
   }
 

@@ -9,6 +9,8 @@ public enum Count {
   REPLACED,
   DELETED,
   UNCHANGED,
+  /** The unchanged entries that {@link SpanDigests} recognized. */
+  RECOGNIZED,
   /** The unchanged entries that a load only saw to be known. */
   NOT_COMPARED,
   SKIPPED,

@@ -54,6 +54,7 @@ public record SyncContext(
     UnsettledDirectories unsettled,
     StoreRetries retries,
     Observations observations,
+    SpanDigests digests,
     RunState run,
     Failpoints failpoints) {
   /** A store that does not respond within less time is not at fault. */

@@ -69,8 +69,8 @@ stop() { # pid
 # Formats and starts the masters m1, m2 and so on. Master N has its configuration, storage and logs in $WORK/mN.
 start_masters() { local numbers; mapfile -t numbers < <(seq "$1"); start_cluster_of "${numbers[@]}"; } # number
 
-# The installation whose masters are started.
-MASTER_COMMAND=$ROOT/scripts/cadastre
+# The command that starts masters, and further lines of their configuration.
+MASTER_COMMAND=$ROOT/scripts/cadastre MASTER_SETTINGS=''
 
 start_cluster_of() { # masters' numbers...
   local n members='' masters='' id
@@ -84,6 +84,7 @@ start_cluster_of() { # masters' numbers...
     mkdir "$WORK/m$n"
     printf 'cadastre.%s\n' "cluster.members=${members#,}" "master.name=m$n" "master.storage.dir=$WORK/m$n/data" \
       >"$WORK/m$n/cadastre.properties"
+    echo "$MASTER_SETTINGS" >>"$WORK/m$n/cadastre.properties"
     "$MASTER_COMMAND" journal format --yes --conf "$WORK/m$n/cadastre.properties" --cluster-id "$id" >/dev/null
     start_master "$n"
   done

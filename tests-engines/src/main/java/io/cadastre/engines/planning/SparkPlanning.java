@@ -3,6 +3,7 @@ package io.cadastre.engines.planning;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -14,7 +15,7 @@ import org.apache.spark.sql.types.StructType;
  * tests-stores. Prints figures as {@code NAME VALUE}.
  */
 class SparkPlanning {
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = 5;
   private static final StructType SCHEMA = StructType.fromDDL("x BIGINT, a INT, b INT");
 
   private static PrintStream toStore;
@@ -59,19 +60,25 @@ class SparkPlanning {
     }
   }
 
-  /** In turns, as the machine has better and worse moments; the best of each counts. */
+  /** In turns, so that the host's load affects both alike. */
   private static void plan(SparkSession spark) throws Exception {
-    long cadastre = Long.MAX_VALUE;
-    long s3a = Long.MAX_VALUE;
+    long[] cadastre = new long[ROUNDS];
+    long[] s3a = new long[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
       requests();
-      cadastre = Math.min(cadastre, planned(spark, "cadastre:///lake/table", "cadastre"));
+      cadastre[round] = planned(spark, "cadastre:///lake/table", "cadastre");
       System.out.println("cadastre-requests " + requests());
-      s3a = Math.min(s3a, planned(spark, "s3a://bucket/lake/table", "s3a"));
+      s3a[round] = planned(spark, "s3a://bucket/lake/table", "s3a");
       System.out.println("s3a-requests " + requests());
     }
-    System.out.println("cadastre-millis " + cadastre);
-    System.out.println("s3a-millis " + s3a);
+    printTimes("cadastre", cadastre);
+    printTimes("s3a", s3a);
+  }
+
+  private static void printTimes(String name, long[] millis) {
+    System.out.println(name + "-rounds " + Arrays.toString(millis));
+    Arrays.sort(millis);
+    System.out.println(name + "-millis " + millis[ROUNDS / 2]);
   }
 
   private static long planned(SparkSession spark, String table, String name) {

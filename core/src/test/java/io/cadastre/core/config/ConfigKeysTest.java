@@ -90,6 +90,7 @@ class ConfigKeysTest {
       cadastre.master.file.incomplete.scan.interval = 10m
       cadastre.master.reclaim.entries.per.second = 100000
       cadastre.master.directory.cache.entries = 400 per MB of heap
+      cadastre.master.list.cache.size = heap / 8
       cadastre.master.list.page.entries = 2000
       cadastre.master.list.views.max = 64
       cadastre.master.list.view.idle = 60s

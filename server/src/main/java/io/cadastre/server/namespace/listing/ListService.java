@@ -141,9 +141,13 @@ public final class ListService {
         view = null;
         lease = views.open(taken, slot);
       }
-      Resolution resolution = resolver.resolve(lease.view(), path, caller);
       boolean newerView = resumed && earlier.isEmpty();
-      return open(request, caller, path, resolution, token, lease, newerView, served);
+      ListViews.Lease held = lease;
+      return held.read(
+          () -> {
+            Resolution resolution = resolver.resolve(held.view(), path, caller);
+            return open(request, caller, path, resolution, token, held, newerView, served);
+          });
     } catch (RuntimeException e) {
       if (lease != null) {
         views.release(lease, true);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * The views that listings hold. A view keeps old versions of rows alive, so their number and their
@@ -74,6 +75,23 @@ public final class ListViews implements AutoCloseable {
       this.id = id;
       this.view = view;
       this.openedNanos = openedNanos;
+    }
+
+    /**
+     * Reads rows of the view. A master that stops closes all leases, and then waits for this reader
+     * before it closes RocksDB.
+     *
+     * @throws MetadataException UNAVAILABLE if the view is closed
+     */
+    <T> T read(Supplier<T> reader) {
+      if (!view.retain()) {
+        throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
+      }
+      try {
+        return reader.get();
+      } finally {
+        view.close();
+      }
     }
 
     public long id() {

@@ -136,7 +136,7 @@ public final class Listing implements AutoCloseable {
   public byte[] nextPage() {
     listed.access().caller().checkAgain();
     long before = sent;
-    byte[] page = page(PAGE_BYTES);
+    byte[] page = lease.read(() -> page(PAGE_BYTES));
     views.sent(lease, sent - before);
     return page;
   }
@@ -144,7 +144,7 @@ public final class Listing implements AutoCloseable {
   /** Like {@link #nextPage}, but writes the entries as frames. */
   public void nextPage(FrameWriter frames) {
     listed.access().caller().checkAgain();
-    views.sent(lease, fill(new BlockSink(frames, true), PAGE_BYTES));
+    views.sent(lease, lease.read(() -> fill(new BlockSink(frames, true), PAGE_BYTES)));
   }
 
   /** The whole listing as its first page; empty if it does not fit. */
@@ -274,7 +274,7 @@ public final class Listing implements AutoCloseable {
     if (!changed && !(nothingNewer && readable)) {
       LongPredicate unchanged =
           id -> skippable(id).filter(totals -> totals.changeIndex() <= stateIndex).isPresent();
-      changed = hasNewerEntry(listed.walks().apply(unchanged), stateIndex);
+      changed = lease.read(() -> hasNewerEntry(listed.walks().apply(unchanged), stateIndex));
     }
     complete = !changed;
     return changed;
@@ -315,7 +315,7 @@ public final class Listing implements AutoCloseable {
   /** After the last page: whether the limit has left entries out. Call it at most once. */
   public boolean isTruncated() {
     try {
-      return !exhausted && walk.peek(1) != null;
+      return !exhausted && lease.read(() -> walk.peek(1)) != null;
     } catch (MetadataException e) {
       // The next entry would be in a directory that the caller may not read.
       if (e.code() == ErrorCode.PERMISSION_DENIED) {

@@ -65,6 +65,24 @@ class ListViewsTest {
   }
 
   @Test
+  void aViewStaysOpenUntilItsReaderEndsAlthoughTheMasterStops() {
+    ListViews.Lease lease = open(ALICE);
+    // After two changes, the applier has released that view.
+    master.client().createDirectory("/one");
+    master.client().createDirectory("/two");
+
+    boolean stillOpen =
+        lease.read(
+            () -> {
+              views.close();
+              return lease.read(() -> true);
+            });
+
+    assertThat(stillOpen).isTrue();
+    assertThatThrownBy(() -> lease.read(() -> true)).hasMessageContaining("stopping");
+  }
+
+  @Test
   void aTokenFromBeforeARestartDoesNotResumeAnotherListingsView() {
     long idBeforeRestart = open(ALICE).id();
     try (ListViews restarted =

@@ -3,7 +3,8 @@
 
   A recursive delete that is interrupted by a failover, or that takes long, invalidates its path. The sync that follows gives
   directories the modification times that they have in the store, which raises their change indexes. No client has asked for
-  that, so the model does not know of it.
+  that, so the model does not know of it. An interrupted change of a modification time counts as such a delete, because the
+  next leader cannot tell it from another program's rewrite.
 
   On its way to the path, that sync also compares the subtrees that were never listed. So a delete affects its *region*: the
   subtree that contains it, among those that were loaded before the run. A rename out of an affected region can carry the
@@ -17,11 +18,11 @@
   2000000000)
 
 (defn- invalidates? [kills {:keys [f value from to]}]
-  (and (= :delete f)
-       (:recursive? value)
-       (or (nil? to)
-           (> (- to from) lengthy-ns)
-           (some (fn [[begun ended]] (and (< from (:time ended)) (< (:time begun) to))) kills))))
+  (let [interrupted? (or (nil? to) (some (fn [[begun ended]] (and (< from (:time ended)) (< (:time begun) to))) kills))]
+    (case f
+      :delete (and (:recursive? value) (or interrupted? (> (- to from) lengthy-ns)))
+      :setattr (and (:mtime value) interrupted?)
+      false)))
 
 (defn- region-of [regions path]
   (first (filter #(str/starts-with? (str path "/") (str % "/")) regions)))

@@ -92,7 +92,7 @@
 
 (defn- history [& parts] (vec (map-indexed (fn [i e] (assoc e :index i)) (apply concat parts))))
 
-(deftest only-an-interrupted-delete-lets-a-sync-update-a-directory
+(deftest only-an-interrupted-change-lets-a-sync-update-a-directory
   (let [call (fn [f value time idx answer] [(event 0 :invoke f value time) (event 0 :ok f value (+ time 5) :idx idx :answer answer)])
         make (fn [f path id] (call f {:path path} (* 6 id) id {:id id :changed true}))
         setup (concat (make :mkdir "/data" 2) (make :mkdir "/data/t" 3) (make :mkdir "/data/t/d0" 4) (make :mkdir "/data/t/d1" 5)
@@ -100,6 +100,7 @@
                       (make :mkdir "/data/t/d0/gone" 9) (make :mkdir "/data/unique" 10) (make :mkdir "/other" 11))
         kill [(event :nemesis :info :kill-at nil 101) (event :nemesis :info :kill-at nil 102)]
         delete (call :delete {:path "/data/t/d0/gone" :recursive? true} 100 20 {:id 9 :changed true})
+        setattr #(call :setattr (assoc % :path "/data/t/d0/f") 100 20 {:id 8 :changed true})
         move (fn [time idx] (call :rename {:from "/data/t/d0/e" :to "/data/t/d1/e"} time idx {:id 6 :changed true}))
         stat (fn [path id change & {:as more}]
                (call :stat {:path path} 200 30 (merge {:id id :kind :dir :mode 0755 :xattrs {} :children 0 :change change} more)))
@@ -109,6 +110,9 @@
                        (stat "/data/unique" 10 10) (stat "/other" 11 11) (file 8))))
     (is (true? (valid? kill delete (stat "/data/t/d0/e/x" 7 21))))
     (is (true? (valid? kill delete (move 150 22) (stat "/data/t/d1/e/x" 7 21))) "moved after the sync")
+    (is (true? (valid? kill (setattr {:mtime 5000}) (stat "/data/t/d0/e/x" 7 21))))
+    (is (false? (valid? kill (setattr {:mode 0600}) (stat "/data/t/d0/e/x" 7 21))) "a chmod")
+    (is (false? (valid? (setattr {:mtime 5000}) (stat "/data/t/d0/e/x" 7 21))) "a new time without a failover")
     (is (false? (valid? delete (stat "/data/t/d0/e/x" 7 21))) "no failover")
     (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 9))) "before the delete")
     (is (false? (valid? kill delete (stat "/data/t/d0/e/x" 7 31))) "after the read")

@@ -173,7 +173,7 @@ public final class IntentResolver {
           new ArrayList<>(StoreRows.refreshed(effect(), statuses, owners()));
       try (AppliedView view = store.call().view()) {
         records.addAll(Invalidations.ofAdopted(view, effect()));
-        records.addAll(StoreRows.evidence(view, effect(), statuses));
+        records.addAll(StoreRows.evidence(view, store.raw(), effect(), statuses));
       }
       return records;
     }

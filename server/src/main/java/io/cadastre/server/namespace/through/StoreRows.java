@@ -13,6 +13,7 @@ import io.cadastre.journal.record.proto.UpdateInode;
 import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.ufs.spi.UfsStatus;
+import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,12 +129,15 @@ final class StoreRows {
 
   /** What the statuses reveal about the inodes that the planned records update or rename. */
   static List<JournalRecord> evidence(
-      AppliedView view, List<JournalRecord> planned, Map<Long, UfsStatus> statuses) {
+      AppliedView view,
+      UnderFileSystem store,
+      List<JournalRecord> planned,
+      Map<Long, UfsStatus> statuses) {
     List<JournalRecord> records = new ArrayList<>();
     for (JournalRecord record : planned) {
       UpdateInode update = record.getUpdateInode();
       RenameInode rename = record.getRenameInode();
-      if (statuses.containsKey(update.getId())) {
+      if (mayReveal(store, update.getRow(), statuses.get(update.getId()))) {
         records.addAll(
             EvidenceRule.ofLookup(
                 view,
@@ -141,7 +145,7 @@ final class StoreRows {
                 update.getName().toStringUtf8(),
                 update.getRow().toByteArray(),
                 statuses.get(update.getId())));
-      } else if (statuses.containsKey(rename.getId())) {
+      } else if (mayReveal(store, rename.getRow(), statuses.get(rename.getId()))) {
         records.addAll(
             EvidenceRule.ofLookup(
                 view,
@@ -152,6 +156,17 @@ final class StoreRows {
       }
     }
     return records;
+  }
+
+  /** The change itself gives a file another ctime, which says nothing about other programs. */
+  private static boolean mayReveal(UnderFileSystem store, ByteString row, UfsStatus status) {
+    if (status == null) {
+      return false;
+    }
+    String known = InodeRow.body(row.toByteArray()).getFingerprint();
+    return status.isDirectory()
+        || known.equals(status.fingerprint())
+        || !store.isSameContent(known, status.fingerprint());
   }
 
   private static ByteString row(ByteString row, Map<Long, UfsStatus> statuses, boolean owners) {

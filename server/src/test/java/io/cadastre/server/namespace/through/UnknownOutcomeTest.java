@@ -18,6 +18,8 @@ import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.FaultPlan;
@@ -163,6 +165,19 @@ class UnknownOutcomeTest {
       gate.release();
     }
     mount.assertAgree();
+  }
+
+  @Test
+  void aSettledChmodIsNoEvidenceOfAnotherWriter() {
+    mount.file("/data/settled/f", 1);
+    long directory = mount.status("/data/settled").getId();
+    mount.store.faults().on(StoreOperation.SET_ATTRIBUTES).times(1).loseAnswer();
+
+    mount.client.setAttributes("/data/settled/f", AttributeChanges.NONE.mode(0400));
+
+    try (AppliedView view = mount.master.view()) {
+      assertThat(SyncRow.of(view, directory).evidence().listingIndex()).isZero();
+    }
   }
 
   /** Holds the request past its deadline, until the leader has inspected the store twice more. */

@@ -90,6 +90,11 @@ public final class BucketKeys {
         .thenApply(status -> status.hasEntry() ? Optional.of(status.getEntry()) : Optional.empty());
   }
 
+  /** As {@link #checkRead}, but also returns the length that the caller's last page has shown. */
+  public CompletableFuture<KeyStatus> status(String key) {
+    return check(key, false);
+  }
+
   /**
    * Checks the permissions of {@link #beginWrite} without a lease, for a request that changes no
    * listing, such as the upload of a part.
@@ -131,7 +136,19 @@ public final class BucketKeys {
    * listing checks the store. The caller must be allowed to read the key.
    */
   public CompletableFuture<Void> refresh(String key) {
-    WriteKeys refresh = write(List.of(key)).setStep(WriteKeys.Step.REFRESH).build();
+    return refresh(write(List.of(key)));
+  }
+
+  /**
+   * As {@link #refresh(String)}, after a job has failed because of a stale page. The next listings
+   * of the job's other directories check the store too.
+   */
+  public CompletableFuture<Void> refreshPlan(String key) {
+    return refresh(write(List.of(key)).setStalePlan(true));
+  }
+
+  private CompletableFuture<Void> refresh(WriteKeys.Builder write) {
+    WriteKeys refresh = write.setStep(WriteKeys.Step.REFRESH).build();
     return client.submit(Operation.writeKeys(refresh)).thenAccept(done -> {});
   }
 

@@ -147,7 +147,7 @@ public final class Operation<T> {
 
   static Operation<KeyStatus> checkKey(CheckKey check, ReadOptions options) {
     return read(
-        Answerer.ANY_LEADER_SOONEST,
+        Answerer.LEADER,
         reading(options).setCheckKey(check.toBuilder().setSync(options.toProto())),
         CallResponse.ResultCase.KEY,
         CallResponse::getKey);

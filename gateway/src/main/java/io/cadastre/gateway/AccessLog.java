@@ -5,6 +5,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ record AccessLog(Metrics metrics) {
     String user = "";
     String bucket = "";
     String key = "";
+    List<String> keys = List.of();
     String source = "";
     String page = "";
     String error = "";
@@ -51,8 +53,7 @@ record AccessLog(Metrics metrics) {
     metrics.counter(MetricNames.GATEWAY_RESPONSES, Integer.toString(entry.status)).inc();
     metrics.counter(MetricNames.GATEWAY_RECEIVED_BYTES).inc(entry.receivedBytes);
     metrics.counter(MetricNames.GATEWAY_SENT_BYTES).inc(entry.sentBytes);
-    LOG.info(
-        "{}",
+    Json line =
         Json.object()
             .put("time", Json.utc(System.currentTimeMillis()))
             .put("id", entry.id)
@@ -68,6 +69,7 @@ record AccessLog(Metrics metrics) {
             .putIfPresent("error", entry.error)
             .put("received", entry.receivedBytes)
             .put("sent", entry.sentBytes)
-            .put("micros", nanos / 1_000));
+            .put("micros", nanos / 1_000);
+    LOG.info("{}", entry.keys.isEmpty() ? line : line.put("keys", entry.keys));
   }
 }

@@ -181,13 +181,27 @@ record Authentication(GatewayKey key, SigV4 signer, String signature, String pay
   }
 
   private static void copyToHeader(S3Request request, String name, String value) {
-    if (S3Request.isAmz(name) && !SIGNATURE_PARAMETERS.contains(name)) {
+    if (S3Request.isAmz(name)
+        && !SIGNATURE_PARAMETERS.contains(name)
+        && !isPlaceholder(request, name.toLowerCase(Locale.ROOT), value)) {
       try {
         request.headers().set(name, new String(value.getBytes(UTF_8), ISO_8859_1));
       } catch (IllegalArgumentException e) {
         throw S3Error.invalid("The parameter " + name + " is not valid as a header");
       }
     }
+  }
+
+  /**
+   * The JavaScript SDK presigns each upload with the checksum of an empty body. MinIO ignores it.
+   */
+  private static boolean isPlaceholder(S3Request request, String name, String value) {
+    if (name.equals("x-amz-sdk-checksum-algorithm")) {
+      String checksum = Checksums.HEADER_PREFIX + value.toLowerCase(Locale.ROOT);
+      return isPlaceholder(request, checksum, request.parameter(checksum));
+    }
+    return Checksums.isValue(name)
+        && value.equals(Checksums.base64(Checksums.ofHeader(name).digest()));
   }
 
   private static S3Error malformed(S3Request request, String message) {

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls on buckets from the current mount table. */
-record BucketCalls(Mounts mounts, Endpoint endpoint) {
+record BucketCalls(Mounts mounts, Store store) {
   private static final int MAX_BUCKETS = 10_000;
 
   CompletableFuture<Void> list(S3Call call) {
     S3Request request = call.request();
+    String region = request.parameter("bucket-region");
     int limit = ListRequest.count(request, "max-buckets", MAX_BUCKETS);
     if (limit < 1 || limit > MAX_BUCKETS) {
       throw S3Error.invalid("max-buckets must be a number from 1 to " + MAX_BUCKETS);
@@ -20,7 +21,10 @@ record BucketCalls(Mounts mounts, Endpoint endpoint) {
             table -> {
               List<String> names =
                   table.stream()
-                      .filter(mount -> mount.isAt(endpoint.name()))
+                      .filter(mount -> mount.isAt(store.endpoint().name()))
+                      .filter(
+                          mount ->
+                              region.isEmpty() || region.equals(store.endpoint().region(mount)))
                       .map(Mount::bucket)
                       .filter(call.key()::reaches)
                       .filter(name -> name.startsWith(request.parameter("prefix")))
@@ -84,13 +88,22 @@ record BucketCalls(Mounts mounts, Endpoint endpoint) {
             });
   }
 
+  /** For a setting of the bucket that any of its users may read. */
+  CompletableFuture<Void> forward(S3Call call) {
+    return anyMount(call).thenCompose(mount -> store.forward(call, mount).fetchAndRelay());
+  }
+
   private CompletableFuture<String> region(S3Call call) {
+    return anyMount(call).thenApply(store.endpoint()::region);
+  }
+
+  private CompletableFuture<Mount> anyMount(S3Call call) {
     String bucket = call.request().bucket();
     if (!call.key().reaches(bucket)) {
       throw S3Error.denied("This access key has no prefix in the bucket " + bucket);
     }
     return call.exchange()
         .onLoop(mounts.reload())
-        .thenApply(table -> endpoint.region(mounts.ofBucket(table, bucket).get(0)));
+        .thenApply(table -> mounts.ofBucket(table, bucket).get(0));
   }
 }

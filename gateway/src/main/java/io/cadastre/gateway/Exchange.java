@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Date;
@@ -59,6 +60,14 @@ final class Exchange {
 
   AccessLog.Entry log() {
     return log;
+  }
+
+  /** The scheme and the host by which the client has reached the gateway. */
+  String origin() {
+    boolean tls =
+        client.channel().pipeline().get(SslHandler.class) != null
+            || head.headers().contains("x-forwarded-proto", "https", true);
+    return (tls ? "https://" : "http://") + head.headers().get("host");
   }
 
   EventLoop loop() {

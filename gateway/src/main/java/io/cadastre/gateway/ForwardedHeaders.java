@@ -21,7 +21,7 @@ final class ForwardedHeaders {
       Pattern.compile(
           "cache-control|content-(disposition|language|md5|type)|expires|range|if-.+"
               + "|x-amz-(checksum-.+|sdk-checksum-algorithm|copy-source-.+|if-match-.+"
-              + "|server-side-encryption.*|storage-class|tagging|(metadata|tagging)-directive"
+              + "|server-side-encryption.*|storage-class|tagging|(metadata|tagging|object-annotation)-directive"
               + "|(source-)?expected-bucket-owner|request-payer|mp-object-size"
               + "|(optional-)?object-attributes|max-parts|part-number-marker"
               // With this metadata, MinIO unpacks an archive to keys of the archive's choice.
@@ -35,7 +35,7 @@ final class ForwardedHeaders {
   private static final Set<String> PRIVATE_ACLS =
       Set.of("", "private", "bucket-owner-full-control");
 
-  /** Clients that get a version id send it back, and the gateway refuses such calls. */
+  /** These describe the connection to the store, or name its address. */
   private static final List<String> NOT_RETURNED =
       List.of(
           "connection",
@@ -46,9 +46,8 @@ final class ForwardedHeaders {
           "alt-svc",
           "location",
           "set-cookie",
-          "strict-transport-security",
-          "x-amz-version-id",
-          "x-amz-copy-source-version-id");
+          "content-location",
+          "strict-transport-security");
 
   private ForwardedHeaders() {}
 

@@ -60,18 +60,16 @@ final class Listings {
     return orders.computeIfAbsent(mount + " " + trust, name -> new KeyOrder(mount.prefix(), trust));
   }
 
-  /** ListMultipartUploads reveals keys, so it needs the permission to list all below the prefix. */
-  CompletableFuture<Void> uploads(S3Call call) {
+  /** Lists uploads or versions. The caller must be allowed to list all that a page can reach. */
+  CompletableFuture<Void> forward(S3Call call) {
+    boolean oneDirectory = call.request().parameter("delimiter").equals("/");
     return mounts
         .resolve(
             call, call.request().bucket(), call.request().parameter("prefix"), Mounts.Access.LIST)
         .thenCompose(
-            target -> {
-              StoreRequest request = store.forward(call, target.mount());
-              return call.exchange()
-                  .onLoop(target.checkListAll())
-                  .thenCompose(allowed -> request.fetch())
-                  .thenCompose(response -> request.relay());
-            });
+            target ->
+                call.exchange()
+                    .onLoop(oneDirectory ? target.checkList() : target.checkListAll())
+                    .thenCompose(allowed -> store.forward(call, target.mount()).fetchAndRelay()));
   }
 }

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Checks a key against the caller's prefixes, and finds its mount in a copy of the mount table. A
@@ -108,6 +109,26 @@ final class Mounts {
     }
   }
 
+  /**
+   * Whether a directory is above a mounted prefix or a caller's prefix that the caller may write.
+   */
+  boolean isAboveWritable(GatewayKey caller, String bucket, String directory) {
+    return table.stream()
+        .filter(mount -> mount.bucket().equals(bucket) && mount.isAt(endpoint.name()))
+        .filter(mount -> mount.entry().getWritable())
+        .flatMap(
+            mount ->
+                Stream.concat(
+                        Stream.of(mount.prefix()),
+                        caller.grants().stream().map(GatewayKey.Grant::prefix))
+                    .filter(prefix -> prefix.startsWith(mount.prefix())))
+        .anyMatch(
+            prefix ->
+                prefix.length() > directory.length()
+                    && prefix.startsWith(directory)
+                    && caller.allows(bucket, prefix, true));
+  }
+
   /** Returns the bucket's mounts at the gateway's endpoint, and fails if there is none. */
   List<Mount> ofBucket(List<Mount> mounts, String bucket) {
     List<Mount> named = mounts.stream().filter(mount -> mount.bucket().equals(bucket)).toList();
@@ -120,9 +141,7 @@ final class Mounts {
       throw S3Error.denied(
           "The bucket "
               + bucket
-              + " is not mounted from the gateway's endpoint ("
-              + endpoint.name()
-              + "). Set "
+              + " is not mounted from the gateway's endpoint. Set "
               + ConfigKeys.GATEWAY_S3_ENDPOINT
               + " to the mount's s3.endpoint, and restart the gateway");
     }

@@ -1,22 +1,27 @@
 package io.cadastre.gateway;
 
+import io.cadastre.client.BucketKeys;
 import io.cadastre.core.api.proto.KeyEntry;
+import io.cadastre.core.api.proto.KeyStatus;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.netty.handler.codec.http.HttpResponse;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Forwards the calls that read an object, and compares the store's response with the entry that a
- * listing may have shown. An engine splits a file by its listed length, so it would silently read
- * only a part of a longer replacement. Such a GET fails with 412, because SDKs retry a 5xx.
+ * Forwards the calls that read an object, and compares the store's response with what pages have
+ * shown. An engine splits a file by its listed length, so it would silently read only a part of a
+ * longer replacement. Such a GET fails if the object is older than the page: on the bare store,
+ * that listing would have been right. The status is 400, because Presto retries a 412.
  */
 record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
   private static final Pattern TOTAL_LENGTH = Pattern.compile("(?:.*/)?([0-9]{1,18})");
+
+  /** HTTP dates have whole seconds. */
+  private static final long DATE_ERROR_MILLIS = 1_000;
 
   ObjectReads {
     metrics.counter(MetricNames.GATEWAY_STALE_ENTRIES);
@@ -37,13 +42,7 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
         .onLoop(target.checkRead())
         .thenCompose(
             listed ->
-                request
-                    .fetch()
-                    .thenCompose(
-                        response ->
-                            listed
-                                .map(entry -> compare(call, target, entry, response))
-                                .orElseGet(Async::done)))
+                request.fetch().thenCompose(response -> compare(call, target, listed, response)))
         .thenCompose(compared -> request.relay());
   }
 
@@ -73,48 +72,65 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
   }
 
   private CompletableFuture<Void> compare(
-      S3Call call, Target target, KeyEntry listed, HttpResponse response) {
-    boolean get = call.operation() == S3Operation.GetObject;
-    if (!get && call.operation() != S3Operation.HeadObject) {
+      S3Call call, Target target, KeyStatus listed, HttpResponse response) {
+    if (call.request().query().containsKey("versionId")
+        || (call.operation() != S3Operation.GetObject && call.operation() != S3Operation.HeadObject)
+        || !(differs(call, listed, response) || isStalePlan(call, listed, response))) {
       return Async.done();
     }
-    boolean resized = isResized(call, listed, response);
-    if (!resized && !isReplaced(call, listed, response)) {
-      return Async.done();
-    }
-    boolean refuse = resized && get && !call.forwarded().contains("if-match");
     // A write through a gateway may have begun after the first check.
     return call.exchange()
         .onLoop(
             target
                 .checkRead()
-                .thenCompose(
-                    current ->
-                        current.equals(Optional.of(listed))
-                            ? refresh(target, refuse)
-                            : Async.done()));
+                .thenCompose(current -> refresh(call, target, listed, current, response)));
   }
 
-  private CompletableFuture<Void> refresh(Target target, boolean refuse) {
+  private CompletableFuture<Void> refresh(
+      S3Call call, Target target, KeyStatus listed, KeyStatus current, HttpResponse response) {
+    boolean stalePlan = current.hasShown() && isStalePlan(call, listed, response);
+    if (!stalePlan && !(current.hasEntry() && current.getEntry().equals(listed.getEntry()))) {
+      return Async.done();
+    }
     metrics.counter(MetricNames.GATEWAY_STALE_ENTRIES).inc();
+    int status = response.status().code();
+    boolean jobFails = stalePlan || (current.hasShown() && (status == 404 || status == 412));
+    BucketKeys cluster = target.cluster();
     // If the refresh fails, the next read finds the same difference.
-    return target
-        .cluster()
-        .refresh(target.relative())
+    return (jobFails ? cluster.refreshPlan(target.relative()) : cluster.refresh(target.relative()))
         .handle(
             (refreshed, failure) -> {
-              if (refuse) {
+              if (stalePlan && call.operation() == S3Operation.GetObject) {
                 throw new S3Error(
-                    412,
-                    "PreconditionFailed",
+                    400,
+                    "StaleListing",
                     target.key()
-                        + " was replaced in its store, and listings showed its old length. Run the query or request again");
+                        + " was replaced in its store, and your last listing showed its old length."
+                        + " Run the query again, or list its directory again");
               }
               return null;
             });
   }
 
-  private static boolean isResized(S3Call call, KeyEntry listed, HttpResponse response) {
+  private static boolean differs(S3Call call, KeyStatus listed, HttpResponse response) {
+    return listed.hasEntry()
+        && (isResized(call, listed.getEntry().getSize(), response)
+            || isReplaced(call, listed.getEntry(), response));
+  }
+
+  /** Compares two ages, so the clocks of the store and the cluster need not agree. */
+  private static boolean isStalePlan(S3Call call, KeyStatus listed, HttpResponse response) {
+    if (!listed.hasShown() || !isResized(call, listed.getShown().getSize(), response)) {
+      return false;
+    }
+    Long modified = response.headers().getTimeMillis("last-modified");
+    Long now = response.headers().getTimeMillis("date");
+    return modified == null
+        || now == null
+        || now - modified + DATE_ERROR_MILLIS >= listed.getShown().getAgeMillis();
+  }
+
+  private static boolean isResized(S3Call call, long listedSize, HttpResponse response) {
     int status = response.status().code();
     boolean whole =
         status == 200
@@ -126,7 +142,7 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
                 .headers()
                 .get("content-range", whole ? response.headers().get("content-length", "") : ""));
     if (total.matches()) {
-      return Long.parseLong(total.group(1)) != listed.getSize();
+      return Long.parseLong(total.group(1)) != listedSize;
     }
     if (status != 416) {
       return false;
@@ -135,7 +151,7 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
         Pattern.compile("bytes=([0-9]{1,18})-([0-9]{0,18})")
             .matcher(call.forwarded().get("range", ""));
     return start.matches()
-        && Long.parseLong(start.group(1)) < listed.getSize()
+        && Long.parseLong(start.group(1)) < listedSize
         && (start.group(2).isEmpty()
             || Long.parseLong(start.group(2)) >= Long.parseLong(start.group(1)));
   }

@@ -1,17 +1,25 @@
 package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
+import io.cadastre.core.api.proto.KeyEntry;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Authorizes the calls that write objects or uploads, and prepares them for a {@link Write}. */
-record ObjectWrites(Mounts mounts, Store store) {
+record ObjectWrites(Mounts mounts, Store store, Uploads uploads) {
   /** S3's limit for one PUT or part. */
   private static final long MAX_UPLOAD_BYTES = 5L << 30;
 
   private static final Set<String> DELETE_FIELDS =
-      Set.of("Key", "ETag", "LastModifiedTime", "Size");
+      Set.of("Key", "VersionId", "ETag", "LastModifiedTime", "Size");
+
+  private static final String SOURCE_IF = "x-amz-copy-source-if-";
+  private static final String EMPTY_ETAG = "\"d41d8cd98f00b204e9800998ecf8427e\"";
 
   /** PutObject and UploadPart. */
   CompletableFuture<Void> upload(S3Call call) {
@@ -25,42 +33,111 @@ record ObjectWrites(Mounts mounts, Store store) {
       throw new S3Error(
           400, "EntityTooLarge", "One request can upload at most 5 GiB; use a multipart upload");
     }
-    return authorize(call).thenCompose(Write::stream);
+    return authorize(call)
+        .handle(
+            (write, failure) ->
+                failure == null ? write.stream() : refuse(call, S3Error.of(failure)))
+        .thenCompose(Function.identity());
+  }
+
+  private CompletableFuture<Void> refuse(S3Call call, S3Error refusal) {
+    if (refusal.status() != 403 || !isMarkerAbove(call)) {
+      throw refusal;
+    }
+    return call.readAll()
+        .thenCompose(
+            empty ->
+                call.exchange()
+                    .respond(200, new DefaultHttpHeaders().set("etag", EMPTY_ETAG), empty));
+  }
+
+  /**
+   * PyArrow writes a marker for each directory above a dataset. Those above the prefixes that the
+   * caller may write exist with the dataset's first key, so they succeed without a request to the
+   * store.
+   */
+  private boolean isMarkerAbove(S3Call call) {
+    return call.operation() == S3Operation.PutObject
+        && call.payload().length() == 0
+        && call.request().key().endsWith("/")
+        && call.forwarded().names().stream().noneMatch(name -> name.startsWith("if-"))
+        && mounts.isAboveWritable(call.key(), call.request().bucket(), call.request().key());
   }
 
   /** CopyObject and UploadPartCopy. */
   CompletableFuture<Void> copy(S3Call call) {
-    String header = call.request().headers().get(ForwardedHeaders.COPY_SOURCE);
-    if (header.contains("?")) {
-      throw S3Error.unsupported("a version or other parameters in " + ForwardedHeaders.COPY_SOURCE);
+    String[] header = call.request().headers().get(ForwardedHeaders.COPY_SOURCE).split("\\?", 2);
+    Map<String, String> version = UriText.decodeQuery(header.length == 2 ? header[1] : "");
+    if (header.length == 2 && !version.keySet().equals(Set.of("versionId"))) {
+      throw S3Error.unsupported(
+          "parameters other than versionId in " + ForwardedHeaders.COPY_SOURCE);
     }
-    String source = UriText.decodePath(header).replaceFirst("^/", "");
+    // AWS reads a plus sign as a space, and MinIO does not.
+    String path = store.endpoint().isAws() ? header[0].replace('+', ' ') : header[0];
+    String source = UriText.decodePath(path).replaceFirst("^/", "");
     String[] parts = source.split("/", 2);
     if (parts.length != 2 || parts[1].isEmpty()) {
       throw S3Error.invalid(ForwardedHeaders.COPY_SOURCE + " must be BUCKET/KEY");
     }
     call.exchange().log().source = source;
     // Encoded again, so that the store reads exactly the key that is checked here.
-    call.forwarded().set(ForwardedHeaders.COPY_SOURCE, "/" + UriText.encodePath(source));
+    call.forwarded()
+        .set(
+            ForwardedHeaders.COPY_SOURCE,
+            "/"
+                + UriText.encodePath(source)
+                + (version.isEmpty() ? "" : "?" + UriText.encodeQuery(version)));
     return mounts
         .resolve(call, parts[0], parts[1], Mounts.Access.READ)
-        .thenCompose(target -> call.exchange().onLoop(target.checkRead()))
-        .thenCompose(allowed -> forward(call));
+        .thenCompose(
+            from ->
+                call.exchange()
+                    .onLoop(from.checkRead())
+                    .thenCompose(
+                        listed ->
+                            version.isEmpty() && listed.hasEntry() && listed.hasShown()
+                                ? copyListed(call, from, listed.getEntry())
+                                : forward(call)));
   }
 
-  /** The other calls on one key. Only CompleteMultipartUpload passes on a body. */
+  /**
+   * A tool takes the ranges of a multipart copy from a listing, so the source must still match it.
+   */
+  private CompletableFuture<Void> copyListed(S3Call call, Target from, KeyEntry listed) {
+    if (call.forwarded().contains("x-amz-copy-source-range")
+        && call.forwarded().names().stream().noneMatch(name -> name.startsWith(SOURCE_IF))) {
+      call.forwarded().set(SOURCE_IF + "match", '"' + listed.getEtag() + '"');
+    }
+    return forward(call)
+        .thenRun(
+            () -> {
+              int status = call.exchange().log().status;
+              if ((status == 404 && call.operation() == S3Operation.CopyObject)
+                  || (status == 412
+                      && call.forwarded()
+                          .get(SOURCE_IF + "match", "")
+                          .contains(listed.getEtag()))) {
+                var unused = from.cluster().refreshPlan(from.relative());
+              }
+            });
+  }
+
+  /** The other calls on one key. */
   CompletableFuture<Void> forward(S3Call call) {
-    boolean completes = call.operation() == S3Operation.CompleteMultipartUpload;
     return authorize(call)
-        .thenCompose(
-            write ->
-                call.readAll()
-                    .thenCompose(
-                        body ->
-                            write.send(
-                                completes
-                                    ? Xml.parse(body, "CompleteMultipartUpload").toDocument()
-                                    : new byte[0])));
+        .thenCompose(write -> call.readAll().thenCompose(body -> write.send(document(call, body))));
+  }
+
+  private static byte[] document(S3Call call, byte[] body) {
+    return switch (call.operation()) {
+      case CompleteMultipartUpload -> {
+        Xml parts = new Xml("CompleteMultipartUpload");
+        Xml.parse(body, parts.name(), "CompletedMultipartUpload").children().forEach(parts::add);
+        yield parts.toDocument();
+      }
+      case PutObjectTagging -> Xml.parse(body, "Tagging").toDocument();
+      default -> new byte[0];
+    };
   }
 
   /** DeleteObjects. It deletes nothing unless the caller may delete every key. */
@@ -79,19 +156,24 @@ record ObjectWrites(Mounts mounts, Store store) {
               Xml checked = new Xml("Delete");
               objects.forEach(checked::add);
               checked.add("Quiet", Boolean.parseBoolean(delete.text("Quiet").strip()));
-              List.copyOf(call.forwarded().names()).stream()
-                  .filter(name -> name.contains("-checksum-"))
-                  .forEach(call.forwarded()::remove);
+              call.exchange().log().keys = keys;
+              boolean versions =
+                  objects.stream().anyMatch(object -> !object.children("VersionId").isEmpty());
               return mounts
                   .resolve(call, call.request().bucket(), keys, Mounts.Access.WRITE)
                   .thenCompose(
                       targets -> {
-                        if (objects.stream().anyMatch(object -> object.children().size() > 1)) {
+                        if (objects.stream().anyMatch(ObjectWrites::isConditional)) {
                           targets.forEach(ObjectWrites::requireConditions);
                         }
-                        return new Write(store, call, targets).send(checked.toDocument());
+                        return new Write(store, call, targets, versions, Optional.empty())
+                            .send(checked.toDocument());
                       });
             });
+  }
+
+  private static boolean isConditional(Xml object) {
+    return object.children().size() > 1 + object.children("VersionId").size();
   }
 
   private static String keyOf(Xml object) {
@@ -115,6 +197,7 @@ record ObjectWrites(Mounts mounts, Store store) {
     if (!request.query().getOrDefault("partNumber", "1").matches("[1-9][0-9]{0,3}|10000")) {
       throw S3Error.invalid("partNumber must be a number from 1 to 10000");
     }
+    boolean versions = call.operation().deletes() && request.query().containsKey("versionId");
     return mounts
         .resolve(call, request.bucket(), request.key(), Mounts.Access.WRITE)
         .thenCompose(
@@ -125,7 +208,10 @@ record ObjectWrites(Mounts mounts, Store store) {
               }
               return call.exchange()
                   .onLoop(target.checkWrite())
-                  .thenApply(allowed -> new Write(store, call, List.of(target)));
+                  .thenCompose(allowed -> uploads.check(call, target.mount()))
+                  .thenApply(
+                      bound ->
+                          new Write(store, call, List.of(target), versions, uploads.edit(call)));
             });
   }
 

@@ -72,7 +72,7 @@ final class Payload {
     boolean ofBody =
         operation == S3Operation.PutObject
             || operation == S3Operation.UploadPart
-            || operation == S3Operation.DeleteObjects;
+            || operation.sendsDocument();
     for (Map.Entry<String, String> header : headers) {
       String name = header.getKey().toLowerCase(Locale.ROOT);
       if ((ofBody && Checksums.isValue(name))

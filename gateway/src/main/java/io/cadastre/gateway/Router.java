@@ -24,10 +24,10 @@ final class Router {
     this.keys = keys;
     this.mounts = mounts;
     this.monitor = monitor;
-    buckets = new BucketCalls(mounts, store.endpoint());
+    buckets = new BucketCalls(mounts, store);
     listings = new Listings(mounts, store, metrics);
     reads = new ObjectReads(mounts, store, metrics);
-    writes = new ObjectWrites(mounts, store);
+    writes = new ObjectWrites(mounts, store, new Uploads(store));
   }
 
   CompletableFuture<Void> handle(Exchange exchange) {
@@ -74,13 +74,16 @@ final class Router {
       case HeadBucket -> buckets.head(call);
       case CreateBucket -> buckets.create(call);
       case GetBucketLocation -> buckets.location(call);
+      case GetBucketVersioning -> buckets.forward(call);
       case ListObjects, ListObjectsV2 -> listings.objects(call);
-      case ListMultipartUploads -> listings.uploads(call);
+      case ListMultipartUploads, ListObjectVersions -> listings.forward(call);
       case GetObject, HeadObject, GetObjectAttributes, GetObjectTagging -> reads.read(call);
       case PutObject, UploadPart -> writes.upload(call);
       case CopyObject, UploadPartCopy -> writes.copy(call);
       case DeleteObjects -> writes.deleteAll(call);
       case DeleteObject,
+          PutObjectTagging,
+          DeleteObjectTagging,
           CreateMultipartUpload,
           ListParts,
           CompleteMultipartUpload,

@@ -7,15 +7,20 @@ import java.util.Set;
  * request with an unknown parameter matches none: {@code PUT key?acl} is never a PutObject.
  */
 enum S3Operation {
-  ListBuckets("GET /", "", "prefix max-buckets continuation-token"),
+  ListBuckets("GET /", "", "prefix max-buckets continuation-token bucket-region"),
   HeadBucket("HEAD /bucket", "", ""),
   CreateBucket("PUT /bucket", "", ""),
   GetBucketLocation("GET /bucket", "location", ""),
+  GetBucketVersioning("GET /bucket", "versioning", ""),
   ListObjects("GET /bucket", "", "prefix delimiter max-keys encoding-type marker"),
   ListObjectsV2(
       "GET /bucket",
       "list-type",
       "prefix delimiter max-keys encoding-type start-after continuation-token fetch-owner"),
+  ListObjectVersions(
+      "GET /bucket",
+      "versions",
+      "prefix delimiter max-keys encoding-type key-marker version-id-marker"),
   ListMultipartUploads(
       "GET /bucket",
       "uploads",
@@ -23,11 +28,13 @@ enum S3Operation {
   DeleteObjects("POST /bucket", "delete", ""),
   GetObject("GET /bucket/key", "", S3Operation.READ_PARAMETERS),
   HeadObject("HEAD /bucket/key", "", S3Operation.READ_PARAMETERS),
-  GetObjectAttributes("GET /bucket/key", "attributes", ""),
-  GetObjectTagging("GET /bucket/key", "tagging", ""),
+  GetObjectAttributes("GET /bucket/key", "attributes", "versionId"),
+  GetObjectTagging("GET /bucket/key", "tagging", "versionId"),
+  PutObjectTagging("PUT /bucket/key", "tagging", "versionId"),
+  DeleteObjectTagging("DELETE /bucket/key", "tagging", "versionId"),
   PutObject("PUT /bucket/key", "", ""),
   CopyObject("PUT /bucket/key from source", "", ""),
-  DeleteObject("DELETE /bucket/key", "", ""),
+  DeleteObject("DELETE /bucket/key", "", "versionId"),
   CreateMultipartUpload("POST /bucket/key", "uploads", ""),
   UploadPart("PUT /bucket/key", "uploadId partNumber", ""),
   UploadPartCopy("PUT /bucket/key from source", "uploadId partNumber", ""),
@@ -36,7 +43,7 @@ enum S3Operation {
   AbortMultipartUpload("DELETE /bucket/key", "uploadId", "");
 
   private static final String READ_PARAMETERS =
-      "partNumber response-cache-control response-content-disposition response-content-encoding"
+      "versionId partNumber response-cache-control response-content-disposition response-content-encoding"
           + " response-content-language response-content-type response-expires";
 
   private final String shape;
@@ -65,7 +72,7 @@ enum S3Operation {
     for (S3Operation operation : values()) {
       if (operation.shape.equals(shape)
           && given.containsAll(operation.required)
-          && operation.allowed.containsAll(given)) {
+          && given.stream().allMatch(operation::takes)) {
         return operation;
       }
     }
@@ -75,8 +82,17 @@ enum S3Operation {
             + ". Send this call to the store");
   }
 
+  boolean takes(String parameter) {
+    return allowed.contains(parameter);
+  }
+
   boolean deletes() {
     return this == DeleteObject || this == DeleteObjects;
+  }
+
+  /** Whether the call has a document as its body, which its checksums describe. */
+  boolean sendsDocument() {
+    return this == DeleteObjects || this == PutObjectTagging;
   }
 
   boolean takesAcl() {

@@ -43,10 +43,16 @@ record S3Request(
     return query.getOrDefault(name, "");
   }
 
-  /** The parameters of the operation itself, without signatures and the SDKs' {@code x-id}. */
+  /**
+   * The parameters of the operation itself. Those with {@code x-} are signatures, headers or notes
+   * for a log. MinIO's {@code metadata} would add to a listing what only a file's reader may see.
+   */
   Map<String, String> operationQuery() {
     Map<String, String> own = new HashMap<>(query);
-    own.keySet().removeIf(name -> isAmz(name) || name.equals("x-id"));
+    own.keySet().removeIf(name -> name.regionMatches(true, 0, "x-", 0, 2));
+    if (key.isEmpty()) {
+      own.remove("metadata");
+    }
     return own;
   }
 

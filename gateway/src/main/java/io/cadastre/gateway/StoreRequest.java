@@ -75,6 +75,10 @@ final class StoreRequest {
             });
   }
 
+  CompletableFuture<Void> fetchAndRelay() {
+    return fetch().thenCompose(fetched -> relay());
+  }
+
   /** Sends a piece of the body that is not the last. */
   CompletableFuture<Void> write(byte[] piece) {
     return connected()
@@ -192,7 +196,7 @@ final class StoreRequest {
   }
 
   CompletableFuture<Void> relay() {
-    return relay(Async::done);
+    return relay(Async::done, Optional.empty());
   }
 
   /**
@@ -200,8 +204,10 @@ final class StoreRequest {
    *
    * @param beforeEnd runs after the store has sent everything, and before the client gets the end;
    *     it must not fail
+   * @param edit changes the document of a successful response
    */
-  CompletableFuture<Void> relay(Supplier<CompletableFuture<Void>> beforeEnd) {
+  CompletableFuture<Void> relay(
+      Supplier<CompletableFuture<Void>> beforeEnd, Optional<DocumentEdit> edit) {
     int status = response.status().code();
     HttpHeaders headers = ForwardedHeaders.toClient(response.headers());
     if (status >= 300 && status != 304) {
@@ -209,10 +215,11 @@ final class StoreRequest {
           .thenCompose(
               body -> beforeEnd.get().thenCompose(ended -> relayError(status, headers, body)));
     }
-    exchange.begin(status, headers);
+    exchange.begin(status, edit.isPresent() ? headers.remove("content-length") : headers);
     return Async.repeat(
         () ->
             read()
+                .thenApply(piece -> edit.isPresent() ? edit.get().apply(piece) : piece)
                 .thenCompose(
                     content ->
                         (responseRead ? beforeEnd.get() : Async.done())

@@ -2,7 +2,7 @@ package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
 import io.cadastre.client.KeyQuery;
-import io.cadastre.core.api.proto.KeyEntry;
+import io.cadastre.core.api.proto.KeyStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,8 +16,14 @@ record Target(Mount mount, String key, BucketKeys cluster) {
     return mount.relative(key);
   }
 
-  CompletableFuture<Optional<KeyEntry>> checkRead() {
-    return cluster.checkRead(relative());
+  CompletableFuture<KeyStatus> checkRead() {
+    return cluster.status(relative());
+  }
+
+  CompletableFuture<Void> checkList() {
+    return cluster
+        .list(new KeyQuery(relative(), "/", Optional.empty(), 0, true))
+        .thenAccept(page -> {});
   }
 
   CompletableFuture<Void> checkListAll() {

@@ -25,11 +25,23 @@ final class Write {
   private final S3Call call;
   private final Exchange exchange;
   private final List<Target> targets;
+  private final boolean versions;
+  private final Optional<DocumentEdit> edit;
   private final StoreRequest request;
   private final List<KeyLease> leases = new ArrayList<>();
   private byte[] heldBack = new byte[0];
 
-  Write(Store store, S3Call call, List<Target> targets) {
+  /**
+   * @param versions whether the call deletes versions, which can bring a key back
+   */
+  Write(
+      Store store,
+      S3Call call,
+      List<Target> targets,
+      boolean versions,
+      Optional<DocumentEdit> edit) {
+    this.versions = versions;
+    this.edit = edit;
     this.call = call;
     this.exchange = call.exchange();
     this.targets = targets;
@@ -40,7 +52,10 @@ final class Write {
   CompletableFuture<Void> send(byte[] body) {
     HttpHeaders headers = call.forwarded().remove("content-md5");
     headers.set("content-length", body.length).set(SigV4.PAYLOAD_HEADER, SigV4.hash(body));
-    if (call.operation() == S3Operation.DeleteObjects) {
+    if (call.operation().sendsDocument()) {
+      List.copyOf(headers.names()).stream()
+          .filter(name -> name.contains("-checksum-"))
+          .forEach(headers::remove);
       headers.set("content-md5", Checksums.base64(Checksums.digest("md5").digest(body)));
     }
     return commit(body);
@@ -99,7 +114,7 @@ final class Write {
   private CompletableFuture<Void> commit(byte[]... rest) {
     return (call.operation().changesKeys() ? beginLeases() : Async.done())
         .thenCompose(leased -> request.finish(rest))
-        .thenCompose(response -> request.relay(this::endLeases));
+        .thenCompose(response -> request.relay(this::endLeases, edit));
   }
 
   private CompletableFuture<Void> beginLeases() {
@@ -123,7 +138,12 @@ final class Write {
     List<String> keys = ofOneMount.stream().map(Target::relative).distinct().toList();
     return exchange
         .onLoop(call.operation().deletes() ? cluster.beginDelete(keys) : cluster.beginWrite(keys))
-        .thenAccept(leases::add);
+        .thenAccept(leases::add)
+        .thenCompose(
+            leased ->
+                versions
+                    ? exchange.onLoop(cluster.beginWrite(keys)).thenAccept(leases::add)
+                    : Async.done());
   }
 
   private void renewLeases() {

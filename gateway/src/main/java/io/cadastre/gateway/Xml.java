@@ -41,8 +41,10 @@ final class Xml {
     this.text = text;
   }
 
-  /** Parses a document with this root element. Refuses a DTD, and reads nothing external. */
-  static Xml parse(byte[] document, String root) {
+  /**
+   * Parses a document with one of these root elements. Refuses a DTD, and reads nothing external.
+   */
+  static Xml parse(byte[] document, String... roots) {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
     factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
@@ -53,9 +55,10 @@ final class Xml {
         throw S3Error.malformedXml("The XML must not have a DTD");
       }
       Reader reader = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
-      return read(factory.createXMLStreamReader(reader)).children(root).stream()
+      return read(factory.createXMLStreamReader(reader)).children().stream()
+          .filter(root -> List.of(roots).contains(root.name))
           .findFirst()
-          .orElseThrow(() -> S3Error.malformedXml("The root element must be " + root));
+          .orElseThrow(() -> S3Error.malformedXml("The root element must be " + roots[0]));
     } catch (XMLStreamException | CharacterCodingException e) {
       throw S3Error.malformedXml("The body is not well-formed XML in UTF-8: " + e.getMessage());
     }
@@ -134,7 +137,7 @@ final class Xml {
     out.append("</").append(name).append('>');
   }
 
-  private static String escaped(String text) {
+  static String escaped(String text) {
     String safe =
         text.replace("&", "&amp;")
             .replace("<", "&lt;")

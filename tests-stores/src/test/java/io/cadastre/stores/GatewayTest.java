@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -49,6 +50,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** The AWS SDK and raw requests, through a gateway, on a store that checks signatures. */
@@ -230,21 +232,105 @@ class GatewayTest {
   }
 
   @Test
-  void aReadThatWasPlannedWithAStaleLengthFailsOnce() {
+  void aReadThatWasPlannedWithAStaleLengthFailsUntilItsUserListsAgain() {
     List<String> keys = List.of("stale/whole", "stale/range", "stale/shorter", "stale/same");
     keys.forEach(key -> lake.put(lake.bare, key, "old"));
     lake.load();
     keys.forEach(key -> lake.put(lake.bare, key, "longer"));
     lake.put(lake.bare, "stale/shorter", "s");
     lake.put(lake.bare, "stale/same", "new");
-    assertRefused("PreconditionFailed", () -> lake.get(lake.s3, "stale/whole"));
-    assertThat(lake.get(lake.s3, "stale/whole")).isEqualTo("longer");
+    assertThat(lake.list(lake.s3, "stale/")).isNotEqualTo(lake.list(lake.bare, "stale/"));
+
+    assertRefused("StaleListing", () -> lake.get(lake.s3, "stale/whole"));
     assertRefused(
-        "PreconditionFailed", lake.signed("GET", BASE + "stale/range", "", "Range:bytes=0-2"));
+        "StaleListing", lake.signed("GET", BASE + "stale/shorter", "", "Range:bytes=2-2"));
+    lake.load();
+    String etag = lake.s3.headObject(r -> r.bucket(BUCKET).key(ROOT + "stale/range")).eTag();
     assertRefused(
-        "PreconditionFailed", lake.signed("GET", BASE + "stale/shorter", "", "Range:bytes=2-2"));
+        "StaleListing",
+        lake.signed("GET", BASE + "stale/range", "", "Range:bytes=0-2", "If-Match:" + etag));
+    try (Gateway other = lake.startGateway(Map.of());
+        S3Client retry = client(other.url(), ADMIN, SECRET)) {
+      assertRefused("StaleListing", () -> lake.get(retry, "stale/whole"));
+    }
     assertThat(lake.get(lake.s3, "stale/same")).isEqualTo("new");
+
     assertListed("stale/", 4);
+    assertThat(lake.get(lake.s3, "stale/whole")).isEqualTo("longer");
+  }
+
+  @Test
+  void oneRerunSeesAllRewrittenPartitions() {
+    List<String> partitions = List.of("rerun/day=1/", "rerun/day=2/", "rerun/day=3/");
+    partitions.forEach(partition -> lake.put(lake.bare, partition + "f", "old"));
+    lake.load();
+    partitions.forEach(partition -> lake.put(lake.bare, partition + "f", "longer"));
+    lake.list(lake.s3, partitions.get(0));
+    assertRefused("StaleListing", () -> lake.get(lake.s3, partitions.get(0) + "f"));
+
+    for (String partition : partitions) {
+      assertListed(partition, 1);
+      assertThat(lake.get(lake.s3, partition + "f")).isEqualTo("longer");
+    }
+  }
+
+  @Test
+  void neitherAWriterNorAUserWhoNeverListedIsRefused() {
+    Stream.of("shared/polled/f", "shared/polled/own")
+        .forEach(key -> lake.put(lake.bare, key, "old"));
+    lake.load();
+    // A new leader assumes that every user has listed just before its term.
+    long loaded = System.nanoTime();
+    await().until(() -> System.nanoTime() - loaded > TimeUnit.SECONDS.toNanos(2));
+    lake.put(lake.bare, "shared/polled/f", "longer");
+    lake.list(lake.s3, "shared/polled/");
+    lake.put(lake.s3, "shared/polled/own", "longer");
+
+    assertThat(lake.get(lake.s3, "shared/polled/own")).isEqualTo("longer");
+    try (S3Client alice = client(lake.gateway.url(), ALICE, SECRET)) {
+      assertThat(lake.get(alice, "shared/polled/f")).isEqualTo("longer");
+    }
+    assertRefused("StaleListing", () -> lake.get(lake.s3, "shared/polled/f"));
+    lake.deleteAll(lake.s3, "shared/polled/f", "shared/polled/own");
+  }
+
+  @Test
+  void anUploadBelongsToItsKeyOnEveryGateway() {
+    String key = ROOT + "bound/a b+\u00e9";
+    String id = lake.s3.createMultipartUpload(r -> r.bucket(BUCKET).key(key)).uploadId();
+    try (Gateway other = lake.startGateway(Map.of());
+        S3Client s3 = client(other.url(), ADMIN, SECRET)) {
+      assertRefused(
+          "NoSuchUpload",
+          () -> s3.abortMultipartUpload(r -> r.bucket(BUCKET).key(ROOT + "bound/a").uploadId(id)));
+      String etag =
+          s3.uploadPart(
+                  r -> r.bucket(BUCKET).key(key).uploadId(id).partNumber(1),
+                  RequestBody.fromString("x"))
+              .eTag();
+      CompletedPart part = CompletedPart.builder().partNumber(1).eTag(etag).build();
+      String location =
+          s3.completeMultipartUpload(
+                  r ->
+                      r.bucket(BUCKET)
+                          .key(key)
+                          .uploadId(id)
+                          .multipartUpload(upload -> upload.parts(part)))
+              .location();
+
+      assertThat(location).isEqualTo(other.url() + BASE + "bound/a%20b%2B%C3%A9");
+    }
+  }
+
+  @Test
+  void onlyAnEmptyMarkerAboveAWritablePrefixSucceedsWithoutAWrite() {
+    try (S3Client alice = client(lake.gateway.url(), ALICE, SECRET)) {
+      lake.put(alice, "", "");
+
+      assertRefused("AccessDenied", () -> lake.put(alice, "", "contents"));
+      assertRefused("AccessDenied", () -> lake.put(alice, "beside/", ""));
+      assertRefused("AccessDenied", () -> lake.put(alice, "shared/", ""));
+    }
   }
 
   @Test
@@ -358,7 +444,7 @@ class GatewayTest {
             "MalformedXML",
             "<Delete>" + object.replace("</Key>", "</Key><Key>b</Key>"),
             "MalformedXML",
-            "<Delete>" + object.replace("</Key>", "</Key><VersionId>1</VersionId>"),
+            "<Delete>" + object.replace("</Key>", "</Key><Unknown>1</Unknown>"),
             "NotImplemented",
             "<Delete>" + object + " ".repeat(2 << 20),
             "MaxMessageLengthExceeded")

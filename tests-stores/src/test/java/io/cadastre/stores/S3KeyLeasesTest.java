@@ -1,11 +1,15 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.BucketKeys;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
+import io.cadastre.client.CountOptions;
+import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.KeyLease;
 import io.cadastre.client.KeyQuery;
 import io.cadastre.client.ListStream;
@@ -25,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that change keys directly in the bucket, under a lease. */
@@ -189,5 +194,106 @@ class S3KeyLeasesTest extends AbstractKeysTest {
       assertFails(ErrorCode.PERMISSION_DENIED, as("bob").beginDelete(List.of(key)));
       leasedDelete(as("alice"), List.of(key));
     }
+  }
+
+  @Test
+  void theBackgroundSyncLeavesWrittenKeysToTheirReaders() {
+    master.with("cadastre.master.metadata.sync.invalidated.rate", "1000");
+    startWith("t/old", "z/old");
+    load("/m", ALL);
+    List<String> written =
+        IntStream.range(0, 1_000).mapToObj(i -> "t/day=" + i / 4 + "/" + i).toList();
+    requests.set(0);
+
+    written.forEach(key -> leasedPut(keys, key));
+    awaitBackgroundSync("z/first");
+    assertThat(requests).hasValueLessThan(5);
+    assertThat(client.count("/m/t").value().getFiles()).isEqualTo(1_001);
+    requests.set(0);
+    written.forEach(key -> leasedDelete(keys, List.of(key)));
+    awaitBackgroundSync("z/second");
+
+    assertThat(requests).hasValueLessThan(5);
+    assertThat(names("/m/t")).containsExactly("old");
+  }
+
+  /**
+   * Waits for a pass that has begun after all earlier writes, and has reached the last directory.
+   */
+  private void awaitBackgroundSync(String key) {
+    CountOptions known = CountOptions.DEFAULT.withSkipSync(true);
+    long before = client.count("/m/z", known).value().getFiles();
+    put(key);
+    client.invalidate(List.of("/m/" + key), false);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> client.count("/m/z", known).value().getFiles() > before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lease,true", "lease,false", "outside,true", "delete,true"})
+  void aDirectoryKeepsItsChosenOwnershipWithoutAnyKey(String how, boolean otherKeys) {
+    List<String> all = List.of("a/hr/d/f", "a/hr/f", "a/plain/f");
+    startWith(all.toArray(String[]::new));
+    if (otherKeys) {
+      put("other");
+    }
+    load("/m", ALL);
+    client.setAttributes("/m/a/hr", AttributeChanges.NONE.owner("alice").mode(0700));
+    client.setAttributes("/m/a/hr/d", AttributeChanges.NONE.owner("alice").mode(0700));
+
+    switch (how) {
+      case "lease" -> leasedDelete(keys, all);
+      case "outside" -> all.forEach(key -> bucket.remove(ROOT + key));
+      default ->
+          List.of("/m/a/hr/d", "/m/a/hr/f", "/m/a/plain")
+              .forEach(path -> client.delete(path, DeleteOptions.DEFAULT.withRecursive(true)));
+    }
+    assertThat(client.exists("/m/a").value()).isTrue();
+    load("/m", ALL.withForce(true));
+
+    assertThat(names("/m/a")).containsExactly("hr");
+    assertThat(names("/m/a/hr")).isEmpty();
+    List.of("", "a/", "a/hr/").forEach(prefix -> page(KeyQuery.of(prefix).withDelimiter("/")));
+    requests.set(0);
+    client.count("/m");
+    assertThat(requests).hasValue(0);
+    leasedPut(as("alice"), "a/hr/new");
+    assertFails(ErrorCode.PERMISSION_DENIED, as("bob").checkRead("a/hr/new"));
+    awaitOutcome("", Outcome.SERVED);
+  }
+
+  @Test
+  void aKeptDirectoryCanBeDeleted() {
+    startWith("other");
+    client.createDirectory("/m/private", DirectoryOptions.DEFAULT.withMode(0700));
+    client.createDirectory("/m/usual");
+    leasedDelete(keys, List.of("private/", "usual/"));
+    assertThat(names("/m")).containsExactly("other", "private");
+
+    client.delete("/m/private", DeleteOptions.DEFAULT);
+
+    assertThat(names("/m")).containsExactly("other");
+    awaitOutcome("", Outcome.SERVED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mkdir", "move a file in", "move a directory in", "rename"})
+  void aKeptDirectoryWorksLikeAnyOther(String change) {
+    startWith("file", "tree/f", "a/hr/f");
+    client.setAttributes("/m/a/hr", AttributeChanges.NONE.mode(0700));
+    leasedDelete(keys, List.of("a/hr/f"));
+    assertThat(names("/m/a/hr")).isEmpty();
+
+    switch (change) {
+      case "mkdir" -> client.createDirectory("/m/a/hr/new");
+      case "move a file in" -> client.rename("/m/file", "/m/a/hr/new", false);
+      case "move a directory in" -> client.rename("/m/tree", "/m/a/hr/new", false);
+      default -> client.rename("/m/a/hr", "/m/a/new", false);
+    }
+
+    load("/m", ALL.withForce(true));
+    assertThat(names(change.equals("rename") ? "/m/a" : "/m/a/hr")).containsExactly("new");
+    awaitOutcome("", Outcome.SERVED);
   }
 }

@@ -24,6 +24,7 @@ import io.cadastre.server.namespace.operation.CreateFileOperation;
 import io.cadastre.server.namespace.operation.RenameOperation;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.InodeIdAllocator;
+import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
@@ -49,6 +50,7 @@ final class LocalReplica implements AutoCloseable {
   private final PathResolver resolver;
   private final Caller caller = Caller.system("bench");
   private final InodeIdAllocator ids = new InodeIdAllocator(InodeRow.ROOT_ID + 1);
+  private final KeyHistory keys = new KeyHistory();
   private long index;
 
   LocalReplica() throws IOException {
@@ -110,7 +112,7 @@ final class LocalReplica implements AutoCloseable {
     try (AppliedView view = engine.view()) {
       for (Operation operation : operations) {
         operation.locks(view);
-        Plan plan = operation.plan(new PlanContext(view, resolver, caller, NOW, ids));
+        Plan plan = operation.plan(new PlanContext(view, resolver, caller, NOW, ids, keys));
         if (!(plan instanceof Plan.Commit commit)) {
           throw new IllegalStateException("not a commit: " + plan);
         }

@@ -110,5 +110,8 @@ public final class FormatVersion {
   /** From this level on, a mount may exclude names. */
   public static final int EXCLUSIONS = 12;
 
+  /** The first level at which a sync keeps an empty directory of a bucket for its ownership. */
+  public static final int KEPT_DIRECTORIES = 12;
+
   private FormatVersion() {}
 }

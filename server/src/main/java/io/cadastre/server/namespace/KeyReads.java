@@ -46,6 +46,9 @@ final class KeyReads {
   /** A page waits for the syncs of at most this many levels of directories. */
   private static final int MAX_ROUNDS = 3;
 
+  /** File systems such as s3a request this many keys to learn whether a directory exists. */
+  private static final int MAX_PROBE_KEYS = 2;
+
   private final LeadershipSource leaderships;
   private final NamespaceReads reads;
   private final PathResolver resolver;
@@ -86,7 +89,22 @@ final class KeyReads {
     Optional<Resolution> file = places.stream().map(access::checkRead).toList().get(0);
     KeyFreshness freshness =
         syncs.freshness(pass.leadership(), access, request.getSync(), pass.nowMillis(view));
-    if (file.isPresent() && !syncs.isStale(mount) && freshness.mayHaveServed(mount, file.get())) {
+    if (file.isEmpty()) {
+      return status;
+    }
+    boolean servable = !syncs.isStale(mount) && freshness.mayHaveServed(mount, file.get());
+    if (pass.leadership() != null && !WriteLeases.isHeld(view, file.get().path())) {
+      pass.leadership()
+          .keys()
+          .shown(call.caller().user(), file.get(), servable)
+          .ifPresent(
+              shown ->
+                  status
+                      .getShownBuilder()
+                      .setSize(shown.size())
+                      .setAgeMillis(shown.age().toMillis()));
+    }
+    if (servable) {
       InodeBody body = file.get().body();
       status.setEntry(
           KeyWalk.entry(
@@ -198,6 +216,12 @@ final class KeyReads {
       List<KeyPath> places =
           KeyPath.of(view, KeyPath.mountOf(view, request.getMount()), request.getPrefix());
       List<Optional<Resolution>> tops = places.stream().map(access::checkList).toList();
+      if (!isProbe() && !request.hasAfter() && places.get(0).rest().isEmpty()) {
+        leadership
+            .keys()
+            .began(
+                call.caller().user(), places.get(0).directory(), request.getDelimiter().isEmpty());
+      }
       KeyPage.Builder page =
           obstacle(view, places.get(0))
               .map(KeyReads::page)
@@ -209,6 +233,10 @@ final class KeyReads {
                 .anyMatch(top -> access.mayBeClosedBelow(top.id())));
       }
       return CallResponse.newBuilder().setKeys(page);
+    }
+
+    private boolean isProbe() {
+      return request.getLimit() <= MAX_PROBE_KEYS;
     }
 
     private Optional<KeyPage.Outcome> obstacle(AppliedView view, KeyPath prefix) {
@@ -244,6 +272,9 @@ final class KeyReads {
         KeyWalk walk = new KeyWalk(access, freshness, request);
         KeyPage.Builder page = walk.run(prefix, top.get());
         due = walk.due();
+        if (page.getOutcome() == KeyPage.Outcome.SERVED && !isProbe()) {
+          leadership.keys().served(call.caller().user(), walk.entered());
+        }
         return page;
       }
       Resolution file = access.resolve(prefix.directory());

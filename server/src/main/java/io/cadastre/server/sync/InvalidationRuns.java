@@ -25,7 +25,7 @@ public final class InvalidationRuns {
   }
 
   public Backlog backlog(Leadership leadership) {
-    return new Backlog(memory.rules(), memory.freshness(leadership).marks());
+    return new Backlog(memory.rules(), memory.freshness(leadership).marks(), leadership.keys());
   }
 
   /** Inspects a directory, as {@link Backlog#inspect} does. */

@@ -54,10 +54,15 @@ public final class KeyLeases {
     return records;
   }
 
+  /** The leased paths and the directories above them, which may have appeared or vanished. */
+  public static Set<NamespacePath> changedPaths(PutKeyLease lease) {
+    return withAncestors(NamespacePath.of(lease.getMountPath()), LeaseRows.paths(lease));
+  }
+
   private static List<JournalRecord> changes(
       AppliedView view, MountPoint mount, PutKeyLease lease) {
     Set<NamespacePath> leased = LeaseRows.paths(lease);
-    Set<NamespacePath> changed = lease.getDeletes() ? withAncestors(mount, leased) : leased;
+    Set<NamespacePath> changed = lease.getDeletes() ? withAncestors(mount.path(), leased) : leased;
     if (changed.size() <= MAX_PATHS) {
       List<JournalRecord> each = records(view, mount, changed, false);
       if (each.stream().mapToLong(JournalRecord::getSerializedSize).sum() <= MAX_CHANGE_BYTES) {
@@ -67,16 +72,17 @@ public final class KeyLeases {
     Set<NamespacePath> top =
         Set.of(leased.stream().reduce(NamespacePath::commonAncestor).orElseThrow());
     List<JournalRecord> records = new ArrayList<>(records(view, mount, top, true));
-    records.addAll(records(view, mount, withAncestors(mount, top), false));
+    records.addAll(records(view, mount, withAncestors(mount.path(), top), false));
     return records;
   }
 
   /** Leaves out the mount point, and stops once the result exceeds {@link #MAX_PATHS}. */
-  private static Set<NamespacePath> withAncestors(MountPoint mount, Set<NamespacePath> paths) {
+  private static Set<NamespacePath> withAncestors(
+      NamespacePath mountPoint, Set<NamespacePath> paths) {
     Set<NamespacePath> all = new LinkedHashSet<>();
     for (NamespacePath path : paths) {
       NamespacePath next = path;
-      while (all.size() <= MAX_PATHS && !next.equals(mount.path()) && all.add(next)) {
+      while (all.size() <= MAX_PATHS && !next.equals(mountPoint) && all.add(next)) {
         next = next.parent();
       }
     }

@@ -31,6 +31,7 @@ public final class Leadership implements AutoCloseable {
   private final BackPressure backPressure;
   private final OpenIntents intents = new OpenIntents();
   private final InFlightOperations inFlight = new InFlightOperations(intents);
+  private final KeyHistory keys = new KeyHistory();
   private final ReadOnlyGate readOnly;
   private volatile boolean closed;
 
@@ -56,6 +57,10 @@ public final class Leadership implements AutoCloseable {
 
   public long term() {
     return term;
+  }
+
+  public KeyHistory keys() {
+    return keys;
   }
 
   public LockTable locks() {

@@ -10,7 +10,12 @@ import io.cadastre.journal.apply.AppliedView;
  * @param nowMillis cluster time, UTC milliseconds; the same for the whole plan
  */
 public record PlanContext(
-    AppliedView view, PathResolver resolver, Caller caller, long nowMillis, InodeIdAllocator ids) {
+    AppliedView view,
+    PathResolver resolver,
+    Caller caller,
+    long nowMillis,
+    InodeIdAllocator ids,
+    KeyHistory keys) {
 
   /** Resolves a path for the caller in this context's view. */
   public Resolution resolve(NamespacePath path) {

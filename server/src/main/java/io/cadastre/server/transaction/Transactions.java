@@ -266,7 +266,12 @@ public final class Transactions {
         }
         PlanContext context =
             new PlanContext(
-                view, resolver, call.caller(), leadership.clock().millis(), leadership.ids());
+                view,
+                resolver,
+                call.caller(),
+                leadership.clock().millis(),
+                leadership.ids(),
+                leadership.keys());
         plan = operation.plan(context);
         if (plan instanceof Plan.Nothing nothing) {
           held.close();

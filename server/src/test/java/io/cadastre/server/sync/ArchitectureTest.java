@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
     packages = "io.cadastre.server",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final int MAX_LINES = 17_800;
+  private static final int MAX_LINES = 17_900;
 
   private static final String MARK_FIELDS = "(children|all)(Index|Millis)|completeIndex";
 

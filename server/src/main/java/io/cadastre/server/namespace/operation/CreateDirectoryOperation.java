@@ -12,6 +12,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
@@ -84,7 +85,7 @@ public final class CreateDirectoryOperation implements Operation {
               resolution,
               made.records(),
               made.parentId(),
-              directory,
+              KeptDirectories.created(context.view(), mount, directory),
               mode,
               parents));
     }

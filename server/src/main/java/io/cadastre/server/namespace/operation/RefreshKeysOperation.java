@@ -3,13 +3,18 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.WriteKeys;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyPath;
+import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
+import io.cadastre.server.transaction.Resolution;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Invalidates known files whose objects a reader has found to differ. */
@@ -34,11 +39,28 @@ final class RefreshKeysOperation implements Operation {
   public Plan plan(PlanContext context) {
     AppliedView view = context.view();
     KeyAccess access = new KeyAccess(view, context.resolver(), context.caller());
-    return KeyWrites.commit(
-        KeyWrites.places(view, request).stream()
-            .flatMap(key -> access.checkRead(key).stream())
-            .flatMap(file -> Invalidations.ofFile(view, file).stream())
-            .toList());
+    List<JournalRecord> records = new ArrayList<>();
+    for (KeyPath key : KeyWrites.places(view, request)) {
+      access.checkRead(key).ifPresent(file -> records.addAll(refresh(context, key, file)));
+    }
+    return KeyWrites.commit(records);
+  }
+
+  private List<JournalRecord> refresh(PlanContext context, KeyPath key, Resolution file) {
+    String user = context.caller().user();
+    KeyHistory history = context.keys();
+    long size = file.body().getSize();
+    // After a sync, the row has the new length, and the history must keep the old one.
+    if (history.shown(user, file, true).stream().allMatch(shown -> shown.size() == size)) {
+      history.resized(file.id(), size, true);
+    }
+    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
+    if (request.getStalePlan()) {
+      int depth = history.jobRoot(user, key.directory(), key.mount().path()).depth();
+      records.addAll(
+          EvidenceRule.outdatedSubtree(context.view(), file.directories().get(depth).id(), 0));
+    }
+    return records;
   }
 
   @Override

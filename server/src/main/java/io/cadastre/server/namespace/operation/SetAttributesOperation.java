@@ -15,6 +15,7 @@ import io.cadastre.core.user.ServiceAccounts;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
@@ -115,6 +116,9 @@ public final class SetAttributesOperation implements Operation {
       throw MetadataException.invalid("size", "can be set only on files outside mounts");
     }
     InodeBody changed = changed(body, mount.isPresent());
+    if (request.hasOwner() || request.hasGroup() || request.hasMode()) {
+      changed = KeptDirectories.chosen(context.view(), mount, changed);
+    }
     UfsAttributes attributes = storeAttributes();
     Optional<MountResolution> writable = changedMount(context.view().mounts(), attributes);
     if (writable.isPresent()) {

@@ -63,6 +63,7 @@ final class UpdateKeyLeaseOperation implements Operation {
     AppliedView view = context.view();
     Optional<PutKeyLease> lease = own(view, context.caller());
     if (ends) {
+      lease.ifPresent(held -> context.keys().written(KeyLeases.changedPaths(held)));
       return KeyWrites.commit(lease.map(held -> KeyLeases.end(view, held)).orElse(List.of()));
     }
     KeyWrites.checkWritable(view, KeyPath.mountOf(view, request.getMount()));

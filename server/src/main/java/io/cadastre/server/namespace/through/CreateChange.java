@@ -16,6 +16,7 @@ import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.IntentKind;
+import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
@@ -56,6 +57,7 @@ final class CreateChange implements StoreChange {
   private final List<JournalRecord> records;
   private final Set<Long> ownersDenied;
   private final Caller caller;
+  private final MissingMarkers markers;
   private final long targetId;
 
   /**
@@ -72,8 +74,9 @@ final class CreateChange implements StoreChange {
       RequestedMode mode,
       List<JournalRecord> own,
       Set<Long> ownersDenied,
-      Caller caller) {
-    this.caller = caller;
+      PlanContext context) {
+    this.caller = context.caller();
+    this.markers = MissingMarkers.of(context.view(), mount.mount(), resolution);
     this.withParents = withParents;
     this.mounted = mounted;
     this.mount = mount;
@@ -147,6 +150,8 @@ final class CreateChange implements StoreChange {
     List<JournalRecord> evidence = new ArrayList<>();
     if (directories.isEmpty()) {
       checkNothingInTheWay(store);
+    } else {
+      markers.write(store);
     }
     for (int i = 0; i < directories.size(); i++) {
       try {

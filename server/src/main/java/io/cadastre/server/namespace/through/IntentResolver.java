@@ -71,7 +71,7 @@ public final class IntentResolver {
   public Steps resume(SteppedIntent inherited) {
     OpenIntent intent = inherited.intent();
     return inherited.isRename()
-        ? new RenameSteps(mounted, intent.getProgress())
+        ? new RenameSteps(mounted, intent.getProgress(), MissingMarkers.NONE)
         : new DeleteSteps(mounted, intent.getProgress());
   }
 

@@ -49,6 +49,7 @@ final class RenameChange implements StoreChange {
   private final InodeBody replaced;
   private final List<JournalRecord> records;
   private final boolean inSteps;
+  private final MissingMarkers markers;
 
   RenameChange(
       MountedFileSystems mounted,
@@ -65,6 +66,7 @@ final class RenameChange implements StoreChange {
     this.source = source.path();
     this.destination = destination.path();
     this.body = source.body();
+    this.markers = MissingMarkers.of(context.view(), from.mount(), source, destination);
     this.inSteps =
         mayStep
             && !body.getIncomplete()
@@ -131,7 +133,7 @@ final class RenameChange implements StoreChange {
   @Override
   public Optional<Steps> steps() {
     return inSteps
-        ? Optional.of(new RenameSteps(mounted, IntentProgress.getDefaultInstance()))
+        ? Optional.of(new RenameSteps(mounted, IntentProgress.getDefaultInstance(), markers))
         : Optional.empty();
   }
 
@@ -139,6 +141,7 @@ final class RenameChange implements StoreChange {
   public Effect execute(StoreCall call) {
     OpenIntentOrBuilder intent = intent().orElseThrow();
     FencedStore store = new FencedStore(mounted, from.mount(), call);
+    markers.write(store);
     try {
       String expected = StoreState.fingerprint(state(body));
       UfsStatus moved =

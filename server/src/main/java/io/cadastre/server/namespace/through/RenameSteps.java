@@ -37,12 +37,14 @@ final class RenameSteps extends SubtreeSteps {
   private static final Logger LOG = LoggerFactory.getLogger(RenameSteps.class);
 
   private final CopyFingerprints fingerprints;
+  private final MissingMarkers markers;
 
   /** Whether the last step has only prepared copies, or waited for them. */
   private boolean waited;
 
-  RenameSteps(MountedFileSystems mounted, IntentProgress from) {
+  RenameSteps(MountedFileSystems mounted, IntentProgress from, MissingMarkers markers) {
     super(mounted, from);
+    this.markers = markers;
     this.fingerprints = new CopyFingerprints(new ContentVersions(mounted));
   }
 
@@ -82,6 +84,7 @@ final class RenameSteps extends SubtreeSteps {
             .isPresent()) {
       throw FencedStore.changedInStore(intent().getPaths(0));
     }
+    markers.write(store);
     step(store, Action.PREPARE, null);
     touched = true;
     enter(Phase.COPYING);

@@ -64,7 +64,7 @@ public final class StoreChangePlanner implements StoreAccess {
         mode,
         List.of(created),
         ownersDenied,
-        context.caller());
+        context);
   }
 
   @Override
@@ -103,7 +103,7 @@ public final class StoreChangePlanner implements StoreAccess {
         RequestedMode.FILE,
         records,
         ownersDenied,
-        context.caller());
+        context);
   }
 
   @Override

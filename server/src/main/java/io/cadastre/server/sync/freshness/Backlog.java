@@ -4,15 +4,20 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.server.transaction.Resolution;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Finds the invalid paths that a background sync should compare. An invalid subtree is compared in
  * one run, because the mass-delete guard must see all of its deletes together. That run lists
  * everything, so it is only for subtrees that were loaded completely. Thread-safe.
+ *
+ * <p>Keys that a client has written under a lease are left to their first reader, so that such a
+ * write costs no more requests than on the bare store.
  */
-public record Backlog(SyncRules rules, Marks marks) {
+public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
   /** What a directory needs. All but SUBTREE leave its subdirectories to be inspected. */
   public enum Need {
     NOTHING,
@@ -67,11 +72,24 @@ public record Backlog(SyncRules rules, Marks marks) {
     } else if (listed
         && entries.invalidated()
         && (row.names() > 0 || row.entriesIndex() > handledIndex)) {
-      int names = marks.stale(view, target.id()).names().size();
-      boolean many = entries.invalid() == Marks.Invalid.ALL || StaleEntries.areMany(names, target);
-      need = many ? Need.LISTING : Need.LOOKUPS;
+      List<String> names = marks.stale(view, target.id()).names();
+      if (entries.invalid() == Marks.Invalid.ALL) {
+        need = Need.LISTING;
+      } else if (!areLeftToReaders(mount, path, names)) {
+        need = StaleEntries.areMany(names.size(), target) ? Need.LISTING : Need.LOOKUPS;
+      }
     }
     return Optional.of(new Finding(path, target.id(), complete, need));
+  }
+
+  /** With store events, another program's change may have invalidated the same name. */
+  private boolean areLeftToReaders(MountPoint mount, NamespacePath directory, List<String> names) {
+    return !names.isEmpty()
+        && mount.options().stream().noneMatch(option -> option.name().startsWith("s3.events."))
+        && names.stream()
+            .allMatch(
+                name ->
+                    NamespacePath.isValidComponent(name) && keys.wasWritten(directory.child(name)));
   }
 
   /** Whether a subdirectory is worth inspecting. */

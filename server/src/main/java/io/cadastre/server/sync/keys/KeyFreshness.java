@@ -13,6 +13,7 @@ import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -105,9 +106,15 @@ public record KeyFreshness(
   private boolean matchesRows(KeyMark mark, Resolution directory) {
     return mark.getStateIndex() > 0
         && mark.getAppliedIndex() <= view.stateIndex()
+        && !(mark.getKeepsDirectory() && hasChangedBelow(directory.id(), mark))
         && (mark.getInexact()
             || (mark.getEntries() == InodeRow.childCount(directory.row())
                 && state(directory.id()).removalIndex() <= mark.getAppliedIndex()));
+  }
+
+  private boolean hasChangedBelow(long directoryId, KeyMark mark) {
+    return SyncRow.of(view, directoryId).belowIndex() > mark.getStateIndex()
+        || (view.hasTotals() && view.totals(directoryId).changeIndex() > mark.getAppliedIndex());
   }
 
   private boolean holdsIncompleteFile(long directoryId) {

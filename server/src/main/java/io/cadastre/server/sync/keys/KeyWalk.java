@@ -26,6 +26,7 @@ public final class KeyWalk {
   private final ListKeys request;
   private final KeyPage.Builder page = KeyPage.newBuilder();
   private final List<KeyFreshness.Due> due = new ArrayList<>(0);
+  private final List<NamespacePath> entered = new ArrayList<>();
   private KeyPage.Outcome outcome = KeyPage.Outcome.SERVED;
   private long room;
   private String last = "";
@@ -71,6 +72,11 @@ public final class KeyWalk {
     return due;
   }
 
+  /** The directories whose entries the page shows. */
+  public List<NamespacePath> entered() {
+    return entered;
+  }
+
   private void enter(NamespacePath path, long id, KeyCursor.Range range) {
     KeyFreshness.State verdict = freshness.of(path);
     if (verdict.due() != null) {
@@ -81,6 +87,7 @@ public final class KeyWalk {
     } else if (verdict.outcome() != KeyPage.Outcome.SERVED) {
       giveUp(verdict.outcome());
     } else {
+      entered.add(path);
       String key = range.directory();
       if (verdict.mark().hasMarker()
           && range.namePrefix().isEmpty()

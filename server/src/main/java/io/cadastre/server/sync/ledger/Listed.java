@@ -31,6 +31,7 @@ public final class Listed {
 
   private long entries;
   private boolean inexact;
+  private boolean keepsDirectory;
   private boolean unverified;
   private KeyMark.Marker marker;
 
@@ -67,6 +68,12 @@ public final class Listed {
   /** The rows cannot show what the store lists, so another comparison would not help. */
   public void setInexact() {
     inexact = true;
+  }
+
+  /** A subdirectory stays that the store lacks, and that a page of keys must not show. */
+  public void setKeepsDirectory() {
+    keepsDirectory = true;
+    setInexact();
   }
 
   /** This run leaves a difference in place, or has not seen all keys. */
@@ -110,6 +117,7 @@ public final class Listed {
     holdsDeletes |= part.holdsDeletes;
     entries += part.entries;
     inexact |= part.inexact;
+    keepsDirectory |= part.keepsDirectory;
     unverified |= part.unverified;
     marker = part.marker == null ? marker : part.marker;
   }
@@ -120,6 +128,7 @@ public final class Listed {
         KeyMark.newBuilder()
             .setEntries(entries)
             .setInexact(inexact)
+            .setKeepsDirectory(keepsDirectory)
             .setMillis(millis)
             .setStateIndex(index);
     return unverified

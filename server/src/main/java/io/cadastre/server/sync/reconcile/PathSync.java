@@ -5,6 +5,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
@@ -152,19 +153,21 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     NamespacePath path = target.path();
     long parentId = before.resolution().parentId();
     writer.received(target, Observation.ofLookup(path, lookup), before.index());
+    UfsStatus status = lookup.orThrow().orElse(null);
     byte[] row;
-    boolean mount;
+    boolean stays;
     try (AppliedView view = context.leadership().view()) {
       row = view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name()));
-      mount = view.mounts().isMountPointOrAbove(path);
+      stays =
+          view.mounts().isMountPointOrAbove(path)
+              || (status == null && KeptDirectories.holdsOne(view, target.mount(), parentId, row));
       // A deleted directory keeps its rows for a while, and they may agree with the response.
       if (!PlaceCheck.isInPlace(
           context, view, target.at(path.parent()), parentId, before.index())) {
         context.run().displaced = true;
       }
     }
-    UfsStatus status = lookup.orThrow().orElse(null);
-    if (status != null && mount) {
+    if (status != null && stays) {
       new PermissionSync(context, target).update(lookup);
     }
     if (status == null
@@ -185,7 +188,7 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
                 path.name(),
                 status,
                 row,
-                mount,
+                stays,
                 Decider.Holds.of(target.store()),
                 () -> context.isEnded(target.at(path.parent()), status))
             : Optional.empty();

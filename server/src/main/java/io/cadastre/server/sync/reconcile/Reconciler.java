@@ -185,7 +185,7 @@ public final class Reconciler {
     }
   }
 
-  /** Compares a directory that the store lacks, if it stays for a mount below it. */
+  /** Compares a directory that the store lacks, if it stays in the namespace. */
   public void compareIfKept(SyncTarget directory, long id, Page nothing)
       throws InterruptedException {
     if (context.isKept(directory)) {

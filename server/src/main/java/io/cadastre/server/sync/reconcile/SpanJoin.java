@@ -9,6 +9,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.mount.Exclusions;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -214,7 +215,7 @@ final class SpanJoin {
     if (status == null && cut == null && span.continuesLater(name)) {
       return;
     }
-    if (status == null && holdsMount(name)) {
+    if (status == null && (holdsMount(name) || (cut == null && isKept(row)))) {
       // It stays in any case, so its entries are compared with nothing.
       child(name, null).id = isMountPoint(name) ? 0 : InodeRow.id(row);
     } else if (status == null && cut == null) {
@@ -273,10 +274,10 @@ final class SpanJoin {
   /**
    * Compares one entry.
    *
-   * @return whether it is a directory that stays because of a mount below it
+   * @return whether it is a directory that stays although the store may lack it
    */
   private boolean decide(String name, UfsStatus status, byte[] row) throws InterruptedException {
-    boolean mount = row != null && holdsMount(name);
+    boolean mount = row != null && (holdsMount(name) || (status == null && isKept(row)));
     boolean refresh = context.how().refresh();
     Optional<SyncDecision> decision =
         refresh || row == null || target.mount().isBucket()
@@ -336,6 +337,19 @@ final class SpanJoin {
   private boolean holdsMount(String name) {
     return mounts.holdsMountBelow(target.path())
         && mounts.isMountPointOrAbove(target.path().child(name));
+  }
+
+  private boolean isKept(byte[] row) {
+    if (!InodeRow.isDirectory(row)) {
+      return false;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      boolean kept = KeptDirectories.holdsOne(view, target.mount(), directory.id(), row);
+      if (kept) {
+        listed.setKeepsDirectory();
+      }
+      return kept;
+    }
   }
 
   private boolean isMountPoint(String name) {

@@ -6,6 +6,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.Exclusions;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -155,12 +156,19 @@ public record SyncContext(
     }
   }
 
-  /** Whether a sync keeps a directory that the store lacks, for a mount below it. */
+  /** Whether a sync keeps a directory that the store lacks, for a mount or an ownership. */
   public boolean isKept(SyncTarget directory) {
     try (AppliedView view = leadership.view()) {
       return how.refresh()
           && directory.isOn(view.mounts())
-          && view.mounts().holdsMountBelow(directory.path());
+          && (view.mounts().holdsMountBelow(directory.path())
+              || resolve(view, directory.path())
+                  .filter(found -> found.exists() && !directory.isRoot())
+                  .filter(
+                      found ->
+                          KeptDirectories.holdsOne(
+                              view, directory.mount(), found.parentId(), found.row()))
+                  .isPresent());
     }
   }
 

@@ -89,6 +89,10 @@ final class DecisionRecords {
     }
     if (decision instanceof SyncDecision.Update update) {
       InodeBody.Builder known = InodeRow.body(row).toBuilder();
+      if (pending.directory().mount().isBucket()
+          && known.getSize() != Decider.size(update.status())) {
+        context.leadership().keys().resized(update.inodeId(), known.getSize(), false);
+      }
       if (known.getSize() != update.status().size()
           || InodeRow.mtimeMillis(row) != update.status().mtimeMillis()) {
         // Another program has written the file since its writer died.

@@ -1,11 +1,15 @@
 package io.cadastre.server.sync.write;
 
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
@@ -51,6 +55,7 @@ public enum EmptyRoot {
   private static EmptyRoot of(AppliedView view, NamespacePath root, long rootId) {
     boolean announced = false;
     boolean unannounced = false;
+    MountPoint on = view.mounts().resolve(root).map(MountResolution::mount).orElse(null);
     boolean announcements = StaleEntries.areAnywhere(view);
     try (RowCursor rows = view.children(rootId)) {
       for (; rows.valid(); rows.next()) {
@@ -59,14 +64,17 @@ public enum EmptyRoot {
         if (Decider.onlyInNamespace(name, rows.value(), mount).isEmpty()) {
           continue;
         }
-        if (!announcements) {
-          return UNEXPLAINED;
+        EmptyRoot entry = UNEXPLAINED;
+        if (announcements && StaleEntries.wasAnnounced(view, rootId, name)) {
+          entry = ANNOUNCED;
+        } else if (on != null && KeptDirectories.holdsOne(view, on, rootId, rows.value())) {
+          entry = of(view, root.child(name), InodeRow.id(rows.value()));
         }
-        if (StaleEntries.wasAnnounced(view, rootId, name)) {
-          announced = true;
-        } else {
-          unannounced = true;
+        if (entry == PARTLY_ANNOUNCED || (entry == UNEXPLAINED && !announcements)) {
+          return entry;
         }
+        announced |= entry == ANNOUNCED;
+        unannounced |= entry == UNEXPLAINED;
         if (announced && unannounced) {
           return PARTLY_ANNOUNCED;
         }

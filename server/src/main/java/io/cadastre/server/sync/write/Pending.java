@@ -3,6 +3,7 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -70,13 +71,16 @@ public record Pending(
   }
 
   /**
-   * Whether the directory that this removes must stay for a writer below it. In a file system,
-   * nothing can be written below a file. In a bucket it can, and the directory then hides the file.
+   * Whether the directory that this removes must stay for its ownership or for a writer below it.
+   * In a file system, nothing can be written below a file. In a bucket it can, and the directory
+   * then hides the file.
    */
-  boolean staysForWriter(AppliedView view, byte[] row) {
+  boolean stays(AppliedView view, byte[] row) {
     boolean isBlocked =
         decision instanceof SyncDecision.Replace && directory.store().supportsDirectories();
-    return !isBlocked && EntryCounter.staysForIncomplete(view, decision, row);
+    return (!isBlocked && EntryCounter.staysForIncomplete(view, decision, row))
+        || (decision instanceof SyncDecision.Delete
+            && KeptDirectories.holdsOne(view, directory.mount(), directoryId, row));
   }
 
   private boolean isSame(UfsStatus status, byte[] row) {

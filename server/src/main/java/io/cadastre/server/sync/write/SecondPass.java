@@ -232,7 +232,7 @@ final class SecondPass {
       deletes.accept(revised);
       return List.of();
     }
-    if (revised.staysForWriter(view, row)) {
+    if (revised.stays(view, row)) {
       leave(pending);
       kept.add(revised);
       return List.of();

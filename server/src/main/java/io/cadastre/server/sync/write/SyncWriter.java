@@ -200,7 +200,7 @@ public final class SyncWriter {
     try (AppliedView view = context.leadership().view()) {
       byte[] row =
           view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
-      return row != null && pending.staysForWriter(view, row);
+      return row != null && pending.stays(view, row);
     }
   }
 

@@ -68,6 +68,7 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   private final Comparator<String> order;
   private final Map<String, NavigableMap<String, StoredObject>> buckets = new TreeMap<>();
   private final Map<String, NavigableMap<Integer, StoredObject>> uploads = new TreeMap<>();
+  private final Map<String, String> uploadKeys = new HashMap<>();
   private final Map<String, Map<String, String>> uploadMetadata = new HashMap<>();
   private int lastUpload;
 
@@ -413,6 +414,7 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
       CreateMultipartUploadRequest request) {
     String id = "upload-" + ++lastUpload;
     uploads.put(id, new TreeMap<>());
+    uploadKeys.put(id, request.key());
     uploadMetadata.put(id, Map.copyOf(request.metadata()));
     return new MultipartUpload(id, request);
   }
@@ -487,9 +489,16 @@ final class TreeMapBlobStore extends ForwardingBlobStore {
   }
 
   @Override
-  public List<software.amazon.awssdk.services.s3.model.MultipartUpload> listMultipartUploads(
-      String container) {
-    return List.of();
+  public synchronized List<software.amazon.awssdk.services.s3.model.MultipartUpload>
+      listMultipartUploads(String container) {
+    return uploads.keySet().stream()
+        .map(
+            id ->
+                software.amazon.awssdk.services.s3.model.MultipartUpload.builder()
+                    .uploadId(id)
+                    .key(uploadKeys.get(id))
+                    .build())
+        .toList();
   }
 
   @Override

@@ -6,7 +6,9 @@ dependencies:
   - python=3.12
   - awscli>=2
   - boto3
+  - minio-client
   - minio-server
+  - nodejs
   - pandas
   - polars
   - pyarrow

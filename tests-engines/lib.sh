@@ -55,3 +55,20 @@ install_trino() { # JDK, the Hadoop client's jar
   fi
   for plugin in "$TRINO_HOME"/plugin/*; do cp "$2" "$s3a" "$plugin/hdfs"; done
 }
+
+PRESTO_HOME=$TOOLS_CACHE/presto
+HIVE_HOME=$ROOT/tests-engines/target/hive
+
+# Both run on the JDK 8 that comes with Presto.
+install_presto_and_hive() {
+  local pom=$ROOT/tests-engines/hive/pom.xml
+  if [ ! -d "$PRESTO_HOME/opt/presto-server" ]; then
+    command -v micromamba >/dev/null || die "Presto and Hive need micromamba. Install it, or select other engines with --engine."
+    micromamba create -q -y -p "$PRESTO_HOME" -c conda-forge presto-server=0.284
+  fi
+  if [ "$pom" -nt "$HIVE_HOME/HiveServers.class" ]; then
+    rm -rf "$HIVE_HOME"
+    maven -q -B -f "$pom" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$HIVE_HOME/lib"
+  fi
+  "$PRESTO_HOME/bin/javac" -proc:none -cp "$HIVE_HOME/lib/*" -d "$HIVE_HOME" "$ROOT/tests-engines/hive/HiveServers.java"
+}

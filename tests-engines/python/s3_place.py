@@ -41,10 +41,14 @@ class S3Place:
         root = self.local / directory
         return {file.relative_to(root): file.read_bytes() for file in root.rglob("*") if file.is_file()}
 
-    def run(self, program: str, arguments: list[str], variables: dict[str, str], exit_code: int = 0) -> list[str]:
-        """Runs a program of this Python's environment. Returns its lines, without times and the name of the prefix."""
+    def call(self, program: str, arguments: list[str], variables: dict[str, str]) -> subprocess.CompletedProcess[str]:
+        """Runs a program of this Python's environment."""
         access = {"AWS_ENDPOINT_URL": self.endpoint, "AWS_ACCESS_KEY_ID": self.key, "AWS_SECRET_ACCESS_KEY": self.secret}
-        done = subprocess.run([Path(sys.executable).with_name(program), *arguments], cwd=self.local, stdin=subprocess.DEVNULL,
+        return subprocess.run([Path(sys.executable).with_name(program), *arguments], cwd=self.local, stdin=subprocess.DEVNULL,
                               env={**os.environ, **access, **variables, "HOME": str(self.local)}, capture_output=True, text=True)
+
+    def run(self, program: str, arguments: list[str], variables: dict[str, str], exit_code: int = 0) -> list[str]:
+        """Returns the lines of a program's output, without times and the name of the prefix."""
+        done = self.call(program, arguments, variables)
         assert done.returncode == exit_code, f"{program} {arguments} exited with {done.returncode}: {done.stderr}"
         return re.sub(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d", "", done.stdout.replace(self.name, "")).splitlines()

@@ -43,6 +43,7 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.DelegationTokenIssuer;
 import org.apache.hadoop.util.Progressable;
+import org.apache.hadoop.util.VersionInfo;
 
 /**
  * The namespace of a Cadastre cluster as a Hadoop file system. Names and attributes come from the
@@ -69,6 +70,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
+    checkHadoopVersion();
     super.initialize(name, configuration);
     boolean named = name.getScheme().equals(SCHEME) && name.getAuthority() != null;
     Configuration settings = named ? NamedClusters.settingsOf(name, configuration) : configuration;
@@ -86,6 +88,19 @@ public final class CadastreFileSystem extends FileSystem {
     timeoutMillis = Settings.timeoutMillis(settings);
     workingDirectory = getHomeDirectory();
     trashRoots = new TrashRoots(this, cluster, stores);
+  }
+
+  /** Tests for a class, because vendors and engines change Hadoop's version string. */
+  private static void checkHadoopVersion() throws IOException {
+    try {
+      Class.forName("org.apache.hadoop.fs.EtagSource", false, FileSystem.class.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IOException(
+          "cadastre:// needs Hadoop 3.3.4 or later, but this program has Hadoop "
+              + VersionInfo.getVersion()
+              + ". For a bucket, use Cadastre's S3 gateway instead",
+          e);
+    }
   }
 
   @Override
@@ -146,7 +161,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public DelegationTokenIssuer[] getAdditionalTokenIssuers() {
-    return StoreTokens.of(getChildFileSystems(), timeoutMillis);
+    return StoreTokens.ofStores(getChildFileSystems(), timeoutMillis);
   }
 
   @Override

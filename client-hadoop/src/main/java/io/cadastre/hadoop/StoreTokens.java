@@ -9,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
+import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.DelegationTokenIssuer;
 import org.apache.hadoop.security.token.Token;
@@ -27,7 +28,14 @@ final class StoreTokens implements DelegationTokenIssuer {
     this.timeoutMillis = timeoutMillis;
   }
 
-  static DelegationTokenIssuer[] of(DelegationTokenIssuer[] stores, long timeoutMillis) {
+  /**
+   * The conversion is here so that an old Hadoop can load the caller, which then explains itself.
+   */
+  static DelegationTokenIssuer[] ofStores(FileSystem[] stores, long timeoutMillis) {
+    return of(stores, timeoutMillis);
+  }
+
+  private static DelegationTokenIssuer[] of(DelegationTokenIssuer[] stores, long timeoutMillis) {
     return stores == null
         ? null
         : Arrays.stream(stores)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +58,22 @@ final class BareStores {
       }
     }
     return settings;
+  }
+
+  /**
+   * Adds the stores' settings, and writes the result for a server with version 1 of the AWS SDK.
+   */
+  static void writeSite(Configuration site, java.nio.file.Path file) throws IOException {
+    settings().forEach(site::setIfUnset);
+    // That version refuses SSE-KMS without TLS, which the test buckets lack.
+    for (String name : site.getValByRegex("\\.encryption\\.key$").keySet()) {
+      site.unset(name);
+      site.set(name.replace(".key", ".algorithm"), "AES256");
+    }
+    Files.createDirectories(file.getParent());
+    try (OutputStream out = Files.newOutputStream(file)) {
+      site.writeXml(out);
+    }
   }
 
   static long size(String url) throws IOException {

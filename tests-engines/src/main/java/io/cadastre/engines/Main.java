@@ -54,15 +54,34 @@ public final class Main {
       case "distcp" -> new DistCpEngine(manual);
       case "s3a" -> new S3aEngine();
       case "trino" -> new TrinoEngine(trino(), cluster, manual, results);
+      case "hive" -> new HiveEngine(hive(cluster), cluster);
+      case "presto" -> new PrestoEngine(presto(cluster), trino(), cluster, results);
       default -> new PythonEngine(property("python"), name, cluster);
     };
   }
 
   private static TrinoCluster trino() {
-    return new TrinoCluster(
-        Path.of(property("trino.jdk")),
-        Path.of(property("trino.home")),
-        Integer.parseInt(property("trino.port")));
+    return new TrinoCluster(path("trino.jdk"), path("trino.home"), port(0));
+  }
+
+  private static HiveServer hive(Cluster cluster) throws IOException {
+    return new HiveServer(
+        path("presto.home"), path("hive.home"), path("client.jar"), cluster, port(2));
+  }
+
+  private static PrestoServer presto(Cluster cluster) throws IOException {
+    Manual manual =
+        new Manual(cluster.checkout().resolve("docs/clients/presto.md"), cluster.masters());
+    return new PrestoServer(
+        path("presto.home"), path("client.jar"), hive(cluster), manual, port(4));
+  }
+
+  private static int port(int offset) {
+    return Integer.parseInt(property("trino.port")) + offset;
+  }
+
+  private static Path path(String name) {
+    return Path.of(property(name));
   }
 
   private static String property(String name) {

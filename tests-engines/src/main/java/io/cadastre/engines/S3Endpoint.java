@@ -17,6 +17,10 @@ record S3Endpoint(String url, String accessKey, String secret) {
     return fromEnvironment("TEST_GATEWAY");
   }
 
+  static S3Endpoint secondGateway() {
+    return fromEnvironment("TEST_SECOND_GATEWAY");
+  }
+
   static boolean isGatewayRunning() {
     return System.getenv("TEST_GATEWAY") != null;
   }

@@ -2,10 +2,8 @@ package io.cadastre.engines;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Locale;
@@ -47,16 +45,7 @@ final class TrinoCatalogs {
     site.addResource(
         new ByteArrayInputStream(
             manual.block(JAR_SECTION, "xml").getBytes(StandardCharsets.UTF_8)));
-    BareStores.settings().forEach(site::set);
-    // Version 1 of the AWS SDK refuses SSE-KMS without TLS, which the test buckets lack.
-    for (String name : site.getValByRegex("\\.encryption\\.key$").keySet()) {
-      site.unset(name);
-      site.set(name.replace(".key", ".algorithm"), "AES256");
-    }
-    Files.createDirectories(directory);
-    try (OutputStream out = Files.newOutputStream(directory.resolve("core-site.xml"))) {
-      site.writeXml(out);
-    }
+    BareStores.writeSite(site, directory.resolve("core-site.xml"));
   }
 
   Session hive(Route route, Place place) throws Exception {

@@ -1,12 +1,6 @@
 package io.cadastre.engines;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,22 +19,10 @@ final class TrinoCluster implements AutoCloseable {
           + " --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED"
           + " --sun-misc-unsafe-memory-access=allow -Dconfig=config.properties";
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final ObjectMapper json = new ObjectMapper();
-  private final List<Node> nodes = new ArrayList<>();
+  private final List<ServerProcess> nodes = new ArrayList<>();
   private final Path jdk;
   private final Path home;
   private final int port;
-
-  private record Node(Process process, Path log) {
-    boolean isReady() throws IOException {
-      if (!process.isAlive()) {
-        throw new IOException("Trino has exited; see " + log);
-      }
-      return Files.readString(log).contains("SERVER STARTED");
-    }
-  }
 
   /** The worker listens on the port after the coordinator's. */
   TrinoCluster(Path jdk, Path home, int port) {
@@ -53,13 +35,13 @@ final class TrinoCluster implements AutoCloseable {
     if (nodes.isEmpty()) {
       nodes.add(start(true));
       nodes.add(start(false));
-      for (Node node : nodes) {
-        Await.until("Trino has started", node::isReady);
+      for (ServerProcess node : nodes) {
+        node.awaitOutput("SERVER STARTED");
       }
     }
   }
 
-  private Node start(boolean coordinator) throws IOException {
+  private ServerProcess start(boolean coordinator) throws IOException {
     String name = coordinator ? "coordinator" : "worker";
     Path directory = Files.createDirectories(Path.of("trino", name).toAbsolutePath());
     Files.writeString(
@@ -88,43 +70,17 @@ final class TrinoCluster implements AutoCloseable {
       builder.environment().put("S3_ACCESS_KEY", endpoint.accessKey());
       builder.environment().put("S3_SECRET_KEY", endpoint.secret());
     }
-    Path log = home.resolve(name + ".log");
-    return new Node(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+    return ServerProcess.start(builder, home.resolve(name + ".log"));
   }
 
   /** Runs a statement with these headers, and returns its rows as {@code [1,2][3,4]}. */
   String execute(String statement, String... headers) throws Exception {
     startOnce();
-    HttpRequest.Builder post =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/statement"))
-            .POST(HttpRequest.BodyPublishers.ofString(statement));
-    JsonNode page = send(headers.length == 0 ? post : post.headers(headers));
-    StringBuilder rows = new StringBuilder();
-    while (page.has("nextUri")) {
-      page = send(HttpRequest.newBuilder(URI.create(page.get("nextUri").asText())));
-      page.path("data").forEach(rows::append);
-    }
-    if (page.has("error")) {
-      JsonNode failure = page.get("error").path("failureInfo");
-      System.err.println(failure.toPrettyString());
-      throw new IOException(failure.findValuesAsText("message") + " in " + statement);
-    }
-    return rows.toString();
-  }
-
-  private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
-    request.header("X-Trino-User", System.getProperty("user.name"));
-    HttpResponse<String> response =
-        http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    if (response.statusCode() != 200) {
-      throw new IOException(
-          "Trino responded with " + response.statusCode() + ": " + response.body());
-    }
-    return json.readTree(response.body());
+    return new SqlClient("Trino", port).execute(statement, headers);
   }
 
   @Override
   public void close() {
-    nodes.forEach(node -> node.process().destroyForcibly().onExit().join());
+    nodes.forEach(ServerProcess::close);
   }
 }

@@ -95,8 +95,7 @@ final class TrinoEngine implements Engine {
     try {
       stale = hive.execute(query);
     } catch (IOException e) {
-      String reason = route == Route.JAR ? "was replaced in its store" : "Status Code: 412";
-      stale = e.getMessage().contains(reason) ? "refused" : e.getMessage();
+      stale = e.getMessage().contains("was replaced in its store") ? "refused" : e.getMessage();
     }
     return List.of(before, stale, hive.execute(query));
   }

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
  * closes.
  *
  * <p>It prints `STORE uri URI` and `STORE option NAME=VALUE` for each store, `hdfs webhdfs-port
- * PORT` for HDFS, `gateway control URL` and `gateway queue URL` for {@link GatewayStoreFixture},
- * `entry PATH` for each entry of the tree, and `ready`. Each input line is one of the {@link
- * BucketCommands}; the reply is printed as `reply TEXT`.
+ * PORT` for HDFS, `gateway control URL` for {@link GatewayStoreFixture}, `entry PATH` for each
+ * entry of the tree, and `ready`. Each input line is one of the {@link BucketCommands}; the reply
+ * is printed as `reply TEXT`.
  */
 final class StoresMain {
   private static final List<String> NAMES =
@@ -91,7 +91,6 @@ final class StoresMain {
       System.out.println(name + " webhdfs-port " + port);
     } else if (store instanceof GatewayStoreFixture gateway) {
       System.out.println(name + " control " + gateway.controlUrl());
-      System.out.println(name + " queue " + gateway.queue());
     }
   }
 }

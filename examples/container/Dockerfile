@@ -3,6 +3,9 @@
 # It runs under any user id, and writes only to /var/lib/cadastre, /var/log/cadastre and /tmp.
 FROM eclipse-temurin:17-jre
 
+# The chart's first format calls the Kubernetes API.
+RUN command -v curl || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }
+
 COPY bin /opt/cadastre/bin
 COPY conf /opt/cadastre/conf
 COPY lib /opt/cadastre/lib

@@ -5,6 +5,8 @@ kind: Kustomization
 resources:
   - certificates.yaml
   - service.yaml
+  - formats.yaml
+  - rollout.yaml
   - masters.yaml
   - admin.yaml
 configMapGenerator:

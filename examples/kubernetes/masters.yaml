@@ -8,6 +8,8 @@ spec:
   replicas: 3
   # Start all pods together, because a master is not ready until a majority runs. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  # The disruption budget needs a moment to count a restarted master.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app: cadastre
@@ -40,9 +42,7 @@ spec:
             matchLabels:
               app: cadastre
       initContainers:
-        # Formats an empty volume only if the ConfigMap cadastre-bootstrap requests it. Otherwise an empty volume is a lost disk:
-        # the master has forgotten its votes and acknowledged entries, so it refuses to start.
-        # While the ConfigMap lists the pod as `offline`, this container waits, so that you can run offline commands in it.
+        # While the ConfigMap cadastre-bootstrap lists the pod as `offline`, this container waits, so that you can run offline commands in it.
         - name: format
           image: cadastre
           resources:
@@ -58,29 +58,68 @@ spec:
               drop: [ALL]
           command:
             - /bin/sh
-            - -euc
+            - -c
             - |
+              #!/bin/sh
+              # Prepares a master's volume. An empty one is formatted only for the master's first start, or if RELEASE-bootstrap says how. Otherwise it
+              # is a lost disk: the master has forgotten its votes and acknowledged entries, so it refuses to start.
+              # /formats/POD is "CLUSTER-ID/N" if the pod was formatted as one of the first N masters of that cluster, and else "CLUSTER-ID/other".
+              set -eu
+              identity=/var/lib/cadastre/master/identity.properties
+              unrecorded=/var/lib/cadastre/unrecorded-format
+              account=/var/run/secrets/kubernetes.io/serviceaccount
+              setting() { cat "/bootstrap/$1" 2>/dev/null || true; }
+              offline() { setting offline | tr ', ' '\n' | grep -qxF "$POD_NAME"; }
+              is_recorded() { grep -qs "^$1/" "/formats/$POD_NAME"; } # cluster id
+              formats_api() { # options of curl...
+                host=${KUBERNETES_SERVICE_HOST:-}
+                case $host in *:*) host="[$host]" ;; esac
+                curl -fsS --max-time 10 --noproxy '*' --cacert $account/ca.crt -H "Authorization: Bearer $(cat $account/token)" "$@" \
+                  "https://$host:${KUBERNETES_SERVICE_PORT:-443}/api/v1/namespaces/$(cat $account/namespace)/configmaps/$RELEASE-formats?pretty=true"
+              }
+              # Prints the cluster id if this is the pod's first start.
+              new_cluster_id() {
+                id=$(setting cluster-id | tr '[:upper:]' '[:lower:]')
+                others=$(grep -hs "^$id" /formats/* || true)
+                if [ -z "$id" ] && [ ! -e "/formats/$POD_NAME" ]; then
+                  id=$(formats_api | sed -n 's/^    "uid": "\(.*\)",$/\1/p')
+                  [ -n "$id" ] || { echo "The first start needs the Kubernetes API, or a cluster-id in $RELEASE-bootstrap" >&2 && return 1; }
+                fi
+                is_recorded "$id" || printf %s "$others" | grep -qvxF "$id/$REPLICAS" || echo "$id"
+              }
               echo "cadastre.master.name=$POD_NAME" >"$CADASTRE_CONF"
               sed '/^cadastre.master.name/d' /etc/cadastre/cadastre-site.properties >>"$CADASTRE_CONF"
-              setting() { cat "/bootstrap/$1" 2>/dev/null || true; }
-              offline() { setting offline | tr ', ' '\n\n' | grep -qxF "$POD_NAME"; }
               trap 'exit 143' TERM
-              if offline; then echo "$POD_NAME is offline until cadastre-bootstrap no longer lists it"; fi
+              if offline; then echo "$POD_NAME is offline until $RELEASE-bootstrap no longer lists it"; fi
               while offline; do sleep 1; done
-              if [ -e /var/lib/cadastre/master/identity.properties ]; then
+              if [ -e $identity ]; then
                 echo "The storage of $POD_NAME is already formatted"
-              elif [ -n "$(setting cluster-id)" ]; then
-                cadastre journal format --yes --cluster-id "$(setting cluster-id)"
               elif [ "$(setting lost-disk)" = "$POD_NAME" ] || [ "$(setting new-master)" = "$POD_NAME" ]; then
                 cadastre journal format --yes --join "$(setting join)"
               else
-                echo "The storage of $POD_NAME is empty, and cadastre-bootstrap does not request formatting"
+                id=$(new_cluster_id)
+                if [ -z "$id" ]; then
+                  echo "The storage of $POD_NAME is empty, but $RELEASE-formats shows that its cluster exists. See docs/operating/kubernetes.md."
+                  exit
+                fi
+                touch $unrecorded
+                cadastre journal format --yes --cluster-id "$id"
               fi
+              id=$(sed -n 's/^cluster-id=//p' $identity)
+              if ! is_recorded "$id"; then
+                if [ -e $unrecorded ]; then members=$REPLICAS; else members=other; fi
+                # Only an automatic format depends on the record, so only then must a failure stop the pod.
+                formats_api -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"data\": {\"$POD_NAME\": \"$id/$members\"}}" ||
+                  [ "$members" = other ] || [ -n "$(setting cluster-id)" ]
+              fi
+              rm -f $unrecorded
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - {name: RELEASE, value: "cadastre"}
+            - {name: REPLICAS, value: "3"}
             # A copy of the configuration with this pod's name.
             - name: CADASTRE_CONF
               value: /tmp/cadastre-site.properties
@@ -91,6 +130,8 @@ spec:
               mountPath: /etc/cadastre
             - name: bootstrap
               mountPath: /bootstrap
+            - name: formats
+              mountPath: /formats
             - name: tmp
               mountPath: /tmp
       containers:
@@ -185,6 +226,9 @@ spec:
           configMap:
             name: cadastre-bootstrap
             optional: true
+        - name: formats
+          configMap:
+            name: cadastre-formats
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

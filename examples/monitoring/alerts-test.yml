@@ -269,3 +269,25 @@ tests:
           - {value: 1, labels: '{alertname="CadastreScheduleLate",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreStoreDown",job="cadastre",mount="/lake"}'}
           - {value: 1, labels: '{alertname="CadastreUnsettledChange",job="cadastre"}'}
+
+  - name: gateways; one is healthy and refuses unsupported calls, one is down, and one has lost the masters
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'up{job="gateway-cadastre-eu",instance="g"}', values: 1x20}
+      - {series: 'cadastre_gateway_ready{job="gateway-cadastre-eu",instance="g"}', values: 1x20}
+      - {series: 'cadastre_gateway_responses_total{job="gateway-cadastre-eu",instance="g",status="501"}', values: 0+60x20}
+      - {series: 'up{job="gateway-cadastre",instance="down"}', values: 0x20}
+      - {series: 'up{job="gateway-cadastre",instance="lost"}', values: 1x20}
+      - {series: 'cadastre_gateway_ready{job="gateway-cadastre",instance="lost"}', values: 0x20}
+      - {series: 'cadastre_gateway_responses_total{job="gateway-cadastre",instance="lost",status="503"}', values: 0+60x20}
+      - {series: 'cadastre_gateway_key_file_problems{job="gateway-cadastre",instance="lost"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CadastreGatewayDown",job="gateway-cadastre",instance="down"}'}
+          - {value: 1, labels: '{alertname="CadastreGatewayDown",job="gateway-cadastre",instance="lost"}'}
+          - {value: 1, labels: '{alertname="CadastreGatewayErrors",job="gateway-cadastre"}'}
+          - {value: 1, labels: '{alertname="CadastreGatewayKeyFile",job="gateway-cadastre"}'}

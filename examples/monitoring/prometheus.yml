@@ -21,3 +21,11 @@ scrape_configs:
     static_configs:
       # The HTTP ports. Each host must be named as in the master's certificate.
       - targets: [a.example.com:19872, b.example.com:19872, c.example.com:19872]
+
+  # The S3 gateways of the job NAME belong in the job gateway-NAME.
+  # - job_name: gateway-cadastre
+  #   scheme: https
+  #   metrics_path: /_metrics
+  #   tls_config: {ca_file: /etc/prometheus/cadastre-ca.pem}
+  #   static_configs:
+  #     - targets: [s3.example.com:19890]

@@ -37,6 +37,7 @@ HOST_DIRECTORIES = ["/usr", "/bin", "/lib", "/lib64", "/dev", "/proc", "/sys", "
 ENTRYPOINT = ["/opt/cadastre/bin/cadastre"]
 IMAGE_ENVIRONMENT = {"LC_ALL": "C.UTF-8", "CADASTRE_CONF": "/etc/cadastre/cadastre-site.properties",
                      "CADASTRE_LOGS_DIR": "/var/log/cadastre", "PATH": "/opt/cadastre/bin:/usr/bin:/bin", "JAVA_HOME": JAVA_HOME}
+IMAGE_ENVIRONMENT |= zip(("KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"), API_URL.removeprefix("https://").split(":"))
 API_TLS = ssl.create_default_context(cafile=DIRECTORY / "apiserver.crt")
 # The kubelet does not verify the certificate of a probe's target either.
 PROBE_TLS = ssl._create_unverified_context()
@@ -105,7 +106,7 @@ class Sources:
         name = source["configMap"]["name"]
         if source["configMap"].get("optional") and name not in self.config_maps:
             return {}
-        return {key: text.encode() for key, text in self.config_maps[name]["data"].items()}
+        return {key: text.encode() for key, text in self.config_maps[name].get("data", {}).items()}
 
 
 class Pod:
@@ -118,13 +119,14 @@ class Pod:
         self.waiting = self.spec.get("initContainers", []) + self.spec["containers"]
         self.process: subprocess.Popen[bytes] | None = None
         self.volumes: dict[str, Path] = {}
+        namespace = pod["metadata"]["namespace"]
+        token = api(f"/api/v1/namespaces/{namespace}/serviceaccounts/{self.spec['serviceAccountName']}/token", "POST", {"spec": {}})
+        self.account = {"token": token["status"]["token"].encode(), "namespace": namespace.encode(),
+                        "ca.crt": (DIRECTORY / "apiserver.crt").read_bytes()}
 
     def update_volumes(self, sources: Sources) -> None:
         group = self.spec["securityContext"]["fsGroup"]
         for volume in self.spec["volumes"]:
-            # The service account's token, which no command here uses.
-            if volume["name"].startswith("kube-api-access"):
-                continue
             claim = volume.get("persistentVolumeClaim")
             directory = (DIRECTORY / "volumes" / sources.claims[claim["claimName"]]["metadata"]["uid"] if claim
                          else self.directory / "volumes" / volume["name"])
@@ -133,7 +135,8 @@ class Pod:
             os.chown(directory, 0, group)
             directory.chmod(0o2775)
             if kind := volume.get("projected") or volume.get("configMap"):
-                files = {directory / path: data for path, data in sources.files(volume).items()}
+                contents = self.account if volume["name"].startswith("kube-api-access") else sources.files(volume)
+                files = {directory / path: data for path, data in contents.items()}
                 for file in directory.rglob("*"):
                     if file.is_file() and file not in files:
                         file.unlink()

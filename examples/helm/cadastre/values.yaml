@@ -34,6 +34,9 @@ nodeSpread: required
 # required: the masters need three zones. preferred: the scheduler spreads them where it can. none: it ignores zones.
 zoneSpread: preferred
 
+# Holds an upgrade or a restart back while a master is not ready. It needs Kubernetes 1.30, and the right to create admission policies.
+rolloutGuard: true
+
 tls:
   # With false, create the Secrets RELEASE-masters and RELEASE-admin yourself, each with tls.crt, tls.key and ca.crt.
   certManager: true
@@ -119,3 +122,5 @@ env: []
 envFrom: []
 volumes: []
 volumeMounts: []
+# The names of writable claims in `volumes` on which Kubernetes may change the group and mode of every file. Never name a store here.
+allowOwnershipChange: []

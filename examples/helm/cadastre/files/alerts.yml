@@ -222,3 +222,28 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the outcome of a change in a store is unknown, and its paths stay locked."
           runbook: docs/operating/alerts.md#cadastreunsettledchange
+  - name: cadastre-gateways
+    rules:
+      - alert: CadastreGatewayDown
+        expr: up{job=~"gateway-cadastre(-.+)?"} unless on (job, instance) cadastre_gateway_ready == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.instance }} is down, or cannot reach the masters."
+          runbook: docs/operating/alerts.md#cadastregatewaydown
+      - alert: CadastreGatewayErrors
+        expr: |
+          sum by (job) (rate(cadastre_gateway_responses_total{status=~"50[03]"}[5m]))
+          > 0.05 * sum by (job) (rate(cadastre_gateway_responses_total[5m]))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: more than 5 % of the requests fail with 500 or 503."
+          runbook: docs/operating/alerts.md#cadastregatewayerrors
+      - alert: CadastreGatewayKeyFile
+        expr: max by (job) (cadastre_gateway_key_file_problems) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the key file has a problem."
+          runbook: docs/operating/alerts.md#cadastregatewaykeyfile

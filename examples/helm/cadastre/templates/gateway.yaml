@@ -85,6 +85,18 @@ spec:
     app: {{ $name }}
   ports:
     - {name: s3, port: 19890}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+spec:
+  maxUnavailable: 1
+  # Gateways keep no state, and none is ready while the masters are down.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app: {{ $name }}
 {{- if .Values.tls.certManager }}
 ---
 # Identifies the gateways to S3 clients by their DNS names, and to the masters by the common name.

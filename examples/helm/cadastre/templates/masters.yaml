@@ -8,6 +8,8 @@ spec:
   replicas: {{ .Values.replicas }}
   # Start all pods together, because a master is not ready until a majority runs. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  # The disruption budget needs a moment to count a restarted master.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app: {{ $name }}
@@ -55,36 +57,21 @@ spec:
               app: {{ $name }}
       {{- end }}
       initContainers:
-        # Formats an empty volume only if the ConfigMap {{ $name }}-bootstrap requests it. Otherwise an empty volume is a lost disk:
-        # the master has forgotten its votes and acknowledged entries, so it refuses to start.
-        # While the ConfigMap lists the pod as `offline`, this container waits, so that you can run offline commands in it.
+        # While the ConfigMap {{ $name }}-bootstrap lists the pod as `offline`, this container waits, so that you can run offline commands in it.
         - name: format
           {{- include "cadastre.masterContainer" . | nindent 10 }}
           command:
             - /bin/sh
-            - -euc
+            - -c
             - |
-              echo "cadastre.master.name=$POD_NAME" >"$CADASTRE_CONF"
-              sed '/^cadastre.master.name/d' /etc/cadastre/cadastre-site.properties >>"$CADASTRE_CONF"
-              setting() { cat "/bootstrap/$1" 2>/dev/null || true; }
-              offline() { setting offline | tr ', ' '\n\n' | grep -qxF "$POD_NAME"; }
-              trap 'exit 143' TERM
-              if offline; then echo "$POD_NAME is offline until {{ $name }}-bootstrap no longer lists it"; fi
-              while offline; do sleep 1; done
-              if [ -e /var/lib/cadastre/master/identity.properties ]; then
-                echo "The storage of $POD_NAME is already formatted"
-              elif [ -n "$(setting cluster-id)" ]; then
-                cadastre journal format --yes --cluster-id "$(setting cluster-id)"
-              elif [ "$(setting lost-disk)" = "$POD_NAME" ] || [ "$(setting new-master)" = "$POD_NAME" ]; then
-                cadastre journal format --yes --join "$(setting join)"
-              else
-                echo "The storage of $POD_NAME is empty, and {{ $name }}-bootstrap does not request formatting"
-              fi
+              {{- .Files.Get "files/format.sh" | trim | nindent 14 }}
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - {name: RELEASE, value: {{ quote $name }}}
+            - {name: REPLICAS, value: {{ quote .Values.replicas }}}
             # A copy of the configuration with this pod's name.
             - name: CADASTRE_CONF
               value: /tmp/cadastre-site.properties
@@ -97,6 +84,8 @@ spec:
             {{- include "cadastre.volumeMounts" . | nindent 12 }}
             - name: bootstrap
               mountPath: /bootstrap
+            - name: formats
+              mountPath: /formats
             - name: tmp
               mountPath: /tmp
       containers:
@@ -168,6 +157,9 @@ spec:
           configMap:
             name: {{ $name }}-bootstrap
             optional: true
+        - name: formats
+          configMap:
+            name: {{ $name }}-formats
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

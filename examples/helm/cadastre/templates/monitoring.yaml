@@ -33,6 +33,39 @@ spec:
         - action: replace
           sourceLabels: [__meta_kubernetes_pod_name]
           targetLabel: instance
+{{- if ($.Values.gateway).enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ $name }}-gateway
+  {{- with .labels }}
+  labels:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  selector:
+    matchLabels:
+      app: {{ $name }}-gateway
+  podMetricsEndpoints:
+    - port: s3
+      path: /_metrics
+      scheme: https
+      interval: {{ .interval }}
+      tlsConfig:
+        serverName: {{ $name }}-gateway
+        ca:
+          secret:
+            name: {{ $name }}-gateway
+            key: ca.crt
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: gateway-cadastre-{{ $.Release.Namespace }}.{{ $name }}
+        - action: replace
+          sourceLabels: [__meta_kubernetes_pod_name]
+          targetLabel: instance
+{{- end }}
 {{- end }}
 {{- if .prometheusRule }}
 ---

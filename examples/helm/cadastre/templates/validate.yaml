@@ -77,6 +77,16 @@
   {{- fail "serviceAccount.annotations needs serviceAccount.create. Annotate an existing account with kubectl." }}
 {{- end }}
 
+{{- /* With fsGroup, the kubelet changes the group and mode of every file on a writable volume of most CSI drivers. */}}
+{{- if (.Values.securityContext).fsGroup }}
+  {{- range .Values.volumes }}
+    {{- $source := .persistentVolumeClaim | default .csi | default .iscsi | default .fc | default .rbd | default .flexVolume }}
+    {{- if and $source (not $source.readOnly) (not (has .name ($.Values.allowOwnershipChange | default list))) }}
+      {{- fail (printf "Kubernetes may change the group and mode of every file on the volume %s. Use an nfs: volume, or set readOnly in its source. If it holds no store, or its CSI driver has fsGroupPolicy: None, add its name to allowOwnershipChange." .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- if hasKey .Values.podLabels "app" }}
   {{- fail "podLabels must not set app, by which the chart selects its pods." }}
 {{- end }}

@@ -54,6 +54,9 @@ public interface JournalMember extends Journal, AutoCloseable {
   /** The condition of this member. */
   MemberCondition condition();
 
+  /** Whether this member has been far behind the leader ever since it started. */
+  boolean isCatchingUp();
+
   /** A warning for the operator; empty unless this member's storage was rolled back. */
   Optional<String> rollbackWarning();
 

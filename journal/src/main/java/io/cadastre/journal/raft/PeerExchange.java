@@ -208,6 +208,10 @@ final class PeerExchange implements AutoCloseable {
         : MemberCondition.HEALTHY;
   }
 
+  boolean isCatchingUp() {
+    return progress.isCatchingUp();
+  }
+
   /** On the leader: what a follower reported last. */
   MemberCondition conditionOf(String raftId) {
     return followers.getOrDefault(raftId, MemberCondition.HEALTHY);

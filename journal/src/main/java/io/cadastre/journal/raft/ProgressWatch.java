@@ -12,10 +12,14 @@ final class ProgressWatch {
   /** The time after which a leader steps down over an entry that it cannot apply. */
   static final Duration STALL = Duration.ofSeconds(10);
 
+  /** A member that is no further behind serves. */
+  private static final long FEW_ENTRIES = 1_000;
+
   private final long limitNanos;
   private final LongSupplier nanoTime;
   private long heardNanos;
   private boolean behind;
+  private boolean caughtUp;
   private long behindAtIndex;
   private long behindSinceNanos;
 
@@ -37,7 +41,13 @@ final class ProgressWatch {
       behindSinceNanos = now;
     }
     behind = leaderIndex > appliedIndex;
+    caughtUp |= leaderIndex - appliedIndex <= FEW_ENTRIES;
     heardNanos = now;
+  }
+
+  /** Whether this member has been far behind ever since it started. */
+  synchronized boolean isCatchingUp() {
+    return behind && !caughtUp;
   }
 
   synchronized boolean isStalled(long appliedIndex) {

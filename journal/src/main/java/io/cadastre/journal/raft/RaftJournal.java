@@ -303,6 +303,11 @@ public final class RaftJournal implements JournalMember {
   }
 
   @Override
+  public boolean isCatchingUp() {
+    return peers.isCatchingUp();
+  }
+
+  @Override
   public Optional<String> rollbackWarning() {
     return peers.warning();
   }

@@ -49,4 +49,16 @@ class ProgressWatchTest {
     assertThat(stalledAfterHeartbeat(9, 7)).isFalse();
     assertThat(watch.isLeaderSilent()).isFalse();
   }
+
+  @Test
+  void onlyARestartedMemberIsCatchingUp() {
+    ProgressWatch restarted = new ProgressWatch(Duration.ofSeconds(1), () -> 0);
+    restarted.heard(5_000, 0);
+    assertThat(restarted.isCatchingUp()).isTrue();
+
+    restarted.heard(6_000, 5_000);
+    restarted.heard(9_000, 5_000);
+
+    assertThat(restarted.isCatchingUp()).isFalse();
+  }
 }

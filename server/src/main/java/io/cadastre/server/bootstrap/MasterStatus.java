@@ -244,7 +244,10 @@ final class MasterStatus implements NodeStatus, HealthSource {
     if (!follows()) {
       return "waiting for a leader";
     }
-    return condition == MemberCondition.STALLED ? QuorumStatus.STALLED : QuorumStatus.SERVING;
+    if (condition == MemberCondition.STALLED) {
+      return QuorumStatus.STALLED;
+    }
+    return journal.isCatchingUp() ? QuorumStatus.CATCHING_UP : QuorumStatus.SERVING;
   }
 
   @Override

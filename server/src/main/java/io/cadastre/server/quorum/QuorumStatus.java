@@ -24,7 +24,7 @@ public final class QuorumStatus {
   public static final String READER = "READER";
 
   public static final String SERVING = "serving";
-  private static final String CATCHING_UP = "catching up";
+  public static final String CATCHING_UP = "catching up";
   public static final String ROLLED_BACK = "rolled back";
   public static final String STALLED = "stalled";
   private static final String AWAY = "away";

@@ -182,6 +182,11 @@ final class InMemoryJournal implements JournalMember {
   }
 
   @Override
+  public boolean isCatchingUp() {
+    return false;
+  }
+
+  @Override
   public boolean hasLostItsVote() {
     return false;
   }

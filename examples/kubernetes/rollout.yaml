@@ -1,0 +1,74 @@
+# Generated from the chart examples/helm/cadastre. You can edit your copy; see docs/operating/kubernetes.md.
+# The StatefulSet's controller ignores disruption budgets, and begins a rollout even while another master is down. This policy refuses its
+# delete until the budget allows one. The controller retries.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: cadastre-rollout.default
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+spec:
+  paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}
+  matchConditions:
+    # The controller's user name differs between platforms. Unlike it, kubectl and the garbage collector set a propagation policy.
+    - name: by-the-controller
+      expression: "!has(request.options.propagationPolicy) && !has(oldObject.metadata.deletionTimestamp)"
+  variables:
+    - name: budget
+      expression: params.status
+    - name: known
+      expression: has(variables.budget.observedGeneration)
+    - name: ready
+      expression: has(oldObject.status.conditions) && oldObject.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')
+    - name: running
+      expression: >-
+        oldObject.status.phase == 'Running'
+        && (!has(oldObject.status.containerStatuses) || oldObject.status.containerStatuses.exists(c, has(c.state.running)))
+    - name: scaledAway
+      expression: int(oldObject.metadata.name.substring(9)) >= variables.budget.expectedPods
+  validations:
+    # During an election, no master is ready.
+    - expression: >-
+        !variables.running || variables.known && (variables.budget.disruptionsAllowed > 0 || variables.scaledAway
+        || !variables.ready && variables.budget.currentHealthy >= variables.budget.desiredHealthy)
+      message: Another master is not ready. The rollout continues when it is; see docs/operating/kubernetes.md.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: cadastre-rollout.default
+spec:
+  policyName: cadastre-rollout.default
+  validationActions: [Deny]
+  paramRef: {name: cadastre, parameterNotFoundAction: Deny}
+  matchResources:
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: "default"
+    objectSelector:
+      matchLabels:
+        app: cadastre
+      matchExpressions:
+        - {key: statefulset.kubernetes.io/pod-name, operator: Exists}
+---
+# Matches no pod, and outlives the release. An API server that has lost its last such binding stops watching disruption budgets until it
+# restarts: https://github.com/kubernetes/kubernetes/issues/130887
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: cadastre-rollout.default.idle
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+spec:
+  policyName: cadastre-rollout.default
+  validationActions: [Audit]
+  paramRef: {name: cadastre, parameterNotFoundAction: Allow}
+  matchResources:
+    namespaceSelector:
+      matchExpressions:
+        - {key: kubernetes.io/metadata.name, operator: DoesNotExist}

@@ -42,9 +42,9 @@ class S3Place:
         return {file.relative_to(root): file.read_bytes() for file in root.rglob("*") if file.is_file()}
 
     def call(self, program: str, arguments: list[str], variables: dict[str, str]) -> subprocess.CompletedProcess[str]:
-        """Runs a program of this Python's environment."""
+        """Runs a program of this Python's environment, or one with an absolute path."""
         access = {"AWS_ENDPOINT_URL": self.endpoint, "AWS_ACCESS_KEY_ID": self.key, "AWS_SECRET_ACCESS_KEY": self.secret}
-        return subprocess.run([Path(sys.executable).with_name(program), *arguments], cwd=self.local, stdin=subprocess.DEVNULL,
+        return subprocess.run([Path(sys.executable).parent / program, *arguments], cwd=self.local, stdin=subprocess.DEVNULL,
                               env={**os.environ, **access, **variables, "HOME": str(self.local)}, capture_output=True, text=True)
 
     def run(self, program: str, arguments: list[str], variables: dict[str, str], exit_code: int = 0) -> list[str]:

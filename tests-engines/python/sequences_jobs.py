@@ -102,7 +102,8 @@ class Sequence:
                      "RCLONE_S3_ENV_AUTH": "true", "RCLONE_RETRIES": "1", "RCLONE_LOW_LEVEL_RETRIES": "1", "MC_UPDATE": "off",
                      "MC_HOST_lake": place.endpoint.replace("//", f"//{place.key}:{place.secret}@")}
         preamble = PREAMBLES[program]
-        done = place.call(program, preamble[:1] + arguments + preamble[1:], variables)
+        path = os.environ["TEST_NEWEST_AWS"] if program == "aws" else program
+        done = place.call(path, preamble[:1] + arguments + preamble[1:], variables)
         if done.returncode != 0:
             print(self.side, line, done.stderr[-500:], file=sys.stderr)
         return done.returncode

@@ -31,7 +31,8 @@ record PrestoEngine(PrestoServer presto, TrinoCluster trino, Cluster cluster, Pr
   }
 
   private List<String> oldHadoop(Place place) throws Exception {
-    Session sql = presto.session("jar", place, place.url());
+    // Creating the schema is the first use of the file system.
+    Session sql = statement -> presto.session("jar", place, place.url()).execute(statement);
     return List.of(refusal(sql, "CREATE TABLE t AS SELECT 1 id", "needs Hadoop 3.3.4 or later"));
   }
 

@@ -5,7 +5,12 @@ import io.cadastre.core.api.proto.KeyEntry;
 import io.cadastre.core.api.proto.KeyStatus;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpVersion;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -69,6 +74,31 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
                               ? request.relay()
                               : CompletableFuture.failedFuture(refusal));
             });
+  }
+
+  /** Looks the source of a copy up, and fails where a GET of it would. */
+  CompletableFuture<Void> checkSource(S3Call copy, Target source, KeyStatus listed) {
+    S3Request head =
+        new S3Request(
+            new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.HEAD, "/"),
+            "/",
+            Map.of(),
+            source.mount().bucket(),
+            source.key());
+    S3Call read =
+        new S3Call(
+            copy.exchange(),
+            head,
+            S3Operation.GetObject,
+            copy.key(),
+            new DefaultHttpHeaders(),
+            copy.payload());
+    StoreRequest request = store.forward(read, source.mount());
+    return request
+        .fetch()
+        .thenCompose(
+            response ->
+                request.readAll().thenCompose(empty -> compare(read, source, listed, response)));
   }
 
   private CompletableFuture<Void> compare(

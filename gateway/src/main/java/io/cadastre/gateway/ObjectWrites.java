@@ -1,7 +1,7 @@
 package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
-import io.cadastre.core.api.proto.KeyEntry;
+import io.cadastre.core.api.proto.KeyStatus;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.util.List;
 import java.util.Map;
@@ -11,14 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Authorizes the calls that write objects or uploads, and prepares them for a {@link Write}. */
-record ObjectWrites(Mounts mounts, Store store, Uploads uploads) {
+record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads reads) {
   /** S3's limit for one PUT or part. */
   private static final long MAX_UPLOAD_BYTES = 5L << 30;
 
   private static final Set<String> DELETE_FIELDS =
       Set.of("Key", "VersionId", "ETag", "LastModifiedTime", "Size");
 
-  private static final String SOURCE_IF = "x-amz-copy-source-if-";
   private static final String EMPTY_ETAG = "\"d41d8cd98f00b204e9800998ecf8427e\"";
 
   /** PutObject and UploadPart. */
@@ -95,28 +94,19 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads) {
                     .onLoop(from.checkRead())
                     .thenCompose(
                         listed ->
-                            version.isEmpty() && listed.hasEntry() && listed.hasShown()
-                                ? copyListed(call, from, listed.getEntry())
+                            version.isEmpty() && listed.hasShown()
+                                ? copyListed(call, from, listed)
                                 : forward(call)));
   }
 
-  /**
-   * A tool takes the ranges of a multipart copy from a listing, so the source must still match it.
-   */
-  private CompletableFuture<Void> copyListed(S3Call call, Target from, KeyEntry listed) {
-    if (call.forwarded().contains("x-amz-copy-source-range")
-        && call.forwarded().names().stream().noneMatch(name -> name.startsWith(SOURCE_IF))) {
-      call.forwarded().set(SOURCE_IF + "match", '"' + listed.getEtag() + '"');
-    }
-    return forward(call)
+  /** A tool takes the ranges of a multipart copy from a listing, as an engine does its splits. */
+  private CompletableFuture<Void> copyListed(S3Call call, Target from, KeyStatus listed) {
+    boolean ranged = call.forwarded().contains("x-amz-copy-source-range");
+    return (ranged ? reads.checkSource(call, from, listed) : Async.done())
+        .thenCompose(current -> forward(call))
         .thenRun(
             () -> {
-              int status = call.exchange().log().status;
-              if ((status == 404 && call.operation() == S3Operation.CopyObject)
-                  || (status == 412
-                      && call.forwarded()
-                          .get(SOURCE_IF + "match", "")
-                          .contains(listed.getEtag()))) {
+              if (call.exchange().log().status == 404 && !ranged && listed.hasEntry()) {
                 var unused = from.cluster().refreshPlan(from.relative());
               }
             });

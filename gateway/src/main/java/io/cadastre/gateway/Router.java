@@ -27,7 +27,7 @@ final class Router {
     buckets = new BucketCalls(mounts, store);
     listings = new Listings(mounts, store, metrics);
     reads = new ObjectReads(mounts, store, metrics);
-    writes = new ObjectWrites(mounts, store, new Uploads(store));
+    writes = new ObjectWrites(mounts, store, new Uploads(store), reads);
   }
 
   CompletableFuture<Void> handle(Exchange exchange) {

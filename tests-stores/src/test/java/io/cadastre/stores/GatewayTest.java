@@ -253,6 +253,16 @@ class GatewayTest {
         S3Client retry = client(other.url(), ADMIN, SECRET)) {
       assertRefused("StaleListing", () -> lake.get(retry, "stale/whole"));
     }
+    String upload = lake.s3.createMultipartUpload(r -> r.bucket(BUCKET).key(ROOT + "c")).uploadId();
+    assertRefused(
+        "StaleListing",
+        lake.signed(
+            "PUT",
+            BASE + "c?partNumber=1&uploadId=" + upload,
+            "",
+            "x-amz-copy-source:" + BASE + "stale/whole",
+            "x-amz-copy-source-range:bytes=0-2"));
+    lake.s3.abortMultipartUpload(r -> r.bucket(BUCKET).key(ROOT + "c").uploadId(upload));
     assertThat(lake.get(lake.s3, "stale/same")).isEqualTo("new");
 
     assertListed("stale/", 4);

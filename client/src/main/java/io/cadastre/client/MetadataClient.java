@@ -324,6 +324,13 @@ public final class MetadataClient implements AutoCloseable {
     return call(Operation.listMounts(call.reads()));
   }
 
+  /**
+   * Like {@link #listMounts}, with each mount's state and balance. It takes a call to every master.
+   */
+  public Answer<MountTable> listMountStates() {
+    return call(Operation.listMountStates(call.reads()));
+  }
+
   public Answer<Done> setPolicy(String path, Map<String, String> properties) {
     return call(Operation.setPolicy(path, properties));
   }

@@ -21,6 +21,7 @@ import io.cadastre.core.api.proto.Exists;
 import io.cadastre.core.api.proto.FeedList;
 import io.cadastre.core.api.proto.FeedPage;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.GetReadOnly;
 import io.cadastre.core.api.proto.GetStatus;
 import io.cadastre.core.api.proto.Identity;
@@ -325,9 +326,23 @@ public final class Operation<T> {
 
   /** Returns the mount table. Only the read level of the options is used. */
   public static Operation<MountTable> listMounts(ReadOptions options) {
+    return listMounts(options, ListMounts.newBuilder());
+  }
+
+  /** Returns the mount table with each mount's state and balance, and with the gateways. */
+  public static Operation<MountTable> listMountStates(ReadOptions options) {
+    return listMounts(options, ListMounts.newBuilder().setState(true));
+  }
+
+  /** Returns the mount table to an S3 gateway, which the cluster then reports as running. */
+  public static Operation<MountTable> announceGateway(GatewayInfo gateway) {
+    return listMounts(ReadOptions.DEFAULT, ListMounts.newBuilder().setGateway(gateway));
+  }
+
+  private static Operation<MountTable> listMounts(ReadOptions options, ListMounts.Builder request) {
     return read(
         Answerer.ANY_LEADER_SOONEST,
-        reading(options).setListMounts(ListMounts.getDefaultInstance()),
+        reading(options).setListMounts(request),
         CallResponse.ResultCase.MOUNTS,
         CallResponse::getMounts);
   }

@@ -3,6 +3,7 @@ package io.cadastre.gateway;
 import io.cadastre.client.KeyLease;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
@@ -10,6 +11,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.metrics.ProcessMetrics;
 import io.cadastre.core.thread.Threads;
+import io.cadastre.core.version.Build;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
@@ -71,7 +73,14 @@ public final class Gateway implements AutoCloseable {
         new Router(
             configuration.get(ConfigKeys.GATEWAY_DOMAIN), keys, mounts, store, monitor, metrics);
     listener = new Listener(configuration, router, metrics, blocking);
-    upkeep.scheduleWithFixedDelay(monitor::probe, 0, RELOAD_SECONDS, TimeUnit.SECONDS);
+    GatewayInfo self =
+        GatewayInfo.newBuilder()
+            .setUrl(listener.announcedUrl())
+            .setVersion(Build.VERSION)
+            .setStore(endpoint.name())
+            .setStartedMillis(System.currentTimeMillis())
+            .build();
+    upkeep.scheduleWithFixedDelay(() -> monitor.probe(self), 0, RELOAD_SECONDS, TimeUnit.SECONDS);
     upkeep.scheduleWithFixedDelay(keys::reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
   }
 

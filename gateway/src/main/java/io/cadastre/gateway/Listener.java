@@ -29,8 +29,10 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -139,6 +141,21 @@ final class Listener implements AutoCloseable {
     return URI.create(
         (tls.isPresent() ? "https://" : "http://")
             + new HostPort(address.getHostString(), address.getPort()));
+  }
+
+  /** The URL that tells gateways apart, with the host's name in place of a wildcard address. */
+  String announcedUrl() {
+    InetSocketAddress address = (InetSocketAddress) port.localAddress();
+    if (!address.getAddress().isAnyLocalAddress()) {
+      return url().toString();
+    }
+    String host;
+    try {
+      host = InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      host = System.getenv().getOrDefault("HOSTNAME", address.getHostString());
+    }
+    return url().getScheme() + "://" + host + ":" + address.getPort();
   }
 
   private void accept(Channel channel) {

@@ -2,9 +2,13 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.codahale.metrics.Counting;
+import io.cadastre.core.api.proto.GatewayInfo;
+import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.metrics.PrometheusText;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -33,10 +37,20 @@ final class Monitor {
     metrics.gauge(MetricNames.GATEWAY_READY, () -> state == State.READY ? 1 : 0);
   }
 
-  /** Reloads the mount table, and waits for the result. */
-  void probe() {
+  /**
+   * Announces the gateway with its current counts, reloads the mount table, and waits for the
+   * result.
+   */
+  void probe(GatewayInfo self) {
+    List<Metrics.Series> series = metrics.series();
+    GatewayInfo counted =
+        self.toBuilder()
+            .setRequests(sum(series, MetricNames.GATEWAY_RESPONSES))
+            .setPagesServed(sum(series, MetricNames.GATEWAY_PAGES_SERVED))
+            .setPagesForwarded(sum(series, MetricNames.GATEWAY_PAGES_FORWARDED))
+            .build();
     try {
-      int count = mounts.reload().join().size();
+      int count = mounts.announce(counted).join().size();
       if (state != State.READY) {
         // `cadastre local start --gateway` waits for this text.
         LOG.info("Connected to the cluster, s3Mounts={}", count);
@@ -48,6 +62,13 @@ final class Monitor {
       }
       state = State.NO_CLUSTER;
     }
+  }
+
+  private static long sum(List<Metrics.Series> series, MetricName name) {
+    return series.stream()
+        .filter(one -> one.name() == name)
+        .mapToLong(one -> ((Counting) one.metric()).getCount())
+        .sum();
   }
 
   CompletableFuture<Void> respond(Exchange exchange, String path) {

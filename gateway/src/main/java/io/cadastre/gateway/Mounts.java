@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.Operation;
+import io.cadastre.core.api.proto.GatewayInfo;
+import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.token.GatewayKey;
 import java.util.List;
@@ -42,9 +45,17 @@ final class Mounts {
 
   /** Returns all S3 mounts, including those of other endpoints. */
   CompletableFuture<List<Mount>> reload() {
+    return reload(Operation.listMounts());
+  }
+
+  /** The same, and tells the cluster about this gateway. */
+  CompletableFuture<List<Mount>> announce(GatewayInfo self) {
+    return reload(Operation.announceGateway(self));
+  }
+
+  private CompletableFuture<List<Mount>> reload(Operation<MountTable> request) {
     return client
-        .async()
-        .listMounts()
+        .submit(request)
         .thenApply(
             answer -> {
               List<Mount> current =

@@ -35,7 +35,7 @@ class ImportRulesTest {
           List.of("backup"),
           List.of("quorum"),
           List.of("namespace", "crosscluster"),
-          List.of("replica"),
+          List.of("replica", "balance"),
           List.of("sync"),
           List.of("transaction"),
           List.of("lock", "cache", "mount"),

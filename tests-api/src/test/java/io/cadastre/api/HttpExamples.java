@@ -85,6 +85,7 @@ final class HttpExamples {
     post("/v1/mounts", "{'path':'/m','storeUri':'" + store.toUri() + "'}");
     post("/v1/mounts/update", "{'path':'/m','writable':true}");
     get("/v1/mounts");
+    get("/v1/mounts?state=true");
     post("/v1/mounts/check", "{'path':'/m'}");
     post("/v1/mounts/check", "{'storeUri':'" + store.resolve("missing").toUri() + "'}");
     post("/v1/create", "{'path':'/m/f'}");

@@ -3,25 +3,58 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadingOptions;
+import io.cadastre.cli.format.ListingFormat;
+import io.cadastre.cli.format.MountStateText;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.json.MountJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-@Command(name = "mounts", description = "Show the mount table.")
+@Command(
+    name = "mounts",
+    description = {
+      "Show each mount with its sync settings, its size, and the requests that it has saved and sent.",
+      "Prints the details on a terminal, and otherwise one line for each mount."
+    })
 final class MountsCommand extends ClusterCommand {
   @Mixin private ReadingOptions reading;
 
+  @Option(
+      names = {"-l", "--long"},
+      description = "Print the details and the S3 gateways, also if the output is not a terminal.")
+  private boolean details;
+
   @Override
   protected ExitCodes run(MetadataClient client) {
-    for (MountEntry mount : client.listMounts().value().getMountsList()) {
+    MountTable table = client.listMountStates().value();
+    boolean lengthy = !json() && (details || output().isTerminal());
+    long now = System.currentTimeMillis();
+    for (MountEntry mount : table.getMountsList()) {
       if (json()) {
         output().json(MountJson.of(mount));
+      } else if (!mount.hasState()) {
+        print(MountText.line(mount));
+      } else if (lengthy) {
+        print(MountText.line(mount));
+        MountStateText.details(mount, now).forEach(line -> print(ListingFormat.printable(line)));
       } else {
-        output().line(output().name(MountText.line(mount)));
+        print(MountText.line(mount) + " [" + MountStateText.summary(mount.getState()) + "]");
       }
     }
+    if (lengthy) {
+      table
+          .getGatewaysList()
+          .forEach(gateway -> print(ListingFormat.printable(MountStateText.gateway(gateway, now))));
+    }
+    output().flush();
+    MountStateText.gap(table).ifPresent(output()::warn);
     return ExitCodes.OK;
+  }
+
+  private void print(String line) {
+    output().line(output().name(line));
   }
 }

@@ -89,4 +89,11 @@ public interface StoreKeys {
               "The maximum number of event sources, each of which takes a thread and a connection"
                   + " on the leader. A mount that needs one more is refused. Use the same value on"
                   + " every master.");
+
+  ConfigKey<Duration> BALANCE_WINDOW =
+      key("cadastre.master.balance.window", DurationType.between("3s", "7d"))
+          .defaultValue("1h")
+          .doc(
+              "The period that a mount's balance of requests covers. A mount that has cost more than"
+                  + " it saved in this period causes a warning. Use the same value on every master.");
 }

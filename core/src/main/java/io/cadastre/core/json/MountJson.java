@@ -1,12 +1,17 @@
 package io.cadastre.core.json;
 
+import io.cadastre.core.api.proto.GatewayInfo;
+import io.cadastre.core.api.proto.MountBalance;
 import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.core.api.proto.MountCheckReport;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.api.proto.MountOption;
+import io.cadastre.core.api.proto.MountRequests;
+import io.cadastre.core.api.proto.MountState;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A mount as JSON. */
 public final class MountJson {
@@ -32,7 +37,52 @@ public final class MountJson {
     if (mount.hasEvents()) {
       json.put("events", of(mount.getEvents()));
     }
+    if (mount.hasState()) {
+      json.put("state", of(mount.getState()));
+    }
     return json;
+  }
+
+  public static Json of(GatewayInfo gateway) {
+    return Json.object()
+        .put("url", gateway.getUrl())
+        .put("user", gateway.getUser())
+        .put("version", gateway.getVersion())
+        .put("store", gateway.getStore())
+        .time("started", gateway.getStartedMillis())
+        .time("seen", gateway.getSeenMillis())
+        .put("requests", gateway.getRequests())
+        .put("pagesServed", gateway.getPagesServed())
+        .put("pagesForwarded", gateway.getPagesForwarded());
+  }
+
+  private static Json of(MountState state) {
+    Json json = Json.object().put("sources", state.getSourcesList());
+    if (state.hasSize()) {
+      json.put("files", state.getSize().getFiles())
+          .put("directories", state.getSize().getDirectories())
+          .put("bytes", state.getSize().getBytes());
+    }
+    json.put("loaded", state.getLoaded()).time("synced", state.getSyncedMillis());
+    if (state.hasLagMillis()) {
+      json.put("lagMillis", state.getLagMillis());
+    }
+    return state.hasBalance() ? json.put("balance", of(state.getBalance())) : json;
+  }
+
+  private static Json of(MountBalance balance) {
+    MountRequests total = balance.getTotal();
+    return Json.object()
+        .time("since", balance.getSinceMillis())
+        .put("listings", total.getListings())
+        .put("lookups", total.getLookups())
+        .put("saved", total.getSaved())
+        .put("sent", new TreeMap<>(total.getSentMap()))
+        .put("cost", balance.getCost())
+        .put("periodMillis", balance.getPeriodMillis())
+        .put("savedByPeriod", balance.getSavedByPeriodList())
+        .put("costByPeriod", balance.getCostByPeriodList())
+        .putIfPresent("warning", balance.getWarning());
   }
 
   /** The checks of a mount, or its policy if only that was requested. */

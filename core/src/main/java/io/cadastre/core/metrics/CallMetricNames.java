@@ -66,7 +66,7 @@ public interface CallMetricNames {
       ADMISSION
           .counter("cadastre.admission.refused", "limit", "reason")
           .unit("calls")
-          .advice("If it rises, see [Fair shares](../operating/fair-shares.md).")
+          .advice("If it rises, see [Fair shares](../operating/load.md#fair-shares).")
           .help(
               "Calls and listings that failed with BUSY. The reason is `queue_full` or `timeout`.");
 

@@ -35,6 +35,49 @@ public interface StoreMetricNames {
           .advice("If it rises, `cadastre fs mounts` gives the reason.")
           .help("Failed attempts to read store events.");
 
+  MetricGroup MOUNTS = new MetricGroup("Mounts");
+
+  MetricName MOUNT_READS =
+      MOUNTS
+          .counter("cadastre.mount.reads", "mount", "kind")
+          .unit("reads")
+          .help("Listings and lookups that this master served from the mount.");
+
+  MetricName MOUNT_SAVED =
+      MOUNTS
+          .counter("cadastre.mount.saved.requests", "mount")
+          .unit("requests")
+          .help("Estimated requests that those reads would have sent to the bare store.");
+
+  MetricName MOUNT_SENT =
+      MOUNTS
+          .counter("cadastre.mount.sent.requests", "mount", "cause")
+          .unit("requests")
+          .advice(
+              "Summed over all masters and without the cause `change`, it should stay below the saved requests.")
+          .help("Requests that this master sent to the mount's store.");
+
+  MetricName MOUNT_FILES =
+      MOUNTS
+          .gauge("cadastre.mount.files", "mount")
+          .unit("files")
+          .help("Loaded files at and below the mount point.");
+
+  MetricName MOUNT_BYTES =
+      MOUNTS
+          .gauge("cadastre.mount.bytes", "mount")
+          .unit("bytes")
+          .help("Total size of those files.");
+
+  MetricName MOUNT_SYNC_SOURCES =
+      MOUNTS
+          .gauge("cadastre.mount.sync.sources", "mount")
+          .unit("settings")
+          .advice(
+              "At 0, only a manual sync shows what other programs have changed in loaded directories.")
+          .help(
+              "Ways in which the mount learns of outside changes: events, schedule, interval, load type, policies below it.");
+
   MetricGroup STORES = new MetricGroup("Stores");
   MetricName UFS_MICROS =
       STORES

@@ -47,6 +47,7 @@ final class LeaderWork {
       DiskWatch.Quorum quorum,
       BackupParts backups,
       ClusterParts clusters,
+      BalanceParts balances,
       Metrics metrics,
       MasterParts parts) {
     MemberFormats formats = new MemberFormats(members, parts.formatLevel());
@@ -91,7 +92,9 @@ final class LeaderWork {
                 configuration.get(ConfigKeys.SYNC_INVALIDATED_RATE),
                 configuration.isSet(ConfigKeys.SYNC_INVALIDATED_RATE)),
             ufs.mounted()::concurrency,
+            balances.own()::lagging,
             metrics),
+        balances.watch(),
         new MarkFlusher(syncs.sync(), configuration.get(ConfigKeys.SYNC_MARK_DELAY).toMillis()),
         syncs.tasks(),
         syncs.trees(),

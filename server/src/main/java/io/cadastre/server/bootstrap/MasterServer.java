@@ -8,6 +8,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
@@ -30,6 +31,7 @@ import io.cadastre.server.http.ClusterWarnings;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.mount.MountWatcher;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.namespace.MountStates;
 import io.cadastre.server.namespace.listing.ListViews;
 import io.cadastre.server.quorum.Dialer;
 import io.cadastre.server.quorum.DiskWatch;
@@ -96,6 +98,9 @@ public final class MasterServer implements AutoCloseable {
   private final CheckpointParts checkpoints;
   private final ClusterParts clusters;
   private final EpochParts epochs;
+  private final TopLinks peers;
+  private final BalanceParts balances;
+  private final MountStates mountStates;
   private final FatalHandler fatal;
   private final AtomicBoolean ends = new AtomicBoolean();
   private volatile Consumer<String> again = this::haltToOpenAgain;
@@ -176,11 +181,19 @@ public final class MasterServer implements AutoCloseable {
         JournalParts.of(configuration, members, storage, tls, metrics, fatal, failpoints, parts);
     journal = following.journal();
     role = following.role();
+    peers = new TopLinks(storage.groupId(), journal::membership, dialer);
+    balances = BalanceParts.of(configuration, storage, peers, metrics);
     UfsParts ufs =
-        UfsParts.of(configuration, storeTypes, storage, journal, executors, metrics, failpoints);
+        UfsParts.of(
+            configuration,
+            storeTypes,
+            storage,
+            journal,
+            executors,
+            balances.own(),
+            metrics,
+            failpoints);
     mounted = ufs.mounted();
-    MountWatcher watcher = new MountWatcher(journal, mounted, executors.timer, executors.admin);
-    journal.engine().addListener(watcher);
     ChangeParts changes =
         ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
     SyncParts syncs =
@@ -220,7 +233,16 @@ public final class MasterServer implements AutoCloseable {
             configuration, storage, following, syncs, replica, executors, dialer, metrics);
     NamespaceParts namespace =
         NamespaceParts.of(
-            configuration, following, replica.reads(), ufs, changes, syncs, executors, metrics);
+            configuration,
+            following,
+            replica.reads(),
+            ufs,
+            changes,
+            syncs,
+            balances,
+            executors,
+            metrics);
+    mountStates = namespace.mounts();
     views = namespace.views();
     rpc = rpc(configuration, self, namespace);
     quorum = new RaftQuorum(journal, role, name);
@@ -228,7 +250,17 @@ public final class MasterServer implements AutoCloseable {
         configuration,
         parts,
         LeaderWork.of(
-            configuration, ufs, changes, syncs, others, quorum, backups, clusters, metrics, parts));
+            configuration,
+            ufs,
+            changes,
+            syncs,
+            others,
+            quorum,
+            backups,
+            clusters,
+            balances,
+            metrics,
+            parts));
     rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
     http = new HttpParts(configuration, self, tls);
     memberMetrics =
@@ -236,6 +268,9 @@ public final class MasterServer implements AutoCloseable {
   }
 
   private void wire(Configuration configuration, MasterParts parts, List<LeaderTask> work) {
+    journal
+        .engine()
+        .addListener(new MountWatcher(journal, this::follow, executors.timer, executors.admin));
     FollowerLag lag = new FollowerLag();
     backPressure.watch(BackPressure.Cause.COMPACTION, () -> journal.store().backlog().isHigh());
     backPressure.watch(
@@ -256,6 +291,12 @@ public final class MasterServer implements AutoCloseable {
             ::open,
         work,
         journal);
+  }
+
+  private void follow(MountTable mounts) {
+    mounted.retain(mounts);
+    balances.own().follow(mounts);
+    mounts.all().forEach(mount -> mountStates.publish(metrics, journal::view, mount.path()));
   }
 
   private static MasterExecutors executors(Configuration configuration, String name) {
@@ -295,7 +336,8 @@ public final class MasterServer implements AutoCloseable {
         new CredentialExpiryMonitor(tls, issued, metrics),
         groups,
         backups,
-        epochs);
+        epochs,
+        balances.watch());
   }
 
   private void haltToOpenAgain(String reason) {
@@ -351,7 +393,6 @@ public final class MasterServer implements AutoCloseable {
     CallerResolver callers = new CallerResolver(configuration, groups, authenticator::check);
     AuditLog audit =
         new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
-    TopLinks peers = new TopLinks(storage.groupId(), journal::membership, dialer);
     top = new ClusterTop(name, audit, namespace.service(), callers, peers, executors.scans);
     clusterWarnings =
         new ClusterWarnings(
@@ -381,7 +422,7 @@ public final class MasterServer implements AutoCloseable {
             replica.service(),
             List.of(
                 checkpoints.service(),
-                new TopGrpcService(top),
+                new TopGrpcService(top, balances.own()),
                 clusters.service(audit),
                 DiagnosticsParts.service(
                     configuration, storage, journal, status, metrics, callers, audit),
@@ -416,6 +457,9 @@ public final class MasterServer implements AutoCloseable {
     status.warnings().forEach(warning -> LOG.warn("{}", warning.text()));
     groups.start();
     epochs.start(executors.timer);
+    try (AppliedView view = journal.view()) {
+      follow(view.mounts());
+    }
     rpc.start();
     http.start(metrics, status, this::apiSources);
     journal.start();
@@ -451,6 +495,7 @@ public final class MasterServer implements AutoCloseable {
         leadership.sweepDeadlines();
       }
       views.sweep();
+      balances.own().advance();
       memberMetrics.update();
       replica.sweep(leadership);
       rpc.sweep();

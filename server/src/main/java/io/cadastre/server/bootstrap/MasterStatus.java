@@ -13,6 +13,7 @@ import io.cadastre.journal.raft.MemberCondition;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.journal.record.proto.ReadOnlySwitch;
 import io.cadastre.journal.store.Family;
+import io.cadastre.server.balance.WasteWatch;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.call.GroupMapping;
 import io.cadastre.server.checkpoint.CheckpointFetch;
@@ -52,6 +53,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private final GroupMapping groups;
   private final BackupParts backups;
   private final EpochParts epochs;
+  private final WasteWatch waste;
   private final QuorumStatus quorum;
   private final long startedMillis = System.currentTimeMillis();
 
@@ -73,7 +75,9 @@ final class MasterStatus implements NodeStatus, HealthSource {
       CredentialExpiryMonitor credentials,
       GroupMapping groups,
       BackupParts backups,
-      EpochParts epochs) {
+      EpochParts epochs,
+      WasteWatch waste) {
+    this.waste = waste;
     this.epochs = epochs;
     this.backups = backups;
     this.clusterId = clusterId;
@@ -118,6 +122,9 @@ final class MasterStatus implements NodeStatus, HealthSource {
     all.addAll(credentials.warnings());
     all.addAll(groups.warnings());
     all.addAll(backups.warnings());
+    if (role.current() != null) {
+      all.addAll(WarningCode.MOUNT_WASTEFUL.warnings(waste.warnings()));
+    }
     try (AppliedView view = journal.view()) {
       if (view.image(ReadOnlyRow.TABLE).getOn()) {
         // Without the user and the reason: /health needs no authentication.

@@ -6,13 +6,15 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
+import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.mount.ContentVersions;
+import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.namespace.FeedReads;
 import io.cadastre.server.namespace.MountChecks;
+import io.cadastre.server.namespace.MountStates;
 import io.cadastre.server.namespace.NamespaceReads;
 import io.cadastre.server.namespace.NamespaceService;
 import io.cadastre.server.namespace.SyncCommands;
-import io.cadastre.server.namespace.feed.FeedSources;
 import io.cadastre.server.namespace.feed.FeedWaiters;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.ListViews;
@@ -23,7 +25,8 @@ import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.transaction.Failpoints;
 
 /** The entry points for reads, mutations and sync commands, which all protocols share. */
-record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews views) {
+record NamespaceParts(
+    NamespaceService service, SyncCommands commands, ListViews views, MountStates mounts) {
   static NamespaceParts of(
       Configuration configuration,
       JournalParts following,
@@ -31,6 +34,7 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
       UfsParts ufs,
       ChangeParts changes,
       SyncParts syncs,
+      BalanceParts balances,
       MasterExecutors executors,
       Metrics metrics) {
     MasterRole role = following.role();
@@ -41,12 +45,14 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             configuration.get(ConfigKeys.LIST_VIEW_LIFE),
             TimeSource.system(),
             metrics);
+    ServedReads counted = new ServedReads(balances.own(), syncs.sync().freshness(null).rules());
     ListService listings =
         new ListService(
             configuration.get(ConfigKeys.MASTER_NAME),
             changes.resolver(),
             views,
             () -> following.journal().engine().view(),
+            counted,
             configuration.get(ConfigKeys.LIST_PAGE_ENTRIES));
     NamespaceReads reads =
         new NamespaceReads(
@@ -55,17 +61,21 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             changes.resolver(),
             syncs.sync(),
             listings,
+            counted,
             configuration,
             executors.scans);
-    FeedSources feedSources = new FeedSources(configuration, ufs.mounted());
+    SyncSources syncSources = new SyncSources(configuration, ufs.mounted());
     FeedReads feeds =
         new FeedReads(
             reads,
-            feedSources,
+            syncSources,
             new ContentVersions(ufs.mounted()),
             new FeedWaiters(following.journal().engine(), replica, executors.timer),
             executors.planner,
             Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)));
+    MountStates mounts =
+        new MountStates(
+            reads, changes.resolver(), syncs.sync(), syncSources, balances.all(), executors.scans);
     SyncOverview overview = new SyncOverview(syncs.tasks(), syncs.schedules());
     return new NamespaceParts(
         new NamespaceService(
@@ -74,13 +84,15 @@ record NamespaceParts(NamespaceService service, SyncCommands commands, ListViews
             reads,
             feeds,
             new MountChecks(role, reads, ufs.mounted()),
+            mounts,
             changes.transactions(),
             new OperationFactory.Parts(
-                changes.resolver(), ufs.access(), ufs.mounted(), feedSources),
+                changes.resolver(), ufs.access(), ufs.mounted(), syncSources),
             syncs.sync(),
             overview,
             syncs.webhooks()),
         new SyncCommands(role, changes.resolver(), syncs.sync(), overview),
-        views);
+        views,
+        mounts);
   }
 }

@@ -5,6 +5,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.balance.LocalCounts;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.namespace.through.StoreChangePlanner;
@@ -38,6 +39,7 @@ record UfsParts(
       StorageParts storage,
       JournalMember journal,
       MasterExecutors executors,
+      LocalCounts counts,
       Metrics metrics,
       Failpoints failpoints) {
     int threadsPerMount = Math.max(1, configuration.get(ConfigKeys.UFS_THREADS) / MOUNT_SHARE);
@@ -53,7 +55,8 @@ record UfsParts(
                 breaker(configuration),
                 configuration.get(ConfigKeys.EVENTS_SOURCES_MAX)),
             MasterMetrics.stores(metrics),
-            () -> journal.engine().formatLevel() >= FormatVersion.ACLS);
+            () -> journal.engine().formatLevel() >= FormatVersion.ACLS,
+            (mount, cause) -> counts.of(mount).sent(cause));
     return new UfsParts(
         mounted,
         new StoreExecutor(executors.stores, threadsPerMount, QUEUE),

@@ -28,7 +28,11 @@ final class MountRoutes {
     return Route.get(
             "/v1/mounts",
             "Returns the mount table, like `fs mounts`.",
-            List.of(),
+            List.of(
+                optional(
+                    "state",
+                    Field.Type.FLAG,
+                    "Adds each mount's state and balance, and the gateways. That takes a call to every master.")),
             new MountsResource(calls))
         .returns(MountSchemas.MOUNTS)
         .example(

@@ -6,6 +6,7 @@ import static io.cadastre.server.http.Schema.Type.STRING;
 import static io.cadastre.server.http.Schema.Type.STRING_MAP;
 
 import io.cadastre.server.http.Schema.Type;
+import io.cadastre.ufs.spi.RequestCause;
 
 /** The responses about mounts and path policies. */
 final class MountSchemas {
@@ -18,6 +19,55 @@ final class MountSchemas {
           .has("gaps", INTEGER, "How often events may have been lost.")
           .time("lastGap", Schema.Presence.OPTIONAL, "When that last happened.")
           .optional("gapReason", STRING, "Why that last happened.");
+
+  private static final Schema SENT = sent();
+
+  private static final Schema BALANCE =
+      Schema.object(
+              "MountBalance", "What all masters have served from a mount and sent to its store.")
+          .time("since", "The start of the period, at most `cadastre.master.balance.window` ago.")
+          .has("listings", INTEGER, "Served listings, counts and pages of keys.")
+          .has("lookups", INTEGER, "Served lookups of one path.")
+          .has(
+              "saved",
+              INTEGER,
+              "Estimated requests that these reads would have sent to the bare store.")
+          .has("sent", Type.of(SENT), "The requests to the store.")
+          .has("cost", INTEGER, "The sent requests without those for changes.")
+          .has("periodMillis", INTEGER, "The time that each item of the next two fields covers.")
+          .has("savedByPeriod", INTEGER.array(), "The saved requests, the newest last.")
+          .has("costByPeriod", INTEGER.array(), "The cost, the newest last.")
+          .optional(
+              "warning", STRING, "Why the mount has cost more than it saved, and what to do.");
+
+  private static final Schema STATE =
+      Schema.object("MountState", "How a mount syncs, its size and its balance.")
+          .has(
+              "sources",
+              STRING.array(),
+              "How it learns of outside changes. Empty if it never does.")
+          .optional("files", INTEGER, "Loaded files. Absent if the caller may not count them.")
+          .optional("directories", INTEGER, "Loaded directories.")
+          .optional("bytes", INTEGER, "The size of the loaded files.")
+          .has("loaded", BOOLEAN, "Whether the whole mount has been loaded.")
+          .time("synced", "When the whole mount was last compared with its store.")
+          .optional(
+              "lagMillis", INTEGER, "How long the oldest reported change has waited for its sync.")
+          .optional(
+              "balance", Type.of(BALANCE), "Absent if the other masters responded too slowly.");
+
+  private static final Schema GATEWAY =
+      Schema.object("Gateway", "An S3 gateway that has announced itself in the last 5 minutes.")
+          .has("url", STRING, "Its address.")
+          .has("user", STRING, "The user that it runs as in the cluster.")
+          .has("version", STRING, "Its release.")
+          .has("store", STRING, "The host and port of its store, or `aws`.")
+          .time("started", "When it started.")
+          .time("seen", "Its last announcement. It sends one every 5 seconds.")
+          .has("requests", INTEGER, "S3 requests since its start.")
+          .has("pagesServed", INTEGER, "Pages of listings that the cluster has served.")
+          .has(
+              "pagesForwarded", INTEGER, "Pages of listings that it has requested from the store.");
 
   private static final Schema MOUNT =
       Schema.object("Mount", "A mounted store.")
@@ -40,11 +90,17 @@ final class MountSchemas {
               "condition",
               STRING,
               "What is wrong, such as GUARDED, and why. Absent for a healthy mount.")
-          .optional("events", Type.of(EVENTS), "Set if the mount receives store events.");
+          .optional("events", Type.of(EVENTS), "Set if the mount receives store events.")
+          .optional("state", Type.of(STATE), "With `state`.");
 
   static final Schema MOUNTS =
       Schema.object("Mounts", "The mount table.")
-          .has("mounts", Type.of(MOUNT).array(), "All mounts.");
+          .has("mounts", Type.of(MOUNT).array(), "All mounts.")
+          .optional("gateways", Type.of(GATEWAY).array(), "With `state`.")
+          .optional(
+              "missingMasters",
+              STRING.array(),
+              "With `state`: the masters whose counts the balances lack.");
 
   static final Schema MOUNTED =
       Schema.object("Mounted", "The new mount.")
@@ -118,4 +174,21 @@ final class MountSchemas {
               "One item for each key that a policy can set.");
 
   private MountSchemas() {}
+
+  private static Schema sent() {
+    Schema sent = Schema.object("SentRequests", "Requests to a store, by cause.");
+    for (RequestCause cause : RequestCause.values()) {
+      String text =
+          switch (cause) {
+            case READ -> "For reads that found their paths due.";
+            case CHANGE -> "For changes through the cluster.";
+            case EVENT -> "For the background sync of reported changes.";
+            case SCHEDULE -> "For scheduled syncs.";
+            case AUDIT -> "For the comparison that finds lost events.";
+            case COMMAND -> "For loads, comparisons and checks that users have started.";
+          };
+      sent = sent.optional(cause.label(), INTEGER, text);
+    }
+    return sent;
+  }
 }

@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.ListMounts;
 import io.cadastre.core.api.proto.Mount;
 import io.cadastre.core.api.proto.MountOption;
+import io.cadastre.core.api.proto.MountTable;
 import io.cadastre.core.api.proto.Unmount;
 import io.cadastre.core.api.proto.UpdateMount;
 import io.cadastre.core.config.BareNumbers;
@@ -22,14 +23,19 @@ record MountsResource(ApiCalls calls) implements Route.Resource {
   public void answer(ApiExchange exchange) {
     calls.look(
         exchange,
-        CallRequest.newBuilder().setListMounts(ListMounts.getDefaultInstance()),
+        CallRequest.newBuilder()
+            .setListMounts(ListMounts.newBuilder().setState(exchange.arguments().flag("state"))),
         response -> send(exchange, response));
   }
 
   private static void send(ApiExchange exchange, CallResponse response) {
-    exchange.answer(
-        HttpStatus.OK,
-        Json.object().putAll("mounts", response.getMounts().getMountsList(), MountJson::of));
+    MountTable table = response.getMounts();
+    Json json = Json.object().putAll("mounts", table.getMountsList(), MountJson::of);
+    if (exchange.arguments().flag("state")) {
+      json.putAll("gateways", table.getGatewaysList(), MountJson::of)
+          .put("missingMasters", table.getMissingMastersList());
+    }
+    exchange.answer(HttpStatus.OK, json);
   }
 
   static CallRequest.Builder mount(ApiExchange exchange) {

@@ -10,6 +10,8 @@ final class SyncHeaders {
   static final String INTERVAL = "Cadastre-Sync-Interval";
   static final String TABLES = "Cadastre-Sync-Tables";
 
+  static final String AUXILIARY = "Cadastre-Auxiliary";
+
   private SyncHeaders() {}
 
   static SyncOptions.Builder of(ApiExchange exchange) {
@@ -19,6 +21,9 @@ final class SyncHeaders {
         .flatMap(text -> exchange.arguments().millis(INTERVAL, text))
         .ifPresent(sync::setIntervalMillis);
     exchange.header(TABLES).ifPresent(text -> sync.setFreshTables(Arguments.flag(TABLES, text)));
+    exchange
+        .header(AUXILIARY)
+        .ifPresent(text -> sync.setAuxiliary(Arguments.flag(AUXILIARY, text)));
     return sync;
   }
 }

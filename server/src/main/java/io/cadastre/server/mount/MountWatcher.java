@@ -11,29 +11,30 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes the stores of mounts that are gone, off the apply thread. */
+/** Reports each new mount table, off the apply thread. */
 public final class MountWatcher implements AppliedListener {
   private static final Logger LOG = LoggerFactory.getLogger(MountWatcher.class);
   private static final long POLL_MILLIS = 20;
 
   private final Journal journal;
-  private final MountedFileSystems mounted;
+  private final Consumer<MountTable> listener;
   private final ScheduledExecutorService timer;
   private final Executor closer;
 
   /**
-   * @param closer where stores are closed, which may take a while
+   * @param closer runs the listener, which may take a while to close stores
    */
   public MountWatcher(
       Journal journal,
-      MountedFileSystems mounted,
+      Consumer<MountTable> listener,
       ScheduledExecutorService timer,
       Executor closer) {
     this.journal = journal;
-    this.mounted = mounted;
+    this.listener = listener;
     this.timer = timer;
     this.closer = closer;
   }
@@ -60,7 +61,7 @@ public final class MountWatcher implements AppliedListener {
         later(stateIndex);
       } else {
         MountTable mounts = view.mounts();
-        closer.execute(() -> mounted.retain(mounts));
+        closer.execute(() -> listener.accept(mounts));
       }
     } catch (RuntimeException e) {
       if (isShutdown(e)) {

@@ -17,10 +17,12 @@ import io.cadastre.ufs.decorate.RatedUnderFileSystem;
 import io.cadastre.ufs.decorate.RootGuardUnderFileSystem;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.Finding;
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.StorePlace;
+import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -33,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,28 +74,28 @@ public final class MountedFileSystems implements AutoCloseable {
    * @param stuck the number of abandoned requests that the store has not answered; they may still
    *     take effect
    */
-  public record OpenStore(
-      MountPoint mount,
-      UnderFileSystem store,
-      CountingUnderFileSystem counting,
-      IntSupplier stuck) {}
+  public record OpenStore(MountPoint mount, UnderFileSystem store, IntSupplier stuck) {}
 
   private final UnderFileSystems registry;
   private final Settings settings;
   private final StoreObserver observer;
   private final BooleanSupplier holdsAcls;
+  private final BiConsumer<MountPoint, RequestCause> sent;
   private final Map<Long, OpenStore> open = new HashMap<>();
   private boolean closed;
 
   /**
    * @param observer notified of mounted stores and of each request to them
    * @param holdsAcls whether the cluster's format level allows ACLs in inodes
+   * @param sent called for each request to the store of a mount
    */
   public MountedFileSystems(
       UnderFileSystems registry,
       Settings settings,
       StoreObserver observer,
-      BooleanSupplier holdsAcls) {
+      BooleanSupplier holdsAcls,
+      BiConsumer<MountPoint, RequestCause> sent) {
+    this.sent = sent;
     this.registry = registry;
     this.settings = settings;
     this.observer = observer;
@@ -126,7 +130,9 @@ public final class MountedFileSystems implements AutoCloseable {
   private OpenStore wrapped(MountPoint mount) {
     MountLimits limits = MountLimits.of(SecretOptions.resolve(mount.options()));
     UnderFileSystem store =
-        new ObservedUnderFileSystem(openRaw(mount.storeUri(), mount.options()), observer);
+        new ObservedUnderFileSystem(
+            openCounted(mount.storeUri(), mount.options(), cause -> sent.accept(mount, cause)),
+            observer);
     if (limits.requestsPerSecond().isPresent()) {
       store =
           new RatedUnderFileSystem(
@@ -134,10 +140,9 @@ public final class MountedFileSystems implements AutoCloseable {
               limits.requestsPerSecond().getAsInt(),
               observer.waits(mount.path().toString()));
     }
-    CountingUnderFileSystem counting = new CountingUnderFileSystem(store);
     DeadlineUnderFileSystem cutOff =
         new DeadlineUnderFileSystem(
-            new RootGuardUnderFileSystem(counting, mount.rootIdentity()),
+            new RootGuardUnderFileSystem(store, mount.rootIdentity()),
             limits.concurrency().orElse(settings.threadsPerMount()));
     BreakerUnderFileSystem guarded =
         new BreakerUnderFileSystem(
@@ -149,7 +154,7 @@ public final class MountedFileSystems implements AutoCloseable {
         mount.path().toString(),
         new StoreObserver.State(
             guarded::isOpen, cutOff::stuckRequests, guarded::requests, guarded.prices()));
-    return new OpenStore(mount, guarded, counting, cutOff::stuckRequests);
+    return new OpenStore(mount, guarded, cutOff::stuckRequests);
   }
 
   /**
@@ -204,20 +209,29 @@ public final class MountedFileSystems implements AutoCloseable {
     return new CheckRun(request, settings.deadline(), total, InstantSource.system());
   }
 
-  /** Checks a store with a client of its own. Invalid options are a finding too. Blocks. */
-  public void check(String uri, List<MountOption> options, CheckRun run) {
+  /**
+   * Checks a store with a client of its own. Invalid options are a finding too. Blocks.
+   *
+   * @param mount the one that is checked, unless the store is not mounted yet
+   */
+  public void check(
+      String uri, List<MountOption> options, Optional<MountPoint> mount, CheckRun run) {
     AtomicReference<UfsSettings> valid = new AtomicReference<>();
     boolean opens =
         run.require(
             "options",
             deadline -> {
-              openUnmounted(uri, options).close();
+              openUnmounted(uri, options, Optional.empty()).close();
               valid.set(settings(SecretOptions.resolve(options)));
               return Finding.ok("The options are valid, and the leader can read their secrets");
             });
     if (opens) {
-      registry.check(uri, valid.get(), run);
+      registry.check(uri, valid.get().withSent(ofCommand(mount)), run);
     }
+  }
+
+  private Consumer<RequestCause> ofCommand(Optional<MountPoint> mount) {
+    return unused -> mount.ifPresent(counted -> sent.accept(counted, RequestCause.COMMAND));
   }
 
   /** See {@link UnderFileSystems#accessPolicy}. The secrets need not exist yet. */
@@ -234,12 +248,15 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /**
-   * Opens a store that is not mounted yet, with deadlines but without a root guard. The caller must
-   * close it.
+   * Opens a store with options that no mount has yet, with deadlines but without a root guard. The
+   * caller must close it.
+   *
+   * @param mount whose balance counts the requests
    */
-  public UnderFileSystem openUnmounted(String uri, List<MountOption> options) {
+  public UnderFileSystem openUnmounted(
+      String uri, List<MountOption> options, Optional<MountPoint> mount) {
     MountLimits.of(SecretOptions.resolve(options));
-    return new DeadlineUnderFileSystem(openRaw(uri, options), 2);
+    return new DeadlineUnderFileSystem(openCounted(uri, options, ofCommand(mount)), 2);
   }
 
   /**
@@ -248,20 +265,29 @@ public final class MountedFileSystems implements AutoCloseable {
    */
   public UnderFileSystem openInactive(MountPoint mount) {
     return new RootGuardUnderFileSystem(
-        openUnmounted(mount.storeUri(), mount.options()), mount.rootIdentity());
+        openUnmounted(mount.storeUri(), mount.options(), Optional.of(mount)), mount.rootIdentity());
   }
 
-  private UnderFileSystem openRaw(String uri, List<MountOption> options) {
+  private UnderFileSystem openCounted(
+      String uri, List<MountOption> options, Consumer<RequestCause> listener) {
     return SecretOptions.areInFiles(options)
         ? RekeyedStore.open(
-            () -> SecretOptions.resolve(options), resolved -> openRaw(uri, options, resolved))
-        : openRaw(uri, options, SecretOptions.resolve(options));
+            () -> SecretOptions.resolve(options),
+            resolved -> openCounted(uri, options, resolved, listener))
+        : openCounted(uri, options, SecretOptions.resolve(options), listener);
   }
 
-  private UnderFileSystem openRaw(
-      String uri, List<MountOption> options, Map<String, String> resolved) {
+  /** For a store that does not count its own requests, each call counts as one. */
+  private UnderFileSystem openCounted(
+      String uri,
+      List<MountOption> options,
+      Map<String, String> resolved,
+      Consumer<RequestCause> listener) {
     try {
-      UnderFileSystem store = registry.open(uri, settings(resolved));
+      UnderFileSystem store = registry.open(uri, settings(resolved).withSent(listener));
+      if (store.requests() == StoreRequests.NONE) {
+        store = new CountingUnderFileSystem(store, listener);
+      }
       return holdsAcls.getAsBoolean() ? store : new AclGateUnderFileSystem(store, holdsAcls);
     } catch (MetadataException e) {
       throw SecretOptions.explained(e, options);

@@ -40,6 +40,7 @@ public final class CallSpec {
       FeedReads feeds,
       LeaderReads leader,
       MountChecks checks,
+      MountStates mounts,
       NamespaceChanges changes) {}
 
   /** Runs a call on a planner thread. May throw a {@code MetadataException}. */

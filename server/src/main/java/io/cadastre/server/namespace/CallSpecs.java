@@ -182,7 +182,7 @@ public final class CallSpecs {
                 OpCase.CREATE_FEED,
                 request -> request.getCreateFeed().getPath(),
                 (request, parts) ->
-                    new CreateFeedOperation(request.getCreateFeed(), parts.feedSources()))
+                    new CreateFeedOperation(request.getCreateFeed(), parts.syncSources()))
             .with(ADMINISTRATIVE),
         mutation(
                 OpCase.REMOVE_FEED,
@@ -232,10 +232,7 @@ public final class CallSpecs {
                 request -> MountChecks.subject(request.getCheckMount()),
                 (services, call) -> services.checks().check(call))
             .with(ADMINISTRATIVE),
-        stateRead(
-                OpCase.LIST_MOUNTS,
-                NO_SUBJECT,
-                (view, call) -> CallResponse.newBuilder().setMounts(MountReader.table(view)))
+        read(OpCase.LIST_MOUNTS, NO_SUBJECT, (services, call) -> services.mounts().list(call))
             .with(ADMINISTRATIVE),
         mutation(
                 OpCase.SET_POLICY,

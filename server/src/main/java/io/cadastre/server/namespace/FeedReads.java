@@ -14,10 +14,10 @@ import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.record.proto.FeedOffset;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.server.mount.ContentVersions;
+import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.namespace.NamespaceReads.Call;
 import io.cadastre.server.namespace.feed.FeedCursor;
 import io.cadastre.server.namespace.feed.FeedPager;
-import io.cadastre.server.namespace.feed.FeedSources;
 import io.cadastre.server.namespace.feed.FeedWaiters;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -45,7 +45,7 @@ public final class FeedReads {
   private static final int STALE_PAUSE_FACTOR = 10;
 
   private final NamespaceReads reads;
-  private final FeedSources sources;
+  private final SyncSources sources;
   private final ContentVersions versions;
   private final FeedWaiters waiters;
   private final Executor planner;
@@ -53,7 +53,7 @@ public final class FeedReads {
 
   public FeedReads(
       NamespaceReads reads,
-      FeedSources sources,
+      SyncSources sources,
       ContentVersions versions,
       FeedWaiters waiters,
       Executor planner,
@@ -167,6 +167,15 @@ public final class FeedReads {
       FeedPager pager = new FeedPager(view, request, call.caller(), versions);
       FeedPage.Builder page = pager.read(failpoints);
       end = pager.cursor();
+      SyncOptions sync = request.getSync();
+      reads
+          .counted()
+          .watch(
+              view,
+              path,
+              sync.hasIntervalMillis()
+                  ? sync.getIntervalMillis()
+                  : sources.interval(view, path).toMillis());
       // Only a page that follows a sync of the subtree can be the last one.
       return CallResponse.newBuilder().setFeedPage(page.setMore(page.getMore() || catchingUp));
     }

@@ -130,7 +130,8 @@ final class KeyReads {
               call.caller().share().on(scans))
           .thenCompose(Function.identity());
     }
-    return new PageRead(call, leaderships.require()).attempt();
+    PageRead page = new PageRead(call, leaderships.require());
+    return page.attempt().thenApply(page::count);
   }
 
   private CallResponse.Builder checkListed(Call call, AppliedView view) {
@@ -154,6 +155,7 @@ final class KeyReads {
     private final ListKeys request;
     private final Leadership leadership;
     private final Set<NamespacePath> compared = new HashSet<>();
+    private MountPoint mount;
     private int rounds;
     private boolean rechecked;
 
@@ -172,6 +174,14 @@ final class KeyReads {
       return reads
           .read(NamespaceReads.ofState(call), (view, pass) -> read(view, false))
           .thenCompose(this::next);
+    }
+
+    /** A served page saves exactly one request, and a forwarded one none. */
+    CallResponse.Builder count(CallResponse.Builder response) {
+      if (response.getKeys().getOutcome() == KeyPage.Outcome.SERVED) {
+        reads.counted().listing(mount, 1);
+      }
+      return response;
     }
 
     private CompletableFuture<CallResponse.Builder> next(CallResponse.Builder response) {
@@ -213,8 +223,8 @@ final class KeyReads {
       due = List.of();
       lookup = null;
       KeyAccess access = new KeyAccess(view, resolver, call.caller());
-      List<KeyPath> places =
-          KeyPath.of(view, KeyPath.mountOf(view, request.getMount()), request.getPrefix());
+      mount = KeyPath.mountOf(view, request.getMount());
+      List<KeyPath> places = KeyPath.of(view, mount, request.getPrefix());
       List<Optional<Resolution>> tops = places.stream().map(access::checkList).toList();
       if (!isProbe() && !request.hasAfter() && places.get(0).rest().isEmpty()) {
         leadership

@@ -170,7 +170,7 @@ public final class MountChecks {
     }
     Optional<DeliveryCheck> delivery =
         target.mount().map(mount -> new DeliveryCheck(leadership, mount));
-    stores.check(target.uri(), target.options(), run);
+    stores.check(target.uri(), target.options(), target.mount(), run);
     delivery.ifPresent(check -> check.run(run));
     // A store's error message may repeat what was sent to it.
     Redactor redactor = new Redactor(ResolvedSecrets.all());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Count;
+import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ServedAt;
@@ -17,6 +18,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.namespace.listing.ReadableTotals;
@@ -51,6 +53,7 @@ public final class NamespaceReads {
   private final Executor scans;
   private final ResponseFilter filter;
   private final KeyReads keys;
+  private final ServedReads counted;
 
   /**
    * @param scans bounded pool for reads that walk a subtree
@@ -61,6 +64,7 @@ public final class NamespaceReads {
       PathResolver resolver,
       SyncService sync,
       ListService lists,
+      ServedReads counted,
       Configuration configuration,
       Executor scans) {
     this.leaderships = leaderships;
@@ -68,6 +72,7 @@ public final class NamespaceReads {
     this.resolver = resolver;
     this.sync = sync;
     this.lists = lists;
+    this.counted = counted;
     this.policies = new EffectivePolicies(configuration);
     this.scans = scans;
     this.filter = new ResponseFilter(() -> replica.newestView(), resolver);
@@ -76,6 +81,10 @@ public final class NamespaceReads {
 
   KeyReads keys() {
     return keys;
+  }
+
+  ServedReads counted() {
+    return counted;
   }
 
   /** Filters responses by this master's newest state. */
@@ -104,8 +113,17 @@ public final class NamespaceReads {
     SyncOptions options = call.request().getExists().getSync();
     return read(
         need(call, path, SyncDepth.SELF, options),
-        (view, pass) ->
-            CallResponse.newBuilder().setExists(exists(view, pass, path, call.caller())));
+        (view, pass) -> {
+          boolean exists = exists(view, pass, path, call.caller());
+          view.mounts().resolve(path).ifPresent(found -> countLookup(found, options));
+          return CallResponse.newBuilder().setExists(exists);
+        });
+  }
+
+  private void countLookup(MountResolution found, SyncOptions options) {
+    if (!options.getAuxiliary()) {
+      counted.lookup(found.mount());
+    }
   }
 
   /**
@@ -146,12 +164,12 @@ public final class NamespaceReads {
           if (covered.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
           }
-          Optional<CallResponse.Builder> counted;
+          Optional<CallResponse.Builder> known;
           try (AppliedView view = covered.get()) {
-            counted = countByLookup(view, need, pass, path, call);
+            known = countByLookup(view, need, pass, path, call);
           }
-          return counted.isPresent()
-              ? CompletableFuture.completedFuture(counted)
+          return known.isPresent()
+              ? CompletableFuture.completedFuture(known)
               : countByWalk(need, pass, path, call);
         });
   }
@@ -163,8 +181,15 @@ public final class NamespaceReads {
     }
     return new ReadableTotals(view, call.caller())
         .count(inode(view, pass, path, call.caller()))
-        .map(
-            count -> CallResponse.newBuilder().setCount(count).setServed(served(view, need, pass)));
+        .map(count -> response(view, need, count).setServed(served(view, need, pass)));
+  }
+
+  /** A count that skips the sync has no equivalent in the bare store. */
+  private CallResponse.Builder response(AppliedView view, ReadNeed need, CountResult count) {
+    if (need.path() != null) {
+      counted.subtree(view, need.path());
+    }
+    return CallResponse.newBuilder().setCount(count);
   }
 
   private CompletableFuture<Optional<CallResponse.Builder>> countByWalk(
@@ -176,7 +201,7 @@ public final class NamespaceReads {
           SubtreeCounter counter =
               new SubtreeCounter(
                   view, call.request().getCount(), top, caller, call.deadlineNanos());
-          return CallResponse.newBuilder().setCount(counter.count());
+          return response(view, need, counter.count());
         };
     return CompletableFuture.supplyAsync(() -> readNow(need, pass, walk), caller.share().on(scans));
   }
@@ -363,6 +388,7 @@ public final class NamespaceReads {
       }
       state = freshness.state(view, mount.get(), resolution);
     }
+    countLookup(state.read().mount(), call.request().getGetStatus().getSync());
     String due = freshness.explain(view, state, pass.nowMillis(view));
     if (!state.target().exists()) {
       throw MetadataException.notFound(path).with("sync", due);
@@ -375,7 +401,9 @@ public final class NamespaceReads {
         .setDue(due);
     if (state.target().isDirectory()) {
       status.setChildrenSyncedMillis(
-          freshness.marks().listedMillis(view, state.target(), state.read().mountPoint()));
+          freshness
+              .marks()
+              .listedMillis(view, state.target(), state.read().mountPoint(), SyncDepth.CHILDREN));
     }
     return status;
   }

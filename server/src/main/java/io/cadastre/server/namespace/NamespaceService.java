@@ -34,6 +34,7 @@ public final class NamespaceService {
       NamespaceReads reads,
       FeedReads feeds,
       MountChecks checks,
+      MountStates mounts,
       Transactions transactions,
       OperationFactory.Parts parts,
       SyncService sync,
@@ -48,6 +49,7 @@ public final class NamespaceService {
             feeds,
             new LeaderReads(leaderships, reads, overview, webhooks),
             checks,
+            mounts,
             new NamespaceChanges(leaderships, transactions, parts, sync, filter));
     this.sync = sync;
   }

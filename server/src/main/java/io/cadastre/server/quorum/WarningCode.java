@@ -47,7 +47,9 @@ public enum WarningCode {
   /** The log archive lags, has a gap, or holds another history. */
   LOG_ARCHIVE_INCOMPLETE,
   /** An event source of a store cannot be read, or may miss changes. */
-  STORE_EVENTS_INCOMPLETE;
+  STORE_EVENTS_INCOMPLETE,
+  /** A mount has sent more requests to its store than it has saved. */
+  MOUNT_WASTEFUL;
 
   /** A warning of this kind. */
   public HealthWarning warning(String text) {

@@ -61,6 +61,7 @@ final class Rights {
     put(Right.MASTER, AdminServiceGrpc.getStartBackupMethod());
     put(
         Right.MASTER,
+        TopServiceGrpc.getGetCountsMethod(),
         ReplicaServiceGrpc.getBarriersMethod(),
         ReplicaServiceGrpc.getCompareMethod(),
         CheckpointServiceGrpc.getBorrowMethod(),

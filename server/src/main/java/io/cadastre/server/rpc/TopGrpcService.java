@@ -2,17 +2,22 @@ package io.cadastre.server.rpc;
 
 import io.cadastre.core.api.proto.CancelCallRequest;
 import io.cadastre.core.api.proto.CancelCallResult;
+import io.cadastre.core.api.proto.CountsRequest;
+import io.cadastre.core.api.proto.MemberCounts;
 import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.api.proto.TopRequest;
 import io.cadastre.core.api.proto.TopServiceGrpc;
+import io.cadastre.server.balance.LocalCounts;
 import io.cadastre.server.top.ClusterTop;
 import io.grpc.stub.StreamObserver;
 
 /** The top service on the wire. */
 public final class TopGrpcService extends TopServiceGrpc.TopServiceImplBase {
   private final ClusterTop top;
+  private final LocalCounts counts;
 
-  public TopGrpcService(ClusterTop top) {
+  public TopGrpcService(ClusterTop top, LocalCounts counts) {
+    this.counts = counts;
     this.top = top;
   }
 
@@ -24,5 +29,10 @@ public final class TopGrpcService extends TopServiceGrpc.TopServiceImplBase {
   @Override
   public void cancelCall(CancelCallRequest request, StreamObserver<CancelCallResult> observer) {
     AdminGrpcService.tell(top.cancel(request, AuthInterceptor.current()), observer);
+  }
+
+  @Override
+  public void getCounts(CountsRequest request, StreamObserver<MemberCounts> observer) {
+    AdminGrpcService.tell(top.onPool(counts::report), observer);
   }
 }

@@ -4,6 +4,8 @@ import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.CancelCallRequest;
 import io.cadastre.core.api.proto.CancelCallResult;
+import io.cadastre.core.api.proto.CountsRequest;
+import io.cadastre.core.api.proto.MemberCounts;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportRequest;
 import io.cadastre.core.api.proto.TopReport;
@@ -65,6 +67,13 @@ public final class TopLinks implements TopPeers {
         name,
         AdminServiceGrpc::newStub,
         (stub, answer) -> stub.getReport(ReportRequest.getDefaultInstance(), answer));
+  }
+
+  public CompletableFuture<MemberCounts> counts(String name) {
+    return call(
+        name,
+        TopServiceGrpc::newStub,
+        (stub, answer) -> stub.getCounts(CountsRequest.getDefaultInstance(), answer));
   }
 
   /** Makes one call, on a connection of its own. */

@@ -53,6 +53,7 @@ final class AccessSync {
   private final SharedRuns.Wait wait;
   private final Freshness freshness;
 
+  private final How.Origin origin;
   private boolean checksAncestors;
   private boolean readsAhead;
   private ReadAhead.Waited waited = ReadAhead.Waited.NOTHING;
@@ -76,6 +77,7 @@ final class AccessSync {
     this.wait = new SharedRuns.Wait(leadership.clock().millis(), untilNanos);
     Freshness cached = parts.memory().freshness(leadership);
     this.freshness = change ? cached.withoutAbsentPaths() : cached;
+    this.origin = change ? How.Origin.CHANGE : How.Origin.ACCESS;
     this.checksAncestors = !change;
     this.readsAhead = !change;
   }
@@ -195,7 +197,7 @@ final class AccessSync {
           read.mount().mount(),
           read.path(),
           read.depth(),
-          How.accessing(due.refresh(), callers.untilNanos()),
+          new How(origin, due.refresh(), false, false, callers.untilNanos()),
           demand);
     }
   }

@@ -86,7 +86,7 @@ public final class InvalidationRuns {
     queue.admit();
     Run run = new Run(budget, freeRequests);
     SyncDepth depth = finding.need() == Backlog.Need.SUBTREE ? SyncDepth.ALL : SyncDepth.CHILDREN;
-    How how = How.background(How.Origin.LOAD);
+    How how = How.background(How.Origin.INVALIDATION);
     SyncRequest request =
         new SyncRequest(mount, finding.path(), depth, how, backlog(leadership).demand(finding));
     run.done = queue.submitThrottled(leadership, request, run.progress, run::pay);

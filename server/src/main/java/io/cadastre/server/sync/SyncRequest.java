@@ -31,7 +31,7 @@ record SyncRequest(
   How how(UnderFileSystem store) {
     boolean ranges = depth == SyncDepth.ALL && store.supportsFlatListing();
     return ranges && how.onAccess() && demand != Demand.EVERYTHING
-        ? How.accessing(true, how.deadlineNanos())
+        ? new How(how.origin(), true, false, false, how.deadlineNanos())
         : how;
   }
 }

@@ -65,6 +65,11 @@ public final class ClusterTop {
     return run(User.ADMINISTRATION, () -> collect(request));
   }
 
+  /** Builds another report of this master, off the network thread. */
+  public <T> CompletableFuture<T> onPool(Supplier<T> report) {
+    return run(User.ADMINISTRATION, () -> CompletableFuture.completedFuture(report.get()));
+  }
+
   private <T> CompletableFuture<T> run(User user, Supplier<CompletableFuture<T>> work) {
     return CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, user.on(pool));
   }

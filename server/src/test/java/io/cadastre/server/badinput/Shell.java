@@ -70,7 +70,7 @@ public final class Shell {
   /** Everything that a user can see of the namespace, change indexes included. */
   String state() {
     return run("fs", "ls", "-R", "--json", "--load-type", "NEVER", "/").succeeds().out()
-        + run("fs", "mounts", "--json").succeeds().out()
+        + run("fs", "mount", "--json").succeeds().out()
         + run("path-conf", "list", "--json").succeeds().out();
   }
 }

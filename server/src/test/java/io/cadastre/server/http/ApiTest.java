@@ -510,7 +510,7 @@ class ApiTest {
   @Test
   void theClusterIsWhatTheCommandsShow() throws Exception {
     assertThat(list(object(get("/v1/mounts").body()), "mounts"))
-        .isEqualTo(shell.run("--json", "fs", "mounts").out().lines().map(ApiTest::object).toList());
+        .isEqualTo(shell.run("--json", "fs", "mount").out().lines().map(ApiTest::object).toList());
     Map<String, Object> quorum = object(get("/v1/quorum").body());
     assertThat(quorum).containsEntry("leader", "m1").containsEntry("answeredBy", "m1");
     assertThat(((Map<?, ?>) list(quorum, "members").get(0)).get("state")).isEqualTo("serving");

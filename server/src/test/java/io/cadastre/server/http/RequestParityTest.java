@@ -54,7 +54,11 @@ class RequestParityTest {
           "/v1/list gives the same result",
           List.of("CallRequest.list"),
           "the S3 gateway offers these over HTTP",
-          List.of("CallRequest.list_keys", "CallRequest.check_key", "CallRequest.write_keys"),
+          List.of(
+              "CallRequest.list_keys",
+              "CallRequest.check_key",
+              "CallRequest.write_keys",
+              "ListMounts.gateway"),
           "/v1/status responds with 404",
           List.of("CallRequest.exists"),
           "operators do this with the command line",
@@ -77,12 +81,14 @@ class RequestParityTest {
           List.of("Caller.origin"),
           "only a master sets them, for a webhook and for a feed's own sync",
           List.of("CallRequest.push_events", "SyncOptions.skip_refused"),
+          "only the Hadoop and Python clients look up files in order to open them",
+          List.of("SyncOptions.auxiliary"),
           "the client waits until a load ends, and HTTP cannot limit a load either",
           List.of("LoadMetadataRequest.timeout_millis"));
 
   /** The Java client takes these messages from its caller, who can set every field. */
   private static final List<String> PASSED_THROUGH_IN_JAVA =
-      List.of("StartRestore", "RestoreEntries");
+      List.of("StartRestore", "RestoreEntries", "GatewayInfo");
 
   private static final Pattern WORD_START = Pattern.compile("(?:^|_)([a-z])");
 

@@ -41,7 +41,8 @@ class NamespaceServiceTest {
         new NamespaceService(
             null,
             null,
-            new NamespaceReads(null, null, null, sync, null, configuration, Runnable::run),
+            new NamespaceReads(null, null, null, sync, null, null, configuration, Runnable::run),
+            null,
             null,
             null,
             null,

@@ -11,6 +11,7 @@ import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.admission.Admission;
+import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.listing.ListService;
@@ -110,7 +111,13 @@ class ListStreamTest {
 
   private void open(ListViews views) {
     ListService lists =
-        new ListService("m1", new PathResolver(new DirectoryCache(10)), views, master::view, 2_000);
+        new ListService(
+            "m1",
+            new PathResolver(new DirectoryCache(10)),
+            views,
+            master::view,
+            new ServedReads(null, null),
+            2_000);
     opening.complete(
         lists
             .admit(

@@ -16,6 +16,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.path.StartAfter;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.Permit;
+import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Permissions;
@@ -40,6 +41,7 @@ public final class ListService {
   private final ListViews views;
   private final Supplier<AppliedView> newest;
   private final int pageEntries;
+  private final ServedReads counted;
 
   /**
    * @param newest takes a view of this master's newest state
@@ -49,7 +51,9 @@ public final class ListService {
       PathResolver resolver,
       ListViews views,
       Supplier<AppliedView> newest,
+      ServedReads counted,
       int pageEntries) {
+    this.counted = counted;
     this.newest = newest;
     this.node = node;
     this.resolver = resolver;
@@ -202,7 +206,10 @@ public final class ListService {
             resolution.row(),
             walks,
             new ReadableTotals(lease.view(), caller),
-            new CurrentAccess(newest, resolver, caller)),
+            new CurrentAccess(newest, resolver, caller),
+            counted,
+            path,
+            token.getAfter().isEmpty()),
         request,
         next,
         served.toBuilder()

@@ -18,6 +18,7 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.server.balance.ServedReads;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -52,6 +53,9 @@ public final class Listing implements AutoCloseable {
   private boolean exhausted;
   private boolean closed;
   private long sent;
+
+  /** The entries that the caller has received from this listing; -1 until it has a response. */
+  private long delivered = -1;
 
   /** Receives the entries of one page. */
   interface Sink {
@@ -93,12 +97,17 @@ public final class Listing implements AutoCloseable {
    *
    * @param row of the directory or file itself
    * @param walks starts a walk over the entries, given the directories that it may skip
+   * @param path of the directory or file
+   * @param fromStart whether the listing begins with the first entry
    */
   record Listed(
       byte[] row,
       Function<LongPredicate, DirectoryWalk> walks,
       ReadableTotals totals,
-      CurrentAccess access) {}
+      CurrentAccess access,
+      ServedReads counted,
+      NamespacePath path,
+      boolean fromStart) {}
 
   Listing(
       ListViews views,
@@ -137,14 +146,14 @@ public final class Listing implements AutoCloseable {
     listed.access().caller().checkAgain();
     long before = sent;
     byte[] page = lease.read(() -> page(PAGE_BYTES));
-    views.sent(lease, sent - before);
+    deliver(sent - before);
     return page;
   }
 
   /** Like {@link #nextPage}, but writes the entries as frames. */
   public void nextPage(FrameWriter frames) {
     listed.access().caller().checkAgain();
-    views.sent(lease, lease.read(() -> fill(new BlockSink(frames, true), PAGE_BYTES)));
+    deliver(lease.read(() -> fill(new BlockSink(frames, true), PAGE_BYTES)));
   }
 
   /** The whole listing as its first page; empty if it does not fit. */
@@ -156,8 +165,37 @@ public final class Listing implements AutoCloseable {
     if (!complete) {
       return Optional.empty();
     }
-    views.sent(lease, sent);
+    deliver(sent);
     return Optional.of(page);
+  }
+
+  private void deliver(long entries) {
+    views.sent(lease, entries);
+    delivered = Math.max(0, delivered) + entries;
+    if (complete) {
+      count(exhausted && listed.fromStart());
+    }
+  }
+
+  /**
+   * Adds the listing to the balance. That precedes the last page, so that its caller finds it
+   * there.
+   */
+  private void count(boolean whole) {
+    long entries = delivered;
+    delivered = -1;
+    if (!view().retain()) {
+      return;
+    }
+    try (AppliedView view = view()) {
+      if (whole && (request.getRecursive() || withTotals)) {
+        listed.counted().subtree(view, listed.path());
+      } else {
+        view.mounts()
+            .resolve(listed.path())
+            .ifPresent(found -> listed.counted().listing(found.mount(), entries));
+      }
+    }
   }
 
   private byte[] page(int maxBytes) {
@@ -277,6 +315,10 @@ public final class Listing implements AutoCloseable {
       changed = lease.read(() -> hasNewerEntry(listed.walks().apply(unchanged), stateIndex));
     }
     complete = !changed;
+    if (complete) {
+      delivered = InodeRow.isDirectory(listed.row()) ? InodeRow.childCount(listed.row()) : 1;
+      count(listed.fromStart());
+    }
     return changed;
   }
 
@@ -369,6 +411,9 @@ public final class Listing implements AutoCloseable {
     // A second release could hit the listing that has resumed with this view.
     if (!closed) {
       closed = true;
+      if (delivered >= 0) {
+        count(false);
+      }
       views.release(lease, complete);
     }
   }

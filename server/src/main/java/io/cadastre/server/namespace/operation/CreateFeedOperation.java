@@ -12,7 +12,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.journal.record.proto.PutFeed;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.namespace.feed.FeedSources;
+import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
@@ -36,9 +36,9 @@ public final class CreateFeedOperation implements Operation {
 
   private final NamespacePath path;
   private final CreateFeed request;
-  private final FeedSources sources;
+  private final SyncSources sources;
 
-  public CreateFeedOperation(CreateFeed request, FeedSources sources) {
+  public CreateFeedOperation(CreateFeed request, SyncSources sources) {
     this.path = NamespacePath.of(request.getPath());
     this.request = request;
     this.sources = sources;

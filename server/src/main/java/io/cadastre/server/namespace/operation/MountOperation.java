@@ -145,7 +145,8 @@ public final class MountOperation implements Operation {
       }
       EventSourceLimit.check(stores, List.copyOf(mounts.all()), location.uri(), options);
       StoreDeadline deadline = stores.deadline(call.callerDeadlineNanos());
-      try (UnderFileSystem store = stores.openUnmounted(location.uri(), options)) {
+      try (UnderFileSystem store =
+          stores.openUnmounted(location.uri(), options, Optional.empty())) {
         if (setsOwnership()) {
           MountOwnership.requireNoOwners(store);
         }

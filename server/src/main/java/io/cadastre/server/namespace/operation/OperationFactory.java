@@ -3,7 +3,7 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.namespace.feed.FeedSources;
+import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 
@@ -15,7 +15,7 @@ public interface OperationFactory {
       PathResolver resolver,
       StoreAccess stores,
       MountedFileSystems mounted,
-      FeedSources feedSources) {}
+      SyncSources syncSources) {}
 
   /**
    * Creates the operation, and makes the checks that need only the request.

@@ -241,7 +241,8 @@ public final class UpdateMountOperation implements Operation {
         EventSourceLimit.check(stores, rest, row.getStoreUri(), options);
       }
       String notice = "";
-      try (UnderFileSystem store = stores.openUnmounted(row.getStoreUri(), options)) {
+      try (UnderFileSystem store =
+          stores.openUnmounted(row.getStoreUri(), options, mounts.byId(mountId))) {
         if (!asks) {
           return effect(row, others);
         }

@@ -9,11 +9,13 @@ import io.cadastre.server.sync.InvalidationRuns;
 import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
@@ -31,17 +33,21 @@ public final class InvalidatedPaths implements LeaderTask {
   private final BackgroundRate rate;
   private final ToIntFunction<MountPoint> concurrency;
   private final Metrics metrics;
+  private final Consumer<Map<Long, Duration>> lags;
   private volatile long lagSeconds;
 
   /**
    * @param rate 0 disables the task
    * @param concurrency a mount's limit on concurrent requests
+   * @param lags receives, by mount id, how long the oldest invalidation has waited
    */
   public InvalidatedPaths(
       InvalidationRuns runs,
       BackgroundRate rate,
       ToIntFunction<MountPoint> concurrency,
+      Consumer<Map<Long, Duration>> lags,
       Metrics metrics) {
+    this.lags = lags;
     this.runs = runs;
     this.rate = rate;
     this.concurrency = concurrency;
@@ -74,6 +80,7 @@ public final class InvalidatedPaths implements LeaderTask {
     } finally {
       mounts.values().forEach(InvalidatedMount::cancel);
       lagSeconds = 0;
+      lags.accept(Map.of());
     }
     return IDLE_MILLIS;
   }
@@ -100,16 +107,17 @@ public final class InvalidatedPaths implements LeaderTask {
       }
     }
     boolean busy = false;
-    long lagNanos = 0;
+    Map<Long, Duration> waited = new TreeMap<>();
     for (MountPoint mount : compared.values()) {
       InvalidatedMount state =
           mounts.computeIfAbsent(
               mount.mountId(),
               id -> new InvalidatedMount(leadership, runs, rate, budget, metrics, runEnded));
       busy |= state.step(mount, concurrency.applyAsInt(mount) / 2);
-      lagNanos = Math.max(lagNanos, System.nanoTime() - state.handledNanos());
+      waited.put(mount.mountId(), Duration.ofNanos(System.nanoTime() - state.handledNanos()));
     }
-    lagSeconds = TimeUnit.NANOSECONDS.toSeconds(lagNanos);
+    lagSeconds = waited.values().stream().mapToLong(Duration::toSeconds).max().orElse(0);
+    lags.accept(waited);
     return busy;
   }
 }

@@ -393,11 +393,12 @@ public final class Marks {
   }
 
   /**
-   * When a directory's entries were last compared, in cluster time, whether or not single entries
-   * have been invalidated since; 0 if they never were.
+   * When a directory was last compared to this depth, in cluster time, whether or not single
+   * entries have been invalidated since; 0 if it never was.
    */
-  public long listedMillis(AppliedView view, Resolution directory, NamespacePath mountPoint) {
-    Found found = find(view, directory, mountPoint, SyncDepth.CHILDREN);
+  public long listedMillis(
+      AppliedView view, Resolution directory, NamespacePath mountPoint, SyncDepth depth) {
+    Found found = find(view, directory, mountPoint, depth);
     return freshest(found.marks, found.all).comparedMillis();
   }
 

@@ -20,6 +20,7 @@ import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -79,14 +80,24 @@ public record SyncContext(
 
     /** What has requested a run. */
     public enum Origin {
-      /** A read or a mutation that waits, which exempts the run from back pressure. */
-      ACCESS,
+      /** A read that waits, which exempts the run from back pressure. */
+      ACCESS(RequestCause.READ),
+      /** The same for a mutation. */
+      CHANGE(RequestCause.CHANGE),
       /** Pages of keys, which go to the store until the run has ended. */
-      KEY_PAGES,
-      /** A command, a task, a schedule or an invalidation. */
-      LOAD,
+      KEY_PAGES(RequestCause.READ),
+      /** A command or a task. */
+      LOAD(RequestCause.COMMAND),
+      SCHEDULE(RequestCause.SCHEDULE),
+      INVALIDATION(RequestCause.EVENT),
       /** A dry run that stays out of the directories that only the store has. */
-      AUDIT
+      AUDIT(RequestCause.AUDIT);
+
+      private final RequestCause cause;
+
+      Origin(RequestCause cause) {
+        this.cause = cause;
+      }
     }
 
     public static How accessing(boolean refresh, long deadlineNanos) {
@@ -103,7 +114,7 @@ public record SyncContext(
     }
 
     public boolean onAccess() {
-      return origin == Origin.ACCESS;
+      return origin == Origin.ACCESS || origin == Origin.CHANGE;
     }
 
     /** Whether the run's requests count as the cost of a read. */
@@ -190,7 +201,7 @@ public record SyncContext(
     if (how.deadlineNanos() - System.nanoTime() < FAIR_REQUEST_NANOS) {
       run.rushed = true;
     }
-    return stores.deadline(how.deadlineNanos());
+    return stores.deadline(how.deadlineNanos()).withCause(how.origin().cause);
   }
 
   /**

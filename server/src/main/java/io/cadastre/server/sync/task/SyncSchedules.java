@@ -170,7 +170,7 @@ public final class SyncSchedules implements LeaderTask {
     book.begun(path, due.comparedMillis(), now);
     Loads.Load load;
     try {
-      load = sync.loads().subtree(leadership, path, SyncContext.How.Origin.LOAD);
+      load = sync.loads().subtree(leadership, path, SyncContext.How.Origin.SCHEDULE);
     } catch (MetadataException e) {
       book.ended(path, e.code().name(), now);
       return;

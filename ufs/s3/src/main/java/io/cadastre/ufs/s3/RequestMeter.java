@@ -1,10 +1,12 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.StoreRequests.Kind;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
@@ -36,7 +38,14 @@ final class RequestMeter implements ExecutionInterceptor {
 
   private final Map<Kind, LongAdder> sent = new EnumMap<>(Kind.class);
 
+  private final Consumer<RequestCause> listener;
+
   RequestMeter() {
+    this(cause -> {});
+  }
+
+  RequestMeter(Consumer<RequestCause> listener) {
+    this.listener = listener;
     for (Kind kind : Kind.values()) {
       sent.put(kind, new LongAdder());
     }
@@ -44,8 +53,13 @@ final class RequestMeter implements ExecutionInterceptor {
 
   /** The attempts of one call. Used by its thread. */
   static final class Attempts {
+    private final RequestCause cause;
     private int open;
     private int throttled;
+
+    Attempts(RequestCause cause) {
+      this.cause = cause;
+    }
 
     /** Whether each ambiguous attempt got status 503. */
     boolean onlyThrottled() {
@@ -69,6 +83,7 @@ final class RequestMeter implements ExecutionInterceptor {
       Context.BeforeTransmission context, ExecutionAttributes attributes) {
     sent.get(kind(context.request())).increment();
     Attempts attempts = attributes.getAttribute(ATTEMPTS);
+    listener.accept(attempts == null ? RequestCause.CHANGE : attempts.cause);
     if (attempts != null) {
       attempts.open++;
     }

@@ -441,7 +441,7 @@ final class S3Bucket implements AutoCloseable {
       StoreDeadline deadline,
       Function<AwsRequestOverrideConfiguration, T> request) {
     begin(deadline);
-    Attempts attempts = new Attempts();
+    Attempts attempts = new Attempts(deadline.cause());
     Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
     AwsRequestOverrideConfiguration limits =
         AwsRequestOverrideConfiguration.builder()

@@ -82,7 +82,7 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
               + "' is a directory bucket, which cannot be mounted because its listings are not"
               + " sorted");
     }
-    RequestMeter meter = new RequestMeter();
+    RequestMeter meter = new RequestMeter(settings.sent());
     S3Clients.Connected connected = S3Clients.connect(options, meter);
     return new S3Bucket(location, connected.client(), connected.options(), meter);
   }

@@ -1,8 +1,10 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Counts the requests to a store, including failed ones. Adds no lock and no wait. */
@@ -16,8 +18,19 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
   private final LongAdder mutations = new LongAdder();
   private final LongAdder identities = new LongAdder();
 
+  private final Consumer<RequestCause> sent;
+
   public CountingUnderFileSystem(UnderFileSystem store) {
+    this(store, cause -> {});
+  }
+
+  /**
+   * @param sent called for each request, except for opening a listing, which its first page stands
+   *     for
+   */
+  public CountingUnderFileSystem(UnderFileSystem store, Consumer<RequestCause> sent) {
     super(store);
+    this.sent = sent;
   }
 
   /**
@@ -82,6 +95,9 @@ public final class CountingUnderFileSystem extends ForwardingUnderFileSystem {
           case MUTATION -> mutations;
         };
     counter.increment();
+    if (type != RequestType.LISTING && type != RequestType.FLAT_LISTING) {
+      sent.accept(deadline.cause());
+    }
     return request.get();
   }
 

@@ -7,10 +7,17 @@ import java.util.concurrent.TimeUnit;
  * The time after which the caller stops waiting, on this process's monotonic clock. Immutable.
  *
  * @param atNanos a value of {@link System#nanoTime()}
+ * @param cause of the requests that are sent under this deadline. It is here because the deadline
+ *     reaches each of them, on whichever thread it is sent
  */
-public record StoreDeadline(long atNanos) {
+public record StoreDeadline(long atNanos, RequestCause cause) {
   /** Longer deadlines are shortened to one day, so that nothing waits forever. */
   private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  /** The deadline of a change. */
+  public StoreDeadline(long atNanos) {
+    this(atNanos, RequestCause.CHANGE);
+  }
 
   public static StoreDeadline afterMillis(long millis) {
     long bounded = Math.max(0, Math.min(millis, LONGEST_MILLIS));
@@ -47,6 +54,10 @@ public record StoreDeadline(long atNanos) {
           "The deadline passed before the request was sent to the store; retry with a longer"
               + " timeout");
     }
+  }
+
+  public StoreDeadline withCause(RequestCause other) {
+    return new StoreDeadline(atNanos, other);
   }
 
   /** Returns the earlier of the two deadlines. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The settings with which a store is opened: the mount's options, and the limits of the process.
@@ -19,12 +20,15 @@ import java.util.TreeSet;
  *     sorting, before they spill to disk: {@code cadastre.ufs.listing.sort.memory}
  * @param listingPageEntries the maximum number of entries in a page
  * @param spillDirectory the existing directory to which sorted runs are spilled
+ * @param sent a store that counts its {@link UnderFileSystem#requests} calls this for each of them,
+ *     with the {@link StoreDeadline#cause}
  */
 public record UfsSettings(
     Map<String, String> options,
     long listingSortMemoryBytes,
     int listingPageEntries,
-    Path spillDirectory) {
+    Path spillDirectory,
+    Consumer<RequestCause> sent) {
 
   /** An option of every mount: the maximum number of concurrent requests to its store. */
   public static final String REQUESTS_CONCURRENCY = "requests.concurrency";
@@ -50,6 +54,8 @@ public record UfsSettings(
   /** The default number of entries in a page. With typical names, a page takes about 200 KB. */
   public static final int DEFAULT_LISTING_PAGE_ENTRIES = 1_000;
 
+  private static final Consumer<RequestCause> UNREPORTED = cause -> {};
+
   public UfsSettings {
     options = Map.copyOf(options);
     Objects.requireNonNull(spillDirectory, "spillDirectory");
@@ -62,6 +68,15 @@ public record UfsSettings(
     }
   }
 
+  /** Settings whose requests are reported to nobody. */
+  public UfsSettings(
+      Map<String, String> options,
+      long listingSortMemoryBytes,
+      int listingPageEntries,
+      Path spillDirectory) {
+    this(options, listingSortMemoryBytes, listingPageEntries, spillDirectory, UNREPORTED);
+  }
+
   /** Returns settings with the given options and default limits. */
   public static UfsSettings of(Map<String, String> options) {
     return new UfsSettings(
@@ -72,15 +87,20 @@ public record UfsSettings(
   }
 
   public UfsSettings withListingSortMemoryBytes(long bytes) {
-    return new UfsSettings(options, bytes, listingPageEntries, spillDirectory);
+    return new UfsSettings(options, bytes, listingPageEntries, spillDirectory, sent);
   }
 
   public UfsSettings withListingPageEntries(int entries) {
-    return new UfsSettings(options, listingSortMemoryBytes, entries, spillDirectory);
+    return new UfsSettings(options, listingSortMemoryBytes, entries, spillDirectory, sent);
   }
 
   public UfsSettings withSpillDirectory(Path directory) {
-    return new UfsSettings(options, listingSortMemoryBytes, listingPageEntries, directory);
+    return new UfsSettings(options, listingSortMemoryBytes, listingPageEntries, directory, sent);
+  }
+
+  public UfsSettings withSent(Consumer<RequestCause> listener) {
+    return new UfsSettings(
+        options, listingSortMemoryBytes, listingPageEntries, spillDirectory, listener);
   }
 
   public Optional<String> option(String key) {

@@ -396,7 +396,10 @@ public interface UnderFileSystem extends AutoCloseable {
     return false;
   }
 
-  /** Returns the network requests since the store was opened, including failed ones. No I/O. */
+  /**
+   * Returns the network requests since the store was opened, including failed ones. No I/O. A store
+   * that overrides this also reports each request to {@link UfsSettings#sent}.
+   */
   default StoreRequests requests() {
     return StoreRequests.NONE;
   }

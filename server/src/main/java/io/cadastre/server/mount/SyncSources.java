@@ -1,4 +1,4 @@
-package io.cadastre.server.namespace.feed;
+package io.cadastre.server.mount;
 
 import io.cadastre.core.api.proto.FeedInfo;
 import io.cadastre.core.config.ConfigKey;
@@ -9,25 +9,25 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.mount.EventSourceLimit;
-import io.cadastre.server.mount.MountedFileSystems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Reports how the mounts of a feed learn of the changes that other programs make. Sends no request
- * to a store. Thread-safe.
+ * Reports how mounts learn of the changes that other programs make. Sends no request to a store.
+ * Thread-safe.
  */
-public final class FeedSources {
+public final class SyncSources {
   private static final int MAX_NAMED_MOUNTS = 10;
 
   private final Configuration configuration;
   private final MountedFileSystems stores;
 
-  public FeedSources(Configuration configuration, MountedFileSystems stores) {
+  public SyncSources(Configuration configuration, MountedFileSystems stores) {
     this.configuration = configuration;
     this.stores = stores;
   }
@@ -40,6 +40,47 @@ public final class FeedSources {
         .mountsBelow(feed)
         .forEach(mount -> mounts.add(describe(view, mount, mount.path())));
     return mounts;
+  }
+
+  /** All sources of a mount, including those that cover only new files or only some subtrees. */
+  public List<String> of(AppliedView view, MountPoint mount) {
+    List<String> sources = new ArrayList<>(describe(view, mount, mount.path()).getSourcesList());
+    if (mount.inactive()) {
+      return sources;
+    }
+    if (effective(view, mount.path(), ConfigKeys.USER_FILE_METADATA_LOAD_TYPE)
+        .name()
+        .equals("ALWAYS")) {
+      sources.add("the load type ALWAYS (new files only)");
+    }
+    long subtrees =
+        view.policies().under(mount.path()).entrySet().stream()
+            .filter(policy -> !policy.getKey().equals(mount.path()) && syncs(policy.getValue()))
+            .filter(
+                policy ->
+                    view.mounts().resolve(policy.getKey()).orElseThrow().mount().mountId()
+                        == mount.mountId())
+            .count();
+    if (subtrees > 0) {
+      sources.add(
+          subtrees == 1 ? "the policy of 1 subtree" : "the policies of " + subtrees + " subtrees");
+    }
+    return sources;
+  }
+
+  private static boolean syncs(Map<String, String> policy) {
+    return Stream.of(
+            ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL,
+            ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
+        .anyMatch(
+            key ->
+                policy.containsKey(key.name())
+                    && !key.parse(policy.get(key.name()), "policy").isNegative());
+  }
+
+  /** The sync interval of a path's policy or of the master; negative for none. */
+  public Duration interval(AppliedView view, NamespacePath path) {
+    return effective(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL);
   }
 
   /** Empty if every mount has a source. */
@@ -76,13 +117,16 @@ public final class FeedSources {
   }
 
   private Optional<String> period(AppliedView view, NamespacePath path, ConfigKey<Duration> key) {
-    Duration period =
-        view.policies()
-            .effective(path, key.name())
-            .map(policy -> key.parse(policy.value(), "policy " + policy.origin()))
-            .orElseGet(() -> configuration.get(key));
+    Duration period = effective(view, path, key);
     return period.isNegative()
         ? Optional.empty()
         : Optional.of(DurationType.text(period.toMillis()));
+  }
+
+  private <T> T effective(AppliedView view, NamespacePath path, ConfigKey<T> key) {
+    return view.policies()
+        .effective(path, key.name())
+        .map(policy -> key.parse(policy.value(), "policy " + policy.origin()))
+        .orElseGet(() -> configuration.get(key));
   }
 }

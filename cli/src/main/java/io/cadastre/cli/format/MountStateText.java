@@ -1,0 +1,170 @@
+package io.cadastre.cli.format;
+
+import static io.cadastre.cli.format.SizeText.count;
+
+import io.cadastre.core.api.proto.GatewayInfo;
+import io.cadastre.core.api.proto.MountBalance;
+import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.api.proto.MountEvents;
+import io.cadastre.core.api.proto.MountRequests;
+import io.cadastre.core.api.proto.MountState;
+import io.cadastre.core.api.proto.MountTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The state and the balance of mounts, as {@code fs mounts} prints them. */
+public final class MountStateText {
+  /** A gateway announces itself every 5 seconds. */
+  private static final long SILENT_MILLIS = 20_000;
+
+  private MountStateText() {}
+
+  /** What follows the mount on its one line. */
+  public static String summary(MountState state) {
+    List<String> parts =
+        new ArrayList<>(
+            List.of("sync: " + (state.getSourcesCount() == 0 ? "manual only" : sources(state))));
+    if (state.hasSize()) {
+      parts.add(size(state));
+    }
+    if (state.hasBalance()) {
+      parts.add(
+          "requests saved "
+              + count(state.getBalance().getTotal().getSaved())
+              + ", cost "
+              + count(state.getBalance().getCost()));
+    }
+    return String.join("; ", parts);
+  }
+
+  /** The indented lines below the mount. */
+  public static List<String> details(MountEntry mount, long nowMillis) {
+    MountState state = mount.getState();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        row(
+            "sync",
+            state.getSourcesCount() == 0
+                ? "manual only: loaded directories do not show outside changes"
+                : sources(state)));
+    if (state.getSyncedMillis() > 0) {
+      lines.add(row("full sync", ago(state.getSyncedMillis(), nowMillis)));
+    }
+    if (mount.hasEvents()) {
+      MountEvents events = mount.getEvents();
+      lines.add(
+          row(
+              "events",
+              count(events.getChanges())
+                  + " received, "
+                  + count(events.getMissed())
+                  + " missed"
+                  + (state.hasLagMillis()
+                      ? "; synced with a lag of " + TimeText.elapsed(state.getLagMillis())
+                      : "")));
+    }
+    if (state.hasSize()) {
+      lines.add(row("size", size(state)));
+    }
+    if (state.hasBalance()) {
+      addBalance(lines, state.getBalance(), nowMillis);
+    }
+    return lines;
+  }
+
+  private static void addBalance(List<String> lines, MountBalance balance, long nowMillis) {
+    MountRequests total = balance.getTotal();
+    long net = total.getSaved() - balance.getCost();
+    String causes =
+        total.getSentMap().entrySet().stream()
+            .sorted(
+                Map.Entry.<String, Long>comparingByValue()
+                    .reversed()
+                    .thenComparing(Map.Entry.comparingByKey()))
+            .map(cause -> cause.getKey() + " " + count(cause.getValue()))
+            .collect(Collectors.joining(", "));
+    long sent = total.getSentMap().values().stream().mapToLong(Long::longValue).sum();
+    lines.add(
+        row(
+            "served",
+            counted(total.getListings(), "listing")
+                + " and "
+                + counted(total.getLookups(), "lookup")
+                + " in the last "
+                + TimeText.elapsed(Math.max(0, nowMillis - balance.getSinceMillis()))));
+    lines.add(row("saved", counted(total.getSaved(), "request") + " (estimated)"));
+    lines.add(
+        row("sent", counted(sent, "request") + (causes.isEmpty() ? "" : " (" + causes + ")")));
+    lines.add(
+        row(
+            "balance",
+            counted(Math.abs(net), "request")
+                + (net < 0 ? " more" : " fewer")
+                + " than with the bare store"));
+    if (!balance.getWarning().isEmpty()) {
+      lines.add(row("warning", balance.getWarning()));
+    }
+  }
+
+  public static String gateway(GatewayInfo gateway, long nowMillis) {
+    return "S3 gateway "
+        + gateway.getUrl()
+        + " for "
+        + gateway.getStore()
+        + " (user "
+        + gateway.getUser()
+        + "): "
+        + counted(gateway.getRequests(), "request")
+        + ", "
+        + counted(gateway.getPagesServed(), "page")
+        + " served, "
+        + count(gateway.getPagesForwarded())
+        + " forwarded"
+        + (nowMillis - gateway.getSeenMillis() > SILENT_MILLIS
+            ? "; last seen " + ago(gateway.getSeenMillis(), nowMillis)
+            : "");
+  }
+
+  /** Why the balances are incomplete or absent; empty if they are whole. */
+  public static Optional<String> gap(MountTable table) {
+    if (table.getMissingMastersCount() > 0) {
+      return Optional.of(
+          "The balances lack the counts of "
+              + String.join(", ", table.getMissingMastersList())
+              + "; see `cadastre quorum info`");
+    }
+    return table.getMountsList().stream()
+        .filter(mount -> mount.hasState() && !mount.getState().hasBalance())
+        .findAny()
+        .map(
+            mount ->
+                "The balances are left out, because a master responds slowly; try a longer --timeout");
+  }
+
+  private static String sources(MountState state) {
+    return String.join(", ", state.getSourcesList());
+  }
+
+  private static String size(MountState state) {
+    return counted(state.getSize().getFiles(), "file")
+        + ", "
+        + SizeText.human(state.getSize().getBytes())
+        + (state.getLoaded() ? "" : " loaded so far");
+  }
+
+  private static String ago(long millis, long nowMillis) {
+    return TimeText.elapsed(Math.max(0, nowMillis - millis)) + " ago";
+  }
+
+  private static String counted(long number, String noun) {
+    return count(number) + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private static String row(String name, String value) {
+    return String.format(Locale.ROOT, "  %-11s%s", name, value);
+  }
+}

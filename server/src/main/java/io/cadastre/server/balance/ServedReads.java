@@ -1,0 +1,90 @@
+package io.cadastre.server.balance;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.compare.EntryCounter;
+import io.cadastre.server.sync.freshness.SyncRules;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Counts the reads that this master serves, and estimates the requests that a good client of the
+ * bare store would have sent for each. Reads outside mounts are ignored. Thread-safe.
+ */
+public final class ServedReads {
+  /** The page size of both S3 and a NameNode. */
+  private static final int PAGE_ENTRIES = 1_000;
+
+  /** How often a bare client is assumed to poll a directory instead of watching it. */
+  private static final Duration POLL_PERIOD = Duration.ofMinutes(1);
+
+  private static final int MAX_WATCHED = 10_000;
+
+  private final LocalCounts counts;
+  private final SyncRules rules;
+
+  /** When each watched directory last counted as a listing, in nanoseconds. */
+  private final Cache<NamespacePath, Long> polled =
+      Caffeine.newBuilder().maximumSize(MAX_WATCHED).executor(Runnable::run).build();
+
+  public ServedReads(LocalCounts counts, SyncRules rules) {
+    this.counts = counts;
+    this.rules = rules;
+  }
+
+  public void lookup(MountPoint mount) {
+    counts.of(mount).lookup();
+  }
+
+  /** A listing of one directory, or a part of any listing. */
+  public void listing(MountPoint mount, long entries) {
+    counts.of(mount).listing(pages(entries));
+  }
+
+  /** A read of everything below a directory. It counts for each mount in it. */
+  public void subtree(AppliedView view, NamespacePath top) {
+    view.mounts().resolve(top).ifPresent(found -> subtree(view, found.mount(), top));
+    view.mounts().mountsBelow(top).forEach(mount -> subtree(view, mount, mount.path()));
+  }
+
+  private void subtree(AppliedView view, MountPoint mount, NamespacePath top) {
+    EntryCounter.Size size =
+        rules
+            .directory(view, top)
+            .filter(found -> view.hasTotals())
+            .map(found -> EntryCounter.onMount(view, rules, found, 0))
+            .orElse(EntryCounter.Size.UNKNOWN);
+    boolean flat = mount.storeUri().startsWith("s3");
+    counts
+        .of(mount)
+        .listing(
+            flat
+                ? pages(size.files())
+                : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES));
+  }
+
+  /**
+   * A read of a change feed.
+   *
+   * @param intervalMillis the sync interval; a positive one shows that a bare client would poll at
+   *     least that often
+   */
+  public void watch(AppliedView view, NamespacePath top, long intervalMillis) {
+    long period = POLL_PERIOD.toNanos();
+    if (intervalMillis > 0) {
+      period = Math.min(period, TimeUnit.MILLISECONDS.toNanos(intervalMillis));
+    }
+    long now = System.nanoTime();
+    Long last = polled.asMap().putIfAbsent(top, now);
+    if (last == null || (now - last >= period && polled.asMap().replace(top, last, now))) {
+      subtree(view, top);
+    }
+  }
+
+  private static long pages(long entries) {
+    return Math.max(1, (entries + PAGE_ENTRIES - 1) / PAGE_ENTRIES);
+  }
+}

@@ -1,0 +1,65 @@
+package io.cadastre.server.balance;
+
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.transaction.LeaderTask;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.MetadataExceptions;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The leader's task that looks for wasteful mounts once in each period, for the health warnings.
+ */
+public final class WasteWatch implements LeaderTask {
+  private static final int MAX_WARNINGS = 10;
+
+  private final ClusterCounts counts;
+  private volatile List<String> warnings = List.of();
+
+  public WasteWatch(ClusterCounts counts) {
+    this.counts = counts;
+  }
+
+  /** As of the last run. Only valid while this master leads. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  @Override
+  public String name() {
+    return "waste-watch";
+  }
+
+  @Override
+  public long runOnce(Leadership leadership) throws InterruptedException {
+    List<MountPoint> mounts;
+    try (AppliedView view = leadership.view()) {
+      mounts = view.mounts().all();
+    }
+    LocalCounts own = counts.own();
+    // The other members are not called unless this one has a deficit by itself.
+    Balances local = new Balances(List.of(own.report()), List.of(), own.window(), own.nowMillis());
+    if (mounts.stream()
+        .allMatch(mount -> local.of(mount.mountId(), mount.path()).getWarning().isEmpty())) {
+      warnings = List.of();
+    } else {
+      Balances all = collect();
+      warnings =
+          mounts.stream()
+              .map(mount -> all.of(mount.mountId(), mount.path()).getWarning())
+              .filter(text -> !text.isEmpty())
+              .limit(MAX_WARNINGS)
+              .toList();
+    }
+    return own.window().periodMillis();
+  }
+
+  private Balances collect() throws InterruptedException {
+    try {
+      return counts.collect().get();
+    } catch (ExecutionException e) {
+      throw MetadataExceptions.unwrap(e.getCause());
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Each mount's balance: the requests that its reads have saved the store, against those that the
+ * masters have sent to it. docs/concepts/balance.md describes the method.
+ *
+ * <p>Start with {@link io.cadastre.server.balance.ServedReads}, which estimates the saved requests.
+ * Each master keeps its own {@link io.cadastre.server.balance.LocalCounts} in memory, and {@link
+ * io.cadastre.server.balance.ClusterCounts} adds those of all members on request. Nothing here is
+ * journaled, and no decision of the product depends on it.
+ */
+package io.cadastre.server.balance;

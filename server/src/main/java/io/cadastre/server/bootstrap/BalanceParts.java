@@ -1,0 +1,27 @@
+package io.cadastre.server.bootstrap;
+
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
+import io.cadastre.server.balance.ClusterCounts;
+import io.cadastre.server.balance.LocalCounts;
+import io.cadastre.server.balance.WasteWatch;
+import io.cadastre.server.balance.Window;
+import io.cadastre.server.rpc.TopLinks;
+
+/** Wires the counts behind the mounts' balances. */
+record BalanceParts(LocalCounts own, ClusterCounts all, WasteWatch watch) {
+  static BalanceParts of(
+      Configuration configuration, StorageParts storage, TopLinks peers, Metrics metrics) {
+    LocalCounts own =
+        new LocalCounts(
+            configuration.get(ConfigKeys.MASTER_NAME),
+            storage.groupId(),
+            new Window(configuration.get(ConfigKeys.BALANCE_WINDOW)),
+            metrics,
+            TimeSource.system());
+    ClusterCounts all = new ClusterCounts(own, peers::names, peers::counts);
+    return new BalanceParts(own, all, new WasteWatch(all));
+  }
+}

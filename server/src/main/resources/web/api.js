@@ -50,21 +50,19 @@ export class Refused extends Error {
   }
 }
 
-async function ask(place, fields = {}, body = undefined) {
+/** Returns a successful response when its headers have arrived. */
+async function send(place, fields, body, signal) {
   const query = new URLSearchParams(fields).toString();
-  const timeout = new AbortController();
-  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
   const answer = await fetch(query ? `${place}?${query}` : place, {
     method: body ? 'POST' : 'GET',
     body,
     headers: { ...headers(), ...(epoch && { 'Cadastre-Epoch': epoch }), ...(body && { 'Content-Type': 'application/json' }) },
     cache: 'no-store',
-    signal: timeout.signal,
+    signal,
   });
   sawEpoch(answer.headers.get('Cadastre-Epoch'));
-  const text = await answer.text();
-  clearTimeout(timer);
   if (!answer.ok) {
+    const text = await answer.text();
     let error = { code: String(answer.status), message: text };
     try {
       error = JSON.parse(text).error ?? error;
@@ -73,7 +71,28 @@ async function ask(place, fields = {}, body = undefined) {
     }
     throw new Refused(answer.status, error);
   }
-  return text;
+  return answer;
+}
+
+async function ask(place, fields = {}, body = undefined) {
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
+  try {
+    return await (await send(place, fields, body, timeout.signal)).text();
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Passes each line of a long response to `take`, until the response ends or the signal aborts it. */
+export async function stream(place, fields, signal, take) {
+  const reader = (await send(place, fields, undefined, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const lines = (rest + chunk.value).split('\n');
+    rest = lines.pop();
+    lines.forEach((line) => signal.aborted || take(JSON.parse(line)));
+  }
 }
 
 export async function get(place, fields) {

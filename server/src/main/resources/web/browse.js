@@ -1,15 +1,9 @@
-// Looks through the namespace, a page of entries at a time.
+// The view of one directory or file.
 
-import { Refused, get, list } from './api.js';
-import { ago, command, count, h, quoted, size, visible } from './elements.js';
-
-const PAGE = 200;
-const KINDS = { directory: '\u25b8', symlink: '\u21aa', file: '' };
-
-/** The address of a path in a view. */
-export function link(view, path, more = {}) {
-  return `#/${view}?${new URLSearchParams({ path, ...more })}`;
-}
+import { get } from './api.js';
+import { compareButtons } from './compare.js';
+import { ago, command, count, h, link, quoted, size, visible } from './elements.js';
+import { entries } from './entries.js';
 
 /** A path with a link to each of its ancestors in a view. */
 export function crumbs(view, path) {
@@ -20,18 +14,19 @@ export function crumbs(view, path) {
       i === names.length - 1 ? h('span', { class: 'name' }, visible(name)) : h('a', { class: 'name', href: link(view, `/${names.slice(0, i + 1).join('/')}`) }, visible(name))]));
 }
 
-/** Goes to a path, or to the first name that begins so. */
-function finder(path, from) {
+/** Goes to another path, or narrows the entries of this one. */
+function finder(path, choice, directory) {
+  const field = (label, name, value, placeholder) => h('label', {}, label, h('input', { name, value, placeholder, spellcheck: 'false', autocomplete: 'off' }));
   const go = (event) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     const wanted = String(form.get('path')).trim() || '/';
-    const begins = String(form.get('from')).trim();
-    location.hash = link('browse', wanted, wanted === path && begins ? { from: begins } : {});
+    const typed = { ...choice, filter: String(form.get('filter') ?? '').trim(), from: String(form.get('from') ?? '').trim() };
+    location.hash = link('browse', wanted, wanted === path ? Object.fromEntries(Object.entries(typed).filter(([, value]) => value)) : {});
   };
   return h('form', { class: 'find', submit: go },
-    h('label', {}, 'Path', h('input', { name: 'path', value: path, spellcheck: 'false', autocomplete: 'off' })),
-    h('label', {}, 'Start at name', h('input', { name: 'from', value: from ?? '', spellcheck: 'false', autocomplete: 'off' })),
+    field('Path', 'path', path),
+    directory && [field('Filter', 'filter', choice.filter, 'text, or *.parquet'), field('Start at name', 'from', choice.from)],
     h('button', {}, 'Go'));
 }
 
@@ -65,53 +60,16 @@ function details(status) {
     command(`cadastre fs stat ${quoted(status.path)}`));
 }
 
-function row(entry) {
-  const name = entry.path.slice(entry.path.lastIndexOf('/') + 1);
-  return h('tr', {},
-    h('td', {}, h('span', { class: 'kind', 'aria-hidden': 'true' }, KINDS[entry.type] ?? ''), h('a', { class: 'name', href: link('browse', entry.path) }, visible(name)),
-      entry.mountPoint && [' ', h('span', { class: 'tag strong' }, 'mount')], entry.incomplete && [' ', h('span', { class: 'tag' }, 'incomplete')]),
-    h('td', { class: 'number' }, entry.type === 'directory' ? h('span', { class: 'soft' }, `${count(entry.childCount)} ${entry.childCount === 1 ? 'entry' : 'entries'}`) : size(entry.size)),
-    h('td', { class: 'number' }, ago(entry.modifiedMillis, '')),
-    h('td', { class: 'wide' }, visible(`${entry.owner}:${entry.group}`)),
-    h('td', { class: 'wide' }, h('code', {}, entry.mode + (entry.acl || entry.aclUnreadable ? '+' : ''))));
-}
-
-async function entries(path, from) {
-  const body = h('tbody', {});
-  const more = h('div', { class: 'more' });
-  const next = async (fields) => {
-    const page = await list(path, { limit: PAGE, ...fields });
-    body.append(...page.map(row));
-    more.replaceChildren();
-    if (page.length === PAGE) {
-      more.append(h('button', { type: 'button', click: () => next({ after: page.at(-1).path }) }, `Show ${PAGE} more`));
-    }
-  };
-  if (from) {
-    await next({ after: from });
-    try {
-      body.prepend(row(await get('/v1/status', { path: `${path === '/' ? '' : path}/${from}` })));
-    } catch (failure) {
-      if (!(failure instanceof Refused)) {
-        throw failure;
-      }
-    }
-  } else {
-    await next({});
-  }
-  return h('section', { class: 'card' },
-    h('table', {}, h('thead', {}, h('tr', {}, h('th', {}, 'Name'), h('th', { class: 'number' }, 'Size'), h('th', { class: 'number' }, 'Modified'),
-      h('th', { class: 'wide' }, 'Owner'), h('th', { class: 'wide' }, 'Mode'))), body),
-    body.childElementCount === 0 && h('p', { class: 'soft' }, from ? 'No entries at or after that name.' : 'This directory is empty.'), more);
-}
-
-/** A directory with what is in it, or a file with all that is known of it. */
-export async function browse(main, { path = '/', from }, isShown) {
+/** A directory with its entries, or a file with its attributes. */
+export async function browse(main, { path = '/', ...choice }, isShown) {
   const status = await get('/v1/status', { path });
-  const below = status.type === 'directory' ? await entries(path, from) : details(status);
+  const directory = status.type === 'directory';
+  const below = directory ? await entries(status, choice) : details(status);
   if (isShown()) {
+    const differences = h('div', { id: 'differences', hidden: true });
     main.replaceChildren(h('section', { class: 'card' }, crumbs('browse', path), synced(status),
-      status.type === 'directory' && h('p', { class: 'small' }, h('a', { href: link('sizes', path) }, 'Show sizes')), finder(path, from)), below);
+      h('div', { class: 'choice small' }, directory && h('a', { href: link('sizes', path) }, 'Show sizes'), status.storeUri && compareButtons(status, differences)),
+      finder(path, choice, directory)), differences, below);
   }
   return false;
 }

@@ -20,6 +20,7 @@ const WARNING_COMMANDS = {
   BACKUP_REPOSITORY_IN_USE: 'cadastre journal backups',
   LOG_ARCHIVE_INCOMPLETE: 'cadastre journal backups',
   STORE_EVENTS_INCOMPLETE: 'cadastre fs mounts',
+  MOUNT_WASTEFUL: 'cadastre fs mounts -l',
 };
 
 function ofMembers(quorum) {
@@ -64,7 +65,9 @@ function ofLoads(loads) {
 function ofWarnings({ warnings, unknown }, quorum) {
   const isAway = (name) => quorum?.members.some((member) => member.name === name && member.state === 'away');
   return [
-    ...warnings.map(({ masters, code, text }) => ({ text: `${masters.join(', ')}: ${text}`, command: WARNING_COMMANDS[code] ?? 'cadastre report' })),
+    ...warnings
+      .filter(({ code, text }) => code !== 'MEMBER_UNREACHABLE' || !isAway(text.split(' ')[0]))
+      .map(({ masters, code, text }) => ({ text: `${masters.join(', ')}: ${text}`, command: WARNING_COMMANDS[code] ?? 'cadastre report' })),
     ...Object.entries(unknown)
       .filter(([name]) => !isAway(name))
       .map(([name, reason]) => ({ text: `${name}: Cannot read this master's warnings: ${reason}`, command: 'cadastre health' })),

@@ -1,9 +1,9 @@
-// The views that show the cluster itself: overview, mounts, loads. Each keeps itself up to date.
+// The views that show the cluster itself: its masters and its tasks. Each keeps itself up to date.
 
 import { get } from './api.js';
 import { cares } from './cares.js';
 import { chart } from './charts.js';
-import { ago, command, count, h, micros, short, show, size, span, taskName, visible } from './elements.js';
+import { ago, command, count, h, micros, plural, short, show, size, span, taskName, visible } from './elements.js';
 
 const LEADER_MILLIS = 2000;
 const WARNINGS_MILLIS = 500;
@@ -22,7 +22,7 @@ const FIGURES = [
 ];
 
 /** Places on the page by name, made once. */
-function places(main, names) {
+export function places(main, names) {
   if (main.dataset.shows !== names.join()) {
     show(main, names.join(), () => names.map((name) => h('div', { id: `part-${name}` })));
   }
@@ -30,7 +30,7 @@ function places(main, names) {
 }
 
 /** What needs a leader. It is left out if this caller is refused, and never holds up the news that nobody leads. */
-async function perhaps(quorum, place, fields) {
+export async function perhaps(quorum, place, fields) {
   if (!quorum.leader) {
     return undefined;
   }
@@ -48,7 +48,7 @@ let lastWarnings;
 let warningsRequest;
 
 /** The warnings of all masters. A frozen member delays them by seconds, so the page shows the last ones meanwhile. */
-async function warningsOfAll() {
+export async function warningsOfAll() {
   warningsRequest ??= get('/v1/warnings')
     .then((answer) => {
       lastWarnings = answer;
@@ -65,7 +65,7 @@ function stateText(member) {
   return member.state === 'away' ? 'unreachable' : member.state;
 }
 
-function headline(quorum) {
+export function headline(quorum) {
   const behind = quorum.members.filter((member) => member.state !== 'serving');
   const size = quorum.members.length;
   if (!quorum.leader) {
@@ -83,9 +83,9 @@ function members(quorum) {
     const page = quorum.pages?.[member.name];
     return h('tr', {},
       h('td', {}, h('span', { class: `dot ${good ? 'good' : member.state === 'away' ? 'bad' : 'warn'}` }), ' ',
-        page && page !== location.host ? h('a', { href: `${location.protocol}//${page}/`, 'data-key': member.name }, visible(member.name)) : h('b', {}, visible(member.name))),
+        page && page !== location.host ? h('a', { href: `${location.protocol}//${page}/#/cluster`, 'data-key': member.name }, visible(member.name)) : h('b', {}, visible(member.name))),
       h('td', {}, member.name === quorum.leader ? h('span', { class: 'tag strong' }, 'leader') : h('span', { class: 'tag' }, member.voter ? 'follower' : 'reader')),
-      h('td', { class: good ? '' : 'warn' }, visible(stateText(member)), !good && member.behindEntries > 0 && h('span', { class: 'soft' }, `, ${count(member.behindEntries)} entries behind`)),
+      h('td', { class: good ? '' : 'warn' }, visible(stateText(member)), !good && member.behindEntries > 0 && h('span', { class: 'soft' }, `, ${plural(member.behindEntries, 'entry', 'entries')} behind`)),
       h('td', { class: 'wide number' }, member.diskFreeBytes ? `${size(member.diskFreeBytes)} free` : ''),
       h('td', { class: 'wide soft' }, visible(member.version ?? '')));
   };
@@ -125,13 +125,20 @@ function charts(quorum, recent) {
   return [
     h('h2', {}, leads ? `Activity of ${quorum.answeredBy} (the leader) in the last hour` : `Activity of ${quorum.answeredBy} in the last hour`),
     !leads && page && h('p', { class: 'soft small' }, 'The leader handles all writes and syncs: see the ',
-      h('a', { href: `${location.protocol}//${page}/`, 'data-key': 'leader' }, `charts of ${visible(quorum.leader)}`)),
+      h('a', { href: `${location.protocol}//${page}/#/cluster`, 'data-key': 'leader' }, `charts of ${visible(quorum.leader)}`)),
     h('div', { class: 'charts' }, FIGURES.filter(([, , , leader]) => leads || !leader)
       .map(([name, title, format]) => chart(title, recent[name], recent.periodMillis, format)))].filter(Boolean);
 }
 
-/** Everything at a glance: who leads, what needs care, what is at work, how fast. */
-export async function overview(main, _fields, isShown) {
+/** Shows the problems in these responses, or hides the place. */
+export function showCares(place, known) {
+  const list = cares(known);
+  place.hidden = list.length === 0;
+  show(place, JSON.stringify(list.map((item) => item.text.replace(/\d+ s ago/, ''))), () => (list.length ? care(list) : []));
+}
+
+/** The leader, the problems, the running tasks and the request rates. */
+export async function cluster(main, _fields, isShown) {
   const quorum = await get('/v1/quorum');
   const [warnings, table, all, recent] = await Promise.all([
     warningsOfAll(), perhaps(quorum, '/v1/mounts'), perhaps(quorum, '/v1/loads', { ended: 20 }), get('/v1/recent')]);
@@ -143,34 +150,11 @@ export async function overview(main, _fields, isShown) {
   show(part.state, kind + text + quorum.term, () =>
     h('section', { class: 'card state', role: 'status' }, h('span', { class: `dot ${kind}` }),
       h('div', {}, h('h1', {}, visible(text)), h('p', { class: 'soft small' }, `Cluster ${quorum.clusterId}, term ${quorum.term}. Served by ${quorum.answeredBy}.`))));
-  const list = cares({ quorum, warnings, mounts: table?.mounts, loads: all });
-  part.care.hidden = list.length === 0;
-  show(part.care, JSON.stringify(list.map((item) => item.text.replace(/\d+ s ago/, ''))), () => (list.length ? care(list) : []));
+  showCares(part.care, { quorum, warnings, mounts: table?.mounts, loads: all });
   show(part.now, JSON.stringify([quorum.members.map((member) => [member.state, member.role, member.state === 'serving' || member.behindEntries]), all?.loads]), () =>
     h('div', { class: 'pair' }, members(quorum), all && activeLoads(all)));
   show(part.charts, recent.newestMillis + quorum.leader, () => charts(quorum, recent));
   return true;
-}
-
-function mount(entry) {
-  const events = entry.events;
-  return h('section', { class: 'card' },
-    h('div', { class: 'row' }, h('h1', {}, h('a', { href: `#/browse?${new URLSearchParams({ path: entry.path })}`, 'data-key': entry.path }, visible(entry.path))),
-      h('span', { class: entry.writable ? 'tag strong' : 'tag' }, entry.writable ? 'writable' : 'read-only')),
-    h('p', { class: 'soft name' }, visible(entry.storeUri)),
-    entry.condition && h('ul', { class: 'cares' }, cares({ mounts: [entry] }).map((item) => h('li', { class: item.bad ? 'bad' : '' }, visible(item.text), command(item.command)))),
-    events && h('p', { class: 'small' }, `Event source ${visible(events.source)}: ${count(events.changes)} changes received, last read `, ago(events.readMillis)),
-    Object.keys(entry.options).length > 0 && h('dl', { class: 'small' }, Object.entries(entry.options).map(([name, value]) => [h('dt', {}, visible(name)), h('dd', {}, visible(value))])));
-}
-
-/** The mount table. */
-export async function mounts(main, _fields, isShown) {
-  const { mounts: table } = await get('/v1/mounts');
-  if (isShown()) {
-    show(main, JSON.stringify(table), () =>
-      table.length ? table.map(mount) : h('section', { class: 'card' }, h('h1', {}, 'No store is mounted'), command('cadastre fs mount /data s3://bucket/prefix')));
-  }
-  return isShown();
 }
 
 function ended(load) {
@@ -202,7 +186,7 @@ export async function loads(main, _fields, isShown) {
       activeLoads(all),
       table('Scheduled syncs', [['Path'], ['Interval'], ['Last run'], ['Next run', 'wide'], ['Result']], all.schedules.map(scheduled)),
       table('Finished tasks', [['Path'], ['Task'], ['Result'], ['Files', 'number wide'], ['Changed', 'number wide'], ['Finished', 'number']],
-        all.loads.filter((load) => load.endedMillis).map(ended)),
+        all.loads.filter((load) => load.endedMillis).sort((one, other) => other.endedMillis - one.endedMillis).map(ended)),
     ].filter(Boolean));
   }
   return isShown();

@@ -49,6 +49,15 @@ export function count(number) {
   return COUNT.format(number);
 }
 
+export function plural(number, one, many = `${one}s`) {
+  return `${count(number)} ${number === 1 ? one : many}`;
+}
+
+/** The address of a path in a view. */
+export function link(view, path, more = {}) {
+  return `#/${view}?${new URLSearchParams({ path, ...more })}`;
+}
+
 export function short(number) {
   return number < 10 && number % 1 !== 0 ? number.toFixed(1) : SHORT.format(number);
 }

@@ -2,14 +2,15 @@
 
 import { Refused, get, identity, isToken, setIdentity } from './api.js';
 import { browse } from './browse.js';
-import { loads, mounts, overview } from './cluster.js';
+import { cluster, loads } from './cluster.js';
 import { h, show, visible } from './elements.js';
 import { feeds } from './feeds.js';
+import { lake } from './lake.js';
 import { sizes } from './sizes.js';
 import { top } from './top.js';
 
 const PERIOD_MILLIS = 1500;
-const VIEWS = { '': overview, browse, sizes, mounts, loads, feeds, top };
+const VIEWS = { '': lake, browse, sizes, loads, feeds, top, cluster };
 
 const main = document.getElementById('main');
 const lost = document.getElementById('lost');
@@ -21,7 +22,8 @@ let masters = {};
 /** `#/browse?path=/data` as the name of a view and what it is told. */
 function place() {
   const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
-  return { name, fields: Object.fromEntries(new URLSearchParams(query)) };
+  // Any other name, such as `mounts`, opens the first view.
+  return { name: Object.hasOwn(VIEWS, name) ? name : '', fields: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 /** @param {boolean} rejected whether the master has refused the identity */
@@ -89,7 +91,7 @@ async function run(turn, view, fields) {
 
 function open() {
   const { name, fields } = place();
-  const view = VIEWS[name] ?? overview;
+  const view = VIEWS[name];
   for (const link of document.querySelectorAll('nav a')) {
     if (link.getAttribute('href').replace(/^#\/?/, '') === name) {
       link.setAttribute('aria-current', 'page');

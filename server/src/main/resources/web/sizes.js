@@ -1,16 +1,12 @@
 // The largest entries of a directory, as a bar chart. The chart is a table, so a screen reader reads it as one.
 
 import { get } from './api.js';
-import { crumbs, link } from './browse.js';
-import { command, count, h, quoted, size, svg, visible } from './elements.js';
+import { crumbs } from './browse.js';
+import { command, count, h, link, plural, quoted, size, svg, visible } from './elements.js';
 
 const BARS = 25;
 const MAX_BARS = 1000;
 const PERCENT = new Intl.NumberFormat('en', { style: 'percent', maximumFractionDigits: 1 });
-
-function plural(number, one, many) {
-  return `${count(number)} ${number === 1 ? one : many}`;
-}
 
 function share(bytes, total) {
   const fraction = bytes > 0 ? bytes / total : 0;

@@ -1,8 +1,7 @@
 // Who causes load, on all masters, and the running work, which can be cancelled here.
 
 import { get, post } from './api.js';
-import { link } from './browse.js';
-import { command, count, h, micros, short, show, span, visible } from './elements.js';
+import { command, count, h, link, micros, short, show, span, visible } from './elements.js';
 
 const ROWS = 10;
 const MAX_ROWS = 100;

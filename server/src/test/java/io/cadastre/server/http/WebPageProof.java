@@ -34,7 +34,7 @@ class WebPageProof {
       int leader = cluster.leader();
       String port = cluster.place((leader + 1) % MasterCluster.SIZE).replaceFirst(".*:", "");
 
-      browser.value("location = 'http://127.0.0.1:" + port + "/'");
+      browser.value("location = 'http://127.0.0.1:" + port + "/#/cluster'");
       awaitShown("first view", browser, "h1", "are healthy");
       browser.value("sessionStorage.setItem('cadastre.identity', 'admin')");
       shell.run("fs", "load-metadata", "-R", "--async", "/data").succeeds();

@@ -12,6 +12,8 @@ import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.client.Operation;
+import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.testing.MasterCluster;
@@ -170,6 +172,72 @@ class WebPageTest {
     }
   }
 
+  private static void checkTheLake(Chromium browser, MasterCluster cluster) {
+    String name = "page-" + UUID.randomUUID();
+    MemoryStore store = MemoryStore.named(name);
+    String path = "/" + MARKUP;
+    try (MetadataClient client = cluster.client()) {
+      Map.of("a.csv", 30, "b.CSV", 10, "c[1].txt", 20).forEach(store::write);
+      client.mount(path, store.uri(), MountOptions.DEFAULT);
+      for (int i = 0; i < 100; i++) {
+        client.getStatus(path + "/a.csv");
+      }
+      client.call(
+          Operation.announceGateway(
+              GatewayInfo.newBuilder().setUrl(MARKUP).setPagesServed(1234).build()));
+
+      browser.click("header a", "Lake");
+      browser.waitFor(
+          "document.querySelector('.mount')?.textContent.includes('0 listings, 100 lookups')");
+      assertThat((String) browser.value("document.querySelector('.mount').textContent"))
+          .contains(path, "not seen in loaded directories", "fewer than with the bare store");
+      assertThat(
+              browser.value(
+                  "[...document.querySelectorAll('.mount:first-child rect.saved')].some(bar => bar.getBBox().height > 20)"))
+          .isEqualTo(true);
+      assertThat((String) browser.value("document.querySelector('#part-gateways').textContent"))
+          .contains(MARKUP, "1,234");
+      assertThat(browser.value("document.querySelectorAll('main img').length + (window.ran ?? 0)"))
+          .isEqualTo(0L);
+
+      browser.value("document.querySelector('.mount a').click()");
+      checkSortingAndFiltering(browser);
+      store.write(MARKUP, 1);
+      store.write("a.csv", 31);
+      browser.click("button", "Compare with the store");
+      browser.waitFor(
+          "document.querySelector('#differences').textContent.includes('2 differences in')");
+      assertThat((String) browser.value("document.querySelector('#differences table').textContent"))
+          .contains(
+              MARKUP + "only in the store", "a.csvdiffers", "30 in Cadastre, 31 in the store");
+      assertThat(browser.value("document.querySelectorAll('main img').length + (window.ran ?? 0)"))
+          .isEqualTo(0L);
+      client.unmount(path);
+    } finally {
+      MemoryStore.forget(name);
+    }
+  }
+
+  private static void checkSortingAndFiltering(Chromium browser) {
+    String names =
+        "[...document.querySelectorAll('#entries td a')].map(a => a.textContent).join() === ";
+    browser.waitFor(names + "'a.csv,b.CSV,c[1].txt'");
+    browser.click("th a", "Size");
+    browser.waitFor(names + "'a.csv,c[1].txt,b.CSV'");
+    browser.click("th a", "Size");
+    browser.waitFor(names + "'b.CSV,c[1].txt,a.csv'");
+    for (Map.Entry<String, String> filter :
+        List.of(
+            Map.entry("*.csv", "b.CSV,a.csv"),
+            Map.entry(" [1]", "c[1].txt"),
+            Map.entry("a*.*s?", "a.csv"))) {
+      browser.value(
+          "document.querySelector('input[name=filter]').value = '" + filter.getKey() + "'");
+      browser.click("form button", "Go");
+      browser.waitFor(names + "'" + filter.getValue() + "'");
+    }
+  }
+
   @Test
   void thePageNamesOnlyWarningCodesThatExist() throws IOException {
     String script = Files.readString(Path.of("src/main/resources/web/cares.js"));
@@ -201,6 +269,8 @@ class WebPageTest {
       // Who leads may change on a busy machine.
       String port = cluster.place(SERVED).replaceFirst(".*:", "");
       try (Chromium browser = new Chromium(program.get(), "http://127.0.0.1:" + port + "/")) {
+        browser.waitFor("document.querySelector('h1')?.textContent === 'No store is mounted'");
+        browser.click("header a", "Cluster");
         browser.waitFor(
             "document.querySelector('h1')?.textContent.endsWith('3 masters are healthy')");
         browser.waitFor(
@@ -238,7 +308,8 @@ class WebPageTest {
         checkTopAndCancelling(browser, cluster);
         checkFeeds(browser, cluster);
 
-        browser.click("header a", "Overview");
+        checkTheLake(browser, cluster);
+        browser.click("header a", "Cluster");
         browser.waitFor("document.querySelectorAll('tbody .dot.good').length === 3");
         cluster.kill(KILLED);
         browser.waitFor(

@@ -16,6 +16,7 @@ from fsspec.compression import compr
 from fsspec.core import get_compression
 from fsspec.utils import isfilelike
 
+from .buckets import BucketSettings
 from .identity import Identity
 from .inventory import read_inventory
 from .links import check_target, follow_links, refuse_linked_directory
@@ -49,7 +50,7 @@ class CadastreFileSystem(AbstractFileSystem):
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
                  timeout: Union[float, str] = 30, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
-                 groups: Union[str, list[str], None] = None, **kwargs: Any) -> None:
+                 groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         warn_of_unknown(kwargs, CadastreFileSystem.__init__)
         # Options from environment variables and INI files are strings.
@@ -59,10 +60,11 @@ class CadastreFileSystem(AbstractFileSystem):
         interval = "" if sync_interval is None else str(sync_interval)
         warn_of_bare_number("sync_interval", interval)
         self._namespace = Namespace(Masters(addresses, Identity(token, user, groups), tls_ca, seconds), interval, tables, gzip)
-        drivers = Drivers(store_options or {})
+        buckets = BucketSettings(lambda: self._namespace.mounts().entries(), _flag("s3_from_mount", s3_from_mount))
+        drivers = Drivers(store_options or {}, buckets)
         self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait))
         self._writer = Writer(self._namespace, drivers)
-        self._copier = Copier(self._namespace, self._reader, self._writer)
+        self._copier = Copier(self._namespace, self._reader, self._writer, drivers)
         self._new_files: WeakValueDictionary[str, NewFile] = WeakValueDictionary()
 
     @classmethod
@@ -72,13 +74,13 @@ class CadastreFileSystem(AbstractFileSystem):
     # Attributes and listings
 
     def info(self, path: PathLike, **kwargs: Any) -> Entry:
-        entry = self._namespace.status(normalize(path))
+        entry = self._namespace.status(normalize(path), requested=True)
         if is_absent(entry):
             raise FileNotFoundError(f"{entry['name']} does not exist yet: its writer has not closed it")
         return follow_links(self._namespace, [entry])[0]
 
     def _type(self, path: PathLike) -> str:
-        entry = self._namespace.lookup(normalize(path))
+        entry = self._namespace.lookup(normalize(path), requested=True)
         return str(follow_links(self._namespace, [entry])[0]["type"]) if entry and not is_absent(entry) else ""
 
     def exists(self, path: PathLike, **kwargs: Any) -> bool:

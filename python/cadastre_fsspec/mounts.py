@@ -43,6 +43,9 @@ class Mounts:
         return Mounts([mount for mount in self._innermost_first
                        if path == mount["path"] or is_below(path, mount["path"]) or is_below(mount["path"], path)])
 
+    def entries(self) -> list[dict[str, Any]]:
+        return self._innermost_first
+
     def ids(self) -> set[int]:
         return {mount["mountId"] for mount in self._innermost_first}
 
@@ -62,6 +65,6 @@ class Mounts:
         if not mount:
             return path
         uri = mount["storeUri"]
-        # This client reaches all buckets through one endpoint, whatever endpoints the mounts name.
+        # This client reaches a bucket through one endpoint, whatever endpoints its mounts name.
         root = "s3:" + uri.partition("://")[2] if is_object(uri) else mount.get("storePlace", uri)
         return "/".join(name for name in (root + rest).split("/") if name)

@@ -14,6 +14,7 @@ from .mounts import Mounts
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
 _ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
+_AUXILIARY = {"Cadastre-Auxiliary": "true"}  # Keeps a lookup out of the mount's balance.
 _MAX_INVALIDATED_PATHS = 1000
 _MAX_INVALIDATED_CHARS = 50_000
 
@@ -30,8 +31,10 @@ class Namespace:
         interval = header_value("sync_interval", sync_interval.strip())
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
 
-    def status(self, path: str) -> Entry:
-        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers, json.load))
+    def status(self, path: str, requested: bool = False) -> Entry:
+        """Only a status that the caller has `requested` saves the store a request. That of an open or a write does not."""
+        headers = self._read_headers if requested else self._read_headers | _AUXILIARY
+        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, headers, json.load))
 
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
@@ -55,7 +58,7 @@ class Namespace:
         """
         query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
         try:
-            return for_fsspec(self._masters.get("status", query, self._read_headers, json.load))
+            return for_fsspec(self._masters.get("status", query, self._read_headers | _AUXILIARY, json.load))
         except FileNotFoundError:
             return None
         except NoAnswer as error:
@@ -68,10 +71,10 @@ class Namespace:
         with suppress(OSError, NoAnswer):
             self.refresh(path)
 
-    def lookup(self, path: str, fresh: bool = False) -> Optional[Entry]:
+    def lookup(self, path: str, fresh: bool = False, requested: bool = False) -> Optional[Entry]:
         """The status, or None if nothing is at this path."""
         try:
-            return self.refresh(path) if fresh else self.status(path)
+            return self.refresh(path) if fresh else self.status(path, requested)
         except OSError as error:
             if code_of(error) in _ABSENT:
                 return None

@@ -2,9 +2,11 @@
 
 import re
 import sys
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Optional
 
 from fsspec import get_filesystem_class
+
+from .buckets import BucketSettings
 
 MIN_S3FS = "2022.11.0"  # As in pyproject.toml.
 
@@ -20,8 +22,9 @@ class StoreFile(NamedTuple):
 class Drivers:
     """The stores' own file systems. They use the caller's credentials, not those of the mount."""
 
-    def __init__(self, options: dict[str, dict[str, Any]]) -> None:
+    def __init__(self, options: dict[str, dict[str, Any]], buckets: Optional[BucketSettings] = None) -> None:
         self._options = options
+        self._buckets = buckets
 
     def locate(self, uri: str) -> tuple[Any, str]:
         """The driver for a store URI, and the path to pass to it."""
@@ -32,9 +35,15 @@ class Drivers:
         options: dict[str, Any] = {"use_listings_cache": False}
         options |= driver._get_kwargs_from_urls(uri)
         options |= self._options.get(scheme, self._options.get("s3", {}) if is_object(uri) else {})
+        if self._buckets and is_object(uri):
+            options = self._buckets.complete(rest.partition("/")[0], options)
         # Store URIs are not escaped. The HDFS drivers would parse one as a URL, and take the file `a?b` for `a`.
         path = "/" + rest.partition("/")[2] if scheme == "hdfs" else driver._strip_protocol(uri)
         return driver(**options), path
+
+    def share_endpoint(self, uri: str, other: str) -> bool:
+        """Whether one request can copy between two objects."""
+        return not self._buckets or self._buckets.share_endpoint(uri.split("/")[2], other.split("/")[2])
 
 
 def _check_s3fs(driver: type) -> None:

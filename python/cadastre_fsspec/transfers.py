@@ -22,7 +22,7 @@ from .newfile import NewFile
 from .objects import Arguments, Original, copy_object, mount_encryption, restore_tags, with_acl, with_encryption
 from .plans import LocalPath, Pairs, Plan, same_file
 from .reading import Reader, check_complete, readable
-from .stores import is_object
+from .stores import Drivers, is_object
 from .writing import Writer, is_listed, temporary_beside
 
 _BLOCK_BYTES = 4 << 20
@@ -31,10 +31,11 @@ _BLOCK_BYTES = 4 << 20
 class Copier:
     """Copies single files. A call with several files passes them all to `check` first."""
 
-    def __init__(self, namespace: Namespace, reader: Reader, writer: Writer) -> None:
+    def __init__(self, namespace: Namespace, reader: Reader, writer: Writer, drivers: Drivers) -> None:
         self._namespace = namespace
         self._reader = reader
         self._writer = writer
+        self._drivers = drivers
 
     def check(self, pairs: Pairs, moving: bool = False) -> Mounts:
         mounts = self._namespace.mounts()
@@ -63,6 +64,7 @@ class Copier:
             raise same_file(entry["name"], target)
         autocommit = deferred is None
         in_bucket = _are_objects(entry, target, mounts) and autocommit and not exclusive
+        in_bucket = in_bucket and self._drivers.share_endpoint(entry["storeUri"], mounts.uri(target))
         tagged_by_caller = "Tagging" in options
         options, whole = self._arguments(entry, target, mounts, options, moving, uploaded=not in_bucket)
         moved = entry if moving else None

@@ -81,7 +81,12 @@ public final class CadastreFileSystem extends FileSystem {
     namesBucket = name.getScheme().matches("(?i)s3[an]?");
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     cluster = new Cluster(settings, user);
-    stores = new Stores(configuration, user);
+    stores =
+        new Stores(
+            configuration,
+            user,
+            new BucketSettings(
+                configuration, Settings.takesS3FromMount(settings), cluster::mounts));
     side = new ClusterSide(cluster, stores);
     reads = new Reads(cluster, stores, settings);
     writes = new Writes(cluster, stores, side);
@@ -278,7 +283,7 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     Copies.beforeStatus(qualified(path));
-    Entry entry = find(path, cluster::status);
+    Entry entry = find(path, cluster::requestedStatus);
     if (entry.isUploading()) {
       throw new FileNotFoundException(entry.path() + " does not exist until its upload ends");
     } else if (entry.isDirectory()) {
@@ -603,7 +608,7 @@ public final class CadastreFileSystem extends FileSystem {
 
   @Override
   public AclStatus getAclStatus(Path path) throws IOException {
-    return Acls.status(find(path, cluster::status));
+    return Acls.status(find(path, cluster::requestedStatus));
   }
 
   /** Supported only where it is a change of the mode. ACLs are edited in the store. */

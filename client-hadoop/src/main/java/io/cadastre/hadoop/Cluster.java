@@ -26,6 +26,10 @@ final class Cluster {
   private static final String UNMASKED_MODE = "unmaskedMode";
   private static final String FINGERPRINT = "fingerprint";
 
+  /** Keeps a lookup out of the mount's balance, because the store gets its own request anyway. */
+  private static final Map<String, String> AUXILIARY =
+      Collections.singletonMap("Cadastre-Auxiliary", "true");
+
   private final Masters masters;
   private final String syncInterval;
   private final String timeout;
@@ -43,8 +47,14 @@ final class Cluster {
     }
   }
 
-  Entry status(String path) throws IOException {
+  /** A status that the caller has requested, and that would have cost a request to the store. */
+  Entry requestedStatus(String path) throws IOException {
     return new Entry(masters.get("/v1/status", reading(path)));
+  }
+
+  /** A status for an open, a write or a copy. */
+  Entry status(String path) throws IOException {
+    return new Entry(masters.get("/v1/status", reading(path), AUXILIARY));
   }
 
   /** The status of an entry on which the caller has these rights; otherwise a refusal. */
@@ -78,7 +88,7 @@ final class Cluster {
   Entry refresh(String path) throws IOException {
     Map<String, String> parameters = reading(path);
     parameters.put("sync-interval", "0");
-    return new Entry(masters.get("/v1/status", parameters));
+    return new Entry(masters.get("/v1/status", parameters, AUXILIARY));
   }
 
   /** Like {@link #refresh}, but empty if the path does not exist or the call fails. */

@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,12 @@ final class Masters {
 
   /** One object, by GET. */
   Map<String, Object> get(String route, Map<String, String> parameters) throws IOException {
-    return ask(new Request(route + query(parameters), headers(), null), Masters::object);
+    return get(route, parameters, Collections.emptyMap());
+  }
+
+  Map<String, Object> get(String route, Map<String, String> parameters, Map<String, String> more)
+      throws IOException {
+    return lines(route, parameters, more, Masters::object);
   }
 
   /** A response of many lines, by GET. */

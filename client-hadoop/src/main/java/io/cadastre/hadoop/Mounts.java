@@ -15,11 +15,13 @@ final class Mounts {
   private final Map<String, String> storeUriByPath = new LinkedHashMap<>();
   private final Map<String, String> identityByPath = new HashMap<>();
   private final List<String> writablePaths = new ArrayList<>();
+  private final List<Map<?, ?>> entries = new ArrayList<>();
 
   Mounts(List<?> response) {
     for (Object element : response) {
       Map<?, ?> mount = (Map<?, ?>) element;
       String path = (String) mount.get("path");
+      entries.add(mount);
       storeUriByPath.put(path, (String) mount.get("storeUri"));
       identityByPath.put(path, (String) mount.get("storePlace"));
       if (Boolean.TRUE.equals(mount.get("writable"))) {
@@ -30,6 +32,18 @@ final class Mounts {
 
   List<String> writablePaths() {
     return writablePaths;
+  }
+
+  /** The mounts of a bucket, as the cluster has sent them. */
+  List<Map<?, ?>> ofBucket(String bucket) {
+    List<Map<?, ?>> found = new ArrayList<>();
+    for (Map<?, ?> mount : entries) {
+      String uri = (String) mount.get("storeUri");
+      if (Stores.isObjectStore(uri) && uri.split("/", -1)[2].equals(bucket)) {
+        found.add(mount);
+      }
+    }
+    return found;
   }
 
   Collection<String> storeUris() {

@@ -31,6 +31,7 @@ final class Settings {
   static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
   static final String LENGTH_CHECK = "fs.cadastre.length.check";
   static final String LAZY_OPEN = "fs.cadastre.open.lazy";
+  static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
   private static final long TIMEOUT_MILLIS = 30_000;
@@ -64,10 +65,7 @@ final class Settings {
 
   /** The headers that say how fresh reads and changes must be. */
   static Map<String, String> syncHeaders(Configuration configuration) throws IOException {
-    String tables = configuration.getTrimmed(SYNC_TABLES, "true");
-    if (!tables.matches("(?i)true|false")) {
-      throw new IOException(SYNC_TABLES + ": expected true or false, got '" + tables + "'");
-    }
+    String tables = flag(configuration, SYNC_TABLES, "true");
     Map<String, String> headers = new HashMap<>();
     headers.put("Cadastre-Sync-Tables", tables);
     String interval = syncInterval(configuration);
@@ -75,6 +73,21 @@ final class Settings {
       headers.put("Cadastre-Sync-Interval", interval);
     }
     return headers;
+  }
+
+  /** Whether the user has agreed that {@link BucketSettings} takes endpoints from the cluster. */
+  static boolean takesS3FromMount(Configuration configuration) throws IOException {
+    return Boolean.parseBoolean(flag(configuration, S3_FROM_MOUNT, "false"));
+  }
+
+  /** Hadoop's own parser takes a mistyped value for the default. */
+  private static String flag(Configuration configuration, String key, String otherwise)
+      throws IOException {
+    String value = configuration.getTrimmed(key, otherwise);
+    if (!value.matches("(?i)true|false")) {
+      throw new IOException(key + ": expected true or false, got '" + value + "'");
+    }
+    return value;
   }
 
   /** The HTTP ports of the masters, as {@code http://host:port} or {@code https://host:port}. */

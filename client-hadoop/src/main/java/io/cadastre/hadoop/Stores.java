@@ -30,11 +30,13 @@ final class Stores implements Closeable {
 
   private final Configuration configuration;
   private final UserGroupInformation user;
+  private final BucketSettings buckets;
 
   /** Those that Hadoop does not cache, by scheme and authority. Nobody else closes them. */
   private final Map<String, FileSystem> uncached = new HashMap<>();
 
-  Stores(Configuration configuration, UserGroupInformation user) {
+  Stores(Configuration configuration, UserGroupInformation user, BucketSettings buckets) {
+    this.buckets = buckets;
     this.configuration = configuration;
     this.user = user;
   }
@@ -112,7 +114,12 @@ final class Stores implements Closeable {
     try {
       boolean cached =
           !configuration.getBoolean("fs." + uri.getScheme() + ".impl.disable.cache", false);
-      FileSystem found = cached ? get(uri) : getOnce(uri);
+      Optional<Configuration> completed =
+          uri.getScheme().equals("s3a") ? buckets.of(uri.getAuthority()) : Optional.empty();
+      FileSystem found =
+          cached && !completed.isPresent()
+              ? get(uri, () -> FileSystem.get(uri, configuration))
+              : getOnce(uri, completed);
       FileSystem inner = unwrapped(found);
       if (inner instanceof CadastreFileSystem) {
         throw new IOException(
@@ -133,18 +140,29 @@ final class Stores implements Closeable {
     }
   }
 
-  private synchronized FileSystem getOnce(URI uri) throws IOException {
+  /**
+   * Hadoop's cache ignores the configuration, so a file system with completed settings stays out of
+   * it.
+   */
+  private synchronized FileSystem getOnce(URI uri, Optional<Configuration> completed)
+      throws IOException {
     String key = uri.getScheme() + END_OF_SCHEME + uri.getAuthority();
     if (!uncached.containsKey(key)) {
-      uncached.put(key, get(uri));
+      uncached.put(
+          key,
+          get(
+              uri,
+              () ->
+                  completed.isPresent()
+                      ? FileSystem.newInstance(uri, completed.get())
+                      : FileSystem.get(uri, configuration)));
     }
     return uncached.get(key);
   }
 
-  private FileSystem get(URI uri) throws IOException {
+  private FileSystem get(URI uri, PrivilegedExceptionAction<FileSystem> opener) throws IOException {
     try {
-      return user.doAs(
-          (PrivilegedExceptionAction<FileSystem>) () -> FileSystem.get(uri, configuration));
+      return user.doAs(opener);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("Interrupted while opening the file system of " + uri);

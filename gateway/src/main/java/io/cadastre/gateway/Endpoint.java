@@ -19,9 +19,14 @@ import software.amazon.awssdk.profiles.ProfileProperty;
  * The one S3 service that a gateway contacts. No request and no mount can name another.
  *
  * @param custom empty for AWS
+ * @param pathStyle whether the bucket is in the path of a custom endpoint
  * @param reportedRegions by bucket, where the store has corrected the default region
  */
-record Endpoint(Optional<URI> custom, String defaultRegion, Map<String, String> reportedRegions) {
+record Endpoint(
+    Optional<URI> custom,
+    boolean pathStyle,
+    String defaultRegion,
+    Map<String, String> reportedRegions) {
   private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]+");
   private static final Pattern AWS_REGION = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9]+");
   private static final Pattern AWS_HOST = Pattern.compile(".*\\.amazonaws\\.com(\\.cn)?");
@@ -48,7 +53,11 @@ record Endpoint(Optional<URI> custom, String defaultRegion, Map<String, String> 
     if (!configuration.isSet(ConfigKeys.GATEWAY_S3_REGION) && !elsewhere) {
       region = hostRegion(environment).filter(name -> isRegion(custom, name)).orElse(region);
     }
-    return new Endpoint(custom, region, new ConcurrentHashMap<>());
+    return new Endpoint(
+        custom,
+        configuration.get(ConfigKeys.GATEWAY_S3_PATH_STYLE),
+        region,
+        new ConcurrentHashMap<>());
   }
 
   /** As on the masters. */
@@ -123,8 +132,8 @@ record Endpoint(Optional<URI> custom, String defaultRegion, Map<String, String> 
                         + ".amazonaws.com"
                         + (region.startsWith("cn-") ? ".cn" : "")));
     // A wildcard certificate does not cover a bucket name with dots.
-    return custom.isEmpty() && mount.bucket().matches("[a-z0-9][a-z0-9-]*[a-z0-9]")
-        ? URI.create("https://" + mount.bucket() + "." + service.getHost())
+    return (custom.isEmpty() || !pathStyle) && mount.bucket().matches("[a-z0-9][a-z0-9-]*[a-z0-9]")
+        ? URI.create(service.getScheme() + "://" + mount.bucket() + "." + service.getAuthority())
         : URI.create(service + "/" + mount.bucket());
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.ConfigurationLoader;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,22 @@ class EndpointTest {
         .hasToString("https://s3.us-east-1.amazonaws.com/a.b");
     assertThat(endpoint(" HTTP://127.0.0.1:9000/ ").bucketUrl(mount("lake", "eu-west-1")))
         .hasToString("http://127.0.0.1:9000/lake");
+  }
+
+  @Test
+  void withoutPathStyleTheBucketIsBelowTheConfiguredHost() {
+    Map<String, String> settings =
+        Map.of(
+            "cadastre.gateway.s3.endpoint",
+            "http://store.test:9000",
+            "cadastre.gateway.s3.path.style",
+            "false");
+    Endpoint endpoint =
+        Endpoint.of(ConfigurationLoader.load(ConfigScope.CLIENT, settings), Map.of());
+
+    assertThat(endpoint.bucketUrl(mount("lake", "home")))
+        .hasToString("http://lake.store.test:9000");
+    assertThat(endpoint.bucketUrl(mount("a.b", "home"))).hasToString("http://store.test:9000/a.b");
   }
 
   @Test

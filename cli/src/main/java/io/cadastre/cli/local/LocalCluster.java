@@ -8,6 +8,7 @@ import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.NodeAnswer;
+import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.Configuration;
@@ -47,6 +48,10 @@ final class LocalCluster implements AutoCloseable {
                         directory.path(), Map.of(), Configuration.defaults())))
             .probeTimeout(PATIENCE)
             .build();
+  }
+
+  List<MountEntry> mounts() {
+    return client.listMounts().value().getMountsList();
   }
 
   MasterProcess process(ClusterMember member) {

@@ -81,16 +81,18 @@ final class LocalGateway {
     return own;
   }
 
+  /** The settings of the last start. */
+  Map<String, String> savedSettings() {
+    return Files.exists(configFile) ? PropertiesFile.read(configFile) : Map.of();
+  }
+
   /** Starts the gateway and waits until it is ready. Restarts it if its settings have changed. */
   void start(
-      CliEnvironment environment, LocalState state, Map<String, String> overrides, Duration timeout)
+      CliEnvironment environment, LocalState state, Map<String, String> chosen, Duration timeout)
       throws InterruptedException {
-    Map<String, String> previous =
-        Files.exists(configFile) ? PropertiesFile.read(configFile) : Map.of();
     Map<String, String> settings = defaults(state);
-    settings.putAll(previous);
-    settings.putAll(overrides);
-    if (settings.equals(previous) && process.pid().isPresent()) {
+    settings.putAll(chosen);
+    if (settings.equals(savedSettings()) && process.pid().isPresent()) {
       return;
     }
     stop(timeout);

@@ -4,6 +4,7 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.path.NamespacePath;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -55,9 +57,16 @@ public final class LocalStartCommand extends LocalBase {
   @Option(
       names = "--gateway",
       description =
-          "Also start an S3 gateway on the base port + 20, and print its key. Configure its store"
-              + " with -Dcadastre.gateway.s3.endpoint=URL.")
+          "Also start an S3 gateway on the base port + 20, and print its key. Its store is"
+              + " -Dcadastre.gateway.s3.endpoint=URL, or else the endpoint of the mounted buckets if that is on this machine, or else AWS.")
   private boolean gateway;
+
+  @Option(
+      names = "--gateway-mount",
+      paramLabel = "PATH",
+      description =
+          "Like --gateway, with the endpoint, region, addressing style and CA of this mount. The gateway sends requests with your credentials there.")
+  private NamespacePath gatewayMount;
 
   /** Gives `--masters` the meaning that it has here: a number. */
   public static void defineMasters(CommandSpec spec) {
@@ -84,6 +93,7 @@ public final class LocalStartCommand extends LocalBase {
     }
     Map<String, String> settings = new LinkedHashMap<>(context().options().properties());
     Map<String, String> gatewaySettings = LocalGateway.takeSettings(settings);
+    gateway |= gatewayMount != null;
     if (!gateway && !gatewaySettings.isEmpty()) {
       throw CliFailure.usage("-Dcadastre.gateway.* needs --gateway");
     }
@@ -100,7 +110,10 @@ public final class LocalStartCommand extends LocalBase {
         LocalGateway localGateway = new LocalGateway(directory);
         if (gateway) {
           localGateway.start(
-              context().environment(), state, gatewaySettings, timeoutOr(START_TIMEOUT));
+              context().environment(),
+              state,
+              withStore(localGateway.savedSettings(), gatewaySettings, cluster),
+              timeoutOr(START_TIMEOUT));
         }
         print(directory, state, views);
         if (!json()) {
@@ -113,6 +126,31 @@ public final class LocalStartCommand extends LocalBase {
       }
     }
     return ExitCodes.OK;
+  }
+
+  /**
+   * The -D settings win. A named mount replaces the saved store, and an implied one only completes
+   * it.
+   */
+  private Map<String, String> withStore(
+      Map<String, String> saved, Map<String, String> given, LocalCluster cluster) {
+    Map<String, String> settings = new LinkedHashMap<>(saved);
+    if (gatewayMount != null) {
+      settings.keySet().removeAll(GatewayStore.KEYS);
+      settings.putAll(new GatewayStore(cluster.mounts()).of(gatewayMount));
+    }
+    settings.putAll(given);
+    boolean hasEndpoint =
+        gatewayMount != null
+            || settings.containsKey(ConfigKeys.GATEWAY_S3_ENDPOINT.name())
+            || Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+                .anyMatch(name -> context().environment().variable(name).isPresent());
+    if (!hasEndpoint) {
+      new GatewayStore(cluster.mounts())
+          .ofOnlyEndpoint(output()::note)
+          .forEach(settings::putIfAbsent);
+    }
+    return settings;
   }
 
   private LocalState prepare(LocalDirectory directory, Map<String, String> settings) {

@@ -100,6 +100,13 @@ public interface GatewayKeys {
               "The region of the buckets whose mounts do not set s3.region. If unset, AWS_REGION or the"
                   + " AWS profile applies first, unless cadastre.gateway.s3.endpoint names a store outside AWS.");
 
+  ConfigKey<Boolean> GATEWAY_S3_PATH_STYLE =
+      key("cadastre.gateway.s3.path.style", ValueTypes.bool())
+          .scopes(CLIENT)
+          .defaultValue("true")
+          .doc(
+              "Whether requests to cadastre.gateway.s3.endpoint name the bucket in the path, instead of in the host name.");
+
   ConfigKey<Optional<SecretReference>> GATEWAY_S3_ACCESS_KEY_ID =
       key("cadastre.gateway.s3.access.key.id", ValueTypes.secretReference())
           .scopes(CLIENT)

@@ -1,0 +1,158 @@
+package io.cadastre.stores.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.MountRequests;
+import io.cadastre.server.badinput.Shell;
+import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.testing.MasterCluster;
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.MemoryS3;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.LocatedFileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.RemoteIterator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The bucket is the oracle of a mount's balance. One workload runs through three masters, and then
+ * with s3a on the bare bucket. The Hadoop clients take the bucket's endpoint from the mount.
+ */
+@Timeout(600)
+class BalanceTest {
+  private static final int PARTITIONS = 120;
+  private static final int FILES = 30;
+
+  @TempDir java.nio.file.Path directory;
+  private final MemoryBucket bucket = new MemoryBucket();
+  private final LongAdder ofMasters = new LongAdder();
+  private final LongAdder ofClients = new LongAdder();
+
+  @Test
+  void sentRequestsEqualTheBucketsCountAndSavedOnesAreWithinAFifthOfS3a() throws Exception {
+    for (int i = 0; i < PARTITIONS * FILES; i++) {
+      bucket.write("table/day=" + i / FILES + "/part-" + i % FILES, new byte[] {1});
+    }
+    try (MemoryS3 server = new MemoryS3(bucket);
+        MasterCluster cluster =
+            new MasterCluster(
+                directory,
+                PlantedBug.NONE,
+                Map.of(
+                    "cadastre.master.http.enabled",
+                    "true",
+                    "cadastre.master.metadata.sync.invalidated.rate",
+                    "50"));
+        MetadataClient client = cluster.client()) {
+      Map<String, String> options =
+          Map.of("s3.endpoint", server.endpoint().toString(), "s3.anonymous", "true");
+      client.mount(
+          "/lake", "s3://bucket/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+      client.setPolicy("/lake", Map.of(Testbed.INTERVAL_KEY, "1h"));
+      server.between(
+          (request, store) -> {
+            (request.isFromMaster() ? ofMasters : ofClients).increment();
+            return store.get();
+          });
+
+      for (int member = 0; member < MasterCluster.SIZE; member++) {
+        Configuration configuration = s3a();
+        configuration.set(
+            "fs.cadastre.masters", "127.0.0.1:" + cluster.place(member).replaceFirst(".*:", ""));
+        configuration.set("fs.cadastre.timeout", "3m");
+        configuration.set("fs.cadastre.s3.from.mount", "true");
+        query(URI.create("cadastre:///lake/table"), configuration);
+      }
+      long directThroughCadastre = ofClients.sumThenReset();
+      long saved = total(client).getSaved();
+      otherCauses(new Shell(directory, String.join(",", cluster.addresses())));
+
+      await()
+          .atMost(MasterCluster.PATIENCE)
+          .untilAsserted(
+              () -> {
+                Map<String, Long> sent = total(client).getSentMap();
+                assertThat(sent).containsOnlyKeys("read", "change", "event", "command");
+                assertThat(sent.values().stream().mapToLong(Long::longValue).sum())
+                    .isEqualTo(ofMasters.sum());
+              });
+      Configuration bare = s3a();
+      bare.set("fs.s3a.endpoint", server.endpoint().toString());
+      bare.set("fs.s3a.endpoint.region", "us-east-1");
+      bare.set("fs.s3a.path.style.access", "true");
+      for (int member = 0; member < MasterCluster.SIZE; member++) {
+        query(URI.create("s3a://bucket/table"), bare);
+      }
+      long avoided = ofClients.sum() - directThroughCadastre;
+      System.out.println(
+          "saved "
+              + saved
+              + ", avoided "
+              + avoided
+              + ", sent "
+              + total(client).getSentMap()
+              + ", bucket "
+              + ofMasters.sum());
+      assertThat(saved).isCloseTo(avoided, withinPercentage(20));
+    }
+  }
+
+  private static MountRequests total(MetadataClient client) {
+    return client.listMountStates().value().getMounts(0).getState().getBalance().getTotal();
+  }
+
+  private static Configuration s3a() {
+    Configuration configuration = new Configuration();
+    configuration.set(
+        "fs.s3a.aws.credentials.provider",
+        "org.apache.hadoop.fs.s3a.AnonymousAWSCredentialsProvider");
+    configuration.set("fs.s3a.input.stream.type", "classic");
+    configuration.set("fs.s3a.audit.enabled", "false");
+    return configuration;
+  }
+
+  /** Plans a table as Spark 3 and Spark 4 do, and reads one file of each partition. */
+  private static void query(URI table, Configuration configuration) throws Exception {
+    try (FileSystem files = FileSystem.newInstance(table, configuration, "admin")) {
+      Path top = new Path(table);
+      assertThat(files.getFileStatus(top).isDirectory()).isTrue();
+      assertThat(files.exists(new Path(top, "_SUCCESS"))).isFalse();
+      for (FileStatus partition : files.listStatus(top)) {
+        Path file = files.listStatus(partition.getPath())[0].getPath();
+        assertThat(files.getFileStatus(file).getLen()).isEqualTo(1);
+        try (InputStream in = files.open(file)) {
+          assertThat(in.read()).isEqualTo(1);
+        }
+      }
+      int listed = 0;
+      for (RemoteIterator<LocatedFileStatus> all = files.listFiles(top, true);
+          all.hasNext();
+          all.next()) {
+        listed++;
+      }
+      assertThat(listed).isEqualTo(PARTITIONS * FILES);
+      assertThat(files.getContentSummary(top).getFileCount()).isEqualTo(listed);
+    }
+  }
+
+  private void otherCauses(Shell shell) {
+    bucket.write("other/a/file", new byte[] {1});
+    shell.run("fs", "load-metadata", "-R", "-F", "/lake/other").succeeds();
+    shell.run("fs", "mv", "/lake/other/a", "/lake/other/b").succeeds();
+    shell.run("fs", "rm", "-R", "/lake/other/b").succeeds();
+    shell.run("fs", "invalidate", "/lake/table/day=1/part-1").succeeds();
+    shell.run("fs", "check-mount", "/lake").succeeds();
+  }
+}

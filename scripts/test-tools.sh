@@ -8,6 +8,7 @@ declare -A TEST_TOOLS=(
   [gcc]="the model of the sync rules"
   [helm]="the Helm chart, and the manifests that are generated from it"
   [jdk-17]="the simulation, which runs on no other JDK"
+  [iproute2]="the tutorial, in a network namespace"
   [jq]="verifying a backup without Cadastre"
   [libc6-dev]="the model of the sync rules"
   [lz4]="verifying a backup without Cadastre"
@@ -68,6 +69,7 @@ unpack_from_debian() ( # name, packages...
 has_tool() {
   case $1 in
     chromium) command -v chromium || command -v chromium-browser ;;
+    iproute2) command -v ip ;;
     jdk-17) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "17'* ]] ;;
     jq | lz4) [ -x "/usr/bin/$1" ] ;;
     libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;

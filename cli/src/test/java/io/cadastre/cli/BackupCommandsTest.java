@@ -156,6 +156,12 @@ class BackupCommandsTest {
     assertThat(run(prune).out()).contains("Nothing is old enough");
   }
 
+  /**
+   * Covers a {@code --to-time}, {@code --to-index} or {@code --before-index} that the backups and
+   * the archived log do not cover, two of these options together, or a malformed time. The error
+   * says "cannot restore to POINT", with the nearest available points, or the valid forms. The exit
+   * code is 2.
+   */
   @Test
   @Tag("bad-input:restore.point")
   void anyMomentBehindABackup() {
@@ -181,6 +187,10 @@ class BackupCommandsTest {
     refused(restore("--verify-only", "--to-time", "1h", "--to-end"), 2, "--to-end");
   }
 
+  /**
+   * Covers a {@code --to-index} or {@code --before-index} that is not a state index. The error says
+   * "expected a state index". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:restore.index")
   void beforeAnIndexEndsAtThePreviousOne() {
@@ -242,6 +252,10 @@ class BackupCommandsTest {
         .containsExactly("127.0.0.1:" + ports.get(1));
   }
 
+  /**
+   * Covers {@code --skip-entry} with an entry that was already applied or is not in the log. The
+   * error gives the range of entries that can be skipped. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:recover.skip")
   void aDamagedStorageIsRecoveredFromBackupsAndTheRecoveryUndone() throws Exception {
@@ -312,6 +326,10 @@ class BackupCommandsTest {
     }
   }
 
+  /**
+   * Covers an offline {@code journal backup} of a running master. The error says "The storage
+   * directory is in use by a running master or another tool". The exit code is 5.
+   */
   @Test
   @Tag("bad-input:backup.running")
   void aMasterThatRuns() {
@@ -325,6 +343,10 @@ class BackupCommandsTest {
     }
   }
 
+  /**
+   * Covers a repository inside the storage directory, or the reverse. The error says "it must be
+   * outside the master's storage directory and must not contain it". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.inside")
   void aRepositoryInsideTheStorage() {
@@ -340,6 +362,10 @@ class BackupCommandsTest {
     assertThat(storage.resolve("backups")).doesNotExist();
   }
 
+  /**
+   * Covers a repository such as {@code gs://bucket/x}, or no repository at all. The error lists the
+   * installed schemes, or names the key to set. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.scheme")
   void aRepositoryInAStoreThatIsNotInstalled() {
@@ -350,6 +376,10 @@ class BackupCommandsTest {
     refused(run("journal", "backups"), 2, "Missing backup repository", "backup.repository");
   }
 
+  /**
+   * Covers an unknown {@code --backup} id, or a repository without backups. The error says "There
+   * is no backup ID", with the available backups. The exit code is 1.
+   */
   @Test
   @Tag("bad-input:backup.unknown")
   void aBackupThatIsNotThere() throws IOException {
@@ -364,6 +394,10 @@ class BackupCommandsTest {
     refused(restore("--verify-only"), 1, "There is no directory");
   }
 
+  /**
+   * Covers a repository with backups of several clusters. The error lists each folder with its
+   * newest backup, cluster and epoch. Pass one folder to {@code --from}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.clusters")
   void backupsOfSeveralClusters() throws Exception {
@@ -380,6 +414,10 @@ class BackupCommandsTest {
     assertThat(restore("--verify-only").exit()).isZero();
   }
 
+  /**
+   * Covers a backup from a later release. The error says "This release cannot read backup ID", with
+   * the release that created it. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.newer")
   void aBackupOfANewerRelease() throws Exception {
@@ -388,6 +426,10 @@ class BackupCommandsTest {
     refused(restoreMaster(), 2, "This release cannot read backup", "created by release 7.1");
   }
 
+  /**
+   * Covers a target directory with unrelated files. The error says "The directory contains files
+   * that are not a master's storage", with one of them. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:backup.foreign")
   void aTargetThatHoldsSomethingElse() throws IOException {
@@ -396,6 +438,11 @@ class BackupCommandsTest {
     refused(restoreMaster(), 4, "not a master's storage", "thesis.txt");
   }
 
+  /**
+   * Covers {@code --cluster-id} of the original cluster, or of a clone from another backup. The
+   * error says "was not restored from this backup". Use the command that the first restore printed.
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.cluster.id")
   void aClusterIdThatWasNotRestoredFromThisBackup() {
@@ -405,6 +452,10 @@ class BackupCommandsTest {
     assertThat(target).doesNotExist();
   }
 
+  /**
+   * Covers too little disk space. The error says "not enough disk space", with the bytes needed and
+   * free. The exit code is 8.
+   */
   @Test
   @Tag("bad-input:backup.room")
   void aDiskWithTooLittleRoom() throws Exception {
@@ -413,6 +464,10 @@ class BackupCommandsTest {
     assertThat(target).doesNotExist();
   }
 
+  /**
+   * Covers {@code journal restore} without {@code --yes} and without a terminal. The error says
+   * what the restore would do, and asks for {@code --yes}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.unanswered")
   void nobodyToAsk() {

@@ -183,6 +183,10 @@ final class CommandLinesTest {
         .contains("--sync-interval");
   }
 
+  /**
+   * Covers {@code master start} where only the command line is installed. The error says that the
+   * installation has no server. The exit code is 8.
+   */
   @Test
   @Tag("bad-input:option.server")
   void aMasterThatIsNotInstalledIsSaid() throws IOException {

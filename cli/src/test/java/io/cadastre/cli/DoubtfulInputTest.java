@@ -37,6 +37,10 @@ final class DoubtfulInputTest {
     return run("journal format --yes --conf TMP/site");
   }
 
+  /**
+   * Covers {@code journal prune --keep 7 --dry-run}. A warning says that the number is read as
+   * milliseconds. Without {@code --dry-run}, the command rejects it. The exit code is 0.
+   */
   @ParameterizedTest
   @CsvSource({
     "fs find /a --newer 20261225, --newer",
@@ -101,6 +105,10 @@ final class DoubtfulInputTest {
     assertThat(runAgainstAMaster("fs find /a --sync-interval 0 --timeout 60000").err()).isEmpty();
   }
 
+  /**
+   * Covers {@code journal format} with {@code %HOME%/x} as a new storage directory. The error says
+   * that the variable is not expanded, with the key, the file and the line. The exit code is 2.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"%HOME%/x", "$HOME/x", "'$HOME/x'", "~/x", "~alice/x", "{{dir}}/x"})
   @Tag("bad-input:format.unexpanded")
@@ -111,6 +119,10 @@ final class DoubtfulInputTest {
     assertThat(Path.of(storage.replace("'", "")).getParent()).doesNotExist();
   }
 
+  /**
+   * Covers {@code --dir=~/x}, where that literal path does not exist. The error says that {@code ~}
+   * is not expanded, and shows the path that would be used. The exit code is 2.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

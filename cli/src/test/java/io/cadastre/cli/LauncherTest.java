@@ -240,7 +240,11 @@ class LauncherTest {
     }
   }
 
-  /** Java would make it U+FFFD, and the directory of another name. */
+  /**
+   * Covers an argument that is not UTF-8: {@code fs mkdir $'/a\377'}. The launcher rejects the
+   * argument and does not run the command. The exit code is 2. Java would replace the byte with
+   * U+FFFD, and create a directory of another name.
+   */
   @Test
   @Tag("bad-input:path.argument")
   void anArgumentThatIsNotUtf8() throws IOException, InterruptedException {

@@ -83,6 +83,10 @@ class MastersTest {
     return FileSystem.newInstance(URI.create("cadastre:///"), configuration);
   }
 
+  /**
+   * Covers a listing that ends without its last line. The error says that the listing is
+   * incomplete, and how many entries arrived.
+   */
   @Test
   @Tag("bad-input:hadoop.cut")
   void aListingWithoutItsLastLineIsNeverAWholeOne() throws IOException {
@@ -128,6 +132,10 @@ class MastersTest {
     assertThat(operations.get(1)).isEqualTo(operations.get(0)).isNotEqualTo(operations.get(2));
   }
 
+  /**
+   * Covers the case that {@code fs.cadastre.masters} is unset, or an address has no port, or has a
+   * user or a query. The error asks for the {@code host:port} of a master's HTTP port.
+   */
   @Test
   @Tag("bad-input:hadoop.masters")
   void mastersThatAreMissingOrNoneAreNamed() throws IOException {
@@ -137,6 +145,10 @@ class MastersTest {
             "fs.cadastre.masters: expected host:port of a master's HTTP port, got 'somewhere'");
   }
 
+  /**
+   * Covers the port of an unrelated HTTP server. The error quotes that server's status and
+   * response.
+   */
   @Test
   @Tag("bad-input:hadoop.other.server")
   void anotherServerIsQuoted() throws IOException {
@@ -145,6 +157,10 @@ class MastersTest {
         .hasMessage("HTTP status 404: <html>");
   }
 
+  /**
+   * Covers a literal token in {@code fs.cadastre.token}. The error asks for {@code file:PATH} or
+   * {@code env:NAME}. Nothing is sent.
+   */
   @Test
   @Tag("bad-input:hadoop.token")
   void aTokenItselfIsNoPlaceOfOne() throws IOException {
@@ -271,6 +287,10 @@ class MastersTest {
     assertThat(files.hasPathCapability(TABLE, CommonPathCapabilities.FS_APPEND)).isFalse();
   }
 
+  /**
+   * Covers a token for masters on other machines, without TLS. The error says to set {@code
+   * fs.cadastre.tls.ca}. Nothing is sent.
+   */
   @Test
   @Tag("bad-input:hadoop.token.clear")
   void aTokenLeavesThisMachineOnlyEncrypted() throws IOException {

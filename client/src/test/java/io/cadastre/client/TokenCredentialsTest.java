@@ -23,6 +23,10 @@ class TokenCredentialsTest {
     assertThatCode(() -> check(master, false)).doesNotThrowAnyException();
   }
 
+  /**
+   * Covers a token for masters on other machines, without TLS. The client does not send the token.
+   * The error says to set {@code cadastre.tls.ca}. The exit code is 2.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {"10.0.0.1:1", "127.0.0.1.example:1", "localhost.example:1", "[::2]:1", "[::]:1"})

@@ -122,6 +122,10 @@ class CadastreFileSystemTest {
     assertThat(known).hasContent("another's");
   }
 
+  /**
+   * Covers writing a file outside mounts. The error says that no store would hold the file's bytes.
+   * No entry is left behind.
+   */
   @Test
   @Tag("bad-input:hadoop.outside")
   void aFileOutsideMountsHasNoBytes() throws IOException {
@@ -131,6 +135,10 @@ class CadastreFileSystemTest {
     assertThat(files().exists(outside)).isFalse();
   }
 
+  /**
+   * Covers reading a file that is still being written. The error says that the file is not
+   * complete.
+   */
   @Test
   @Tag("bad-input:hadoop.incomplete")
   void aFileThatIsNotCompleteIsNotRead() throws IOException {
@@ -143,6 +151,10 @@ class CadastreFileSystemTest {
     assertThat(files().getFileStatus(begun).getLen()).isEqualTo(1);
   }
 
+  /**
+   * Covers a gRPC port in {@code fs.cadastre.masters}. The error gives the address and its
+   * response, and says that the key needs HTTP ports.
+   */
   @Test
   @Tag("bad-input:hadoop.port")
   void theClientPortIsNotTheHttpPort() throws IOException {
@@ -173,6 +185,10 @@ class CadastreFileSystemTest {
     assertThat(files().exists(new Path("/data/old"))).isTrue();
   }
 
+  /**
+   * Covers {@code cadastre://host:port/path}. The error asks for {@code cadastre:///path}; {@code
+   * fs.cadastre.masters} lists the masters.
+   */
   @Test
   @Tag("bad-input:hadoop.host")
   void aPathNamesNoHost() {

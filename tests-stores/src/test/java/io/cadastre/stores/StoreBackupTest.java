@@ -43,6 +43,10 @@ class StoreBackupTest {
     }
   }
 
+  /**
+   * Covers {@code --option s3.secret.key=SECRET} for a repository. The error asks for {@code
+   * env:NAME} or {@code file:/path}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:backup.secret")
   void inABucket() throws Exception {

@@ -69,6 +69,10 @@ final class PointInTimeTest {
     assertThat(parse(text, NOW)).isEqualTo(expected);
   }
 
+  /**
+   * Covers {@code --to-time 20261225}. The error says that a number needs a unit, and that
+   * <code>&#64;SECONDS</code> means seconds since 1970. The exit code is 2.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"20261225", "1798208405", "1420", "10", "0", "-10", "10 ago", "14.00"})
   @Tag("bad-input:time.number")
@@ -77,6 +81,10 @@ final class PointInTimeTest {
         .hasMessageStartingWith("--to-time: got '" + text + "' (a number needs a unit");
   }
 
+  /**
+   * Covers {@code --to-time 2026-02-30}. The error says that the day does not exist. The exit code
+   * is 2.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"2026-02-30", "2026-11-31 10:00", "2026-02-29T10:00Z", "31 Nov 2026"})
   @Tag("bad-input:time.day")
@@ -84,6 +92,10 @@ final class PointInTimeTest {
     assertThatThrownBy(() -> parse(text, NOW)).hasMessageContaining("that day does not exist");
   }
 
+  /**
+   * Covers a local time that a daylight saving change skips or repeats. The error gives the time
+   * zone, and the time with each of the two offsets. The exit code is 2.
+   */
   @ParameterizedTest
   @CsvSource({
     "2026-10-25 02:30, occurs twice, 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00",

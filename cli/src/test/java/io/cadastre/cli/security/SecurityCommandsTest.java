@@ -110,6 +110,10 @@ class SecurityCommandsTest {
         .isBefore(Date.from(Instant.now().plus(Duration.ofDays(3_651))));
   }
 
+  /**
+   * Covers {@code security init} in a directory that has a CA. The error says "already contains a
+   * CA, which is never overwritten". The exit code is 4.
+   */
   @Test
   @Tag("bad-input:security.exists")
   void aCaIsNeverOverwritten() throws Exception {
@@ -121,6 +125,10 @@ class SecurityCommandsTest {
     assertThat(Files.readAllBytes(tls().resolve("ca-key.pem"))).isEqualTo(before);
   }
 
+  /**
+   * Covers {@code security init} without a member list, or {@code security user} without a CA. The
+   * error says how to list the masters, or that the directory "contains no CA". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:security.nothing")
   void withoutMastersOrACaThereIsNothingToMake() {
@@ -133,6 +141,11 @@ class SecurityCommandsTest {
     assertThat(tls()).doesNotExist();
   }
 
+  /**
+   * Covers {@code security renew --ca} with fewer masters than have certificates. The error gives
+   * the number of certificates and the masters that were listed. Nothing changes. The exit code is
+   * 2.
+   */
   @Test
   @Tag("bad-input:security.masters")
   void aNewCaWaitsForAllMasters() throws Exception {
@@ -147,6 +160,10 @@ class SecurityCommandsTest {
     assertThat(Files.readAllBytes(tls().resolve("m1/ca.pem"))).isEqualTo(before);
   }
 
+  /**
+   * Covers {@code security master DIR m3} without a host and ports. The error gives the expected
+   * form. Nothing is created. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:security.master")
   void aMasterThatJoinsIsNamedWithItsHost() {

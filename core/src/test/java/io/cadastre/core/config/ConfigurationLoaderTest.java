@@ -93,6 +93,7 @@ class ConfigurationLoaderTest {
         "master.name: there is no such key; docs/reference/configuration.md lists them all; FILE:1");
   }
 
+  /** Covers several mistakes. The master reports all of them together, one per line. */
   @Test
   @Tag("bad-input:config.many")
   void allProblemsAreReportedAtOnce() {
@@ -145,6 +146,10 @@ class ConfigurationLoaderTest {
     }
   }
 
+  /**
+   * Covers a user id without a name, as in a container. The error says to set {@code
+   * cadastre.security.superuser}.
+   */
   @Test
   @Tag("bad-input:config.superuser")
   void aUserIdWithoutANameIsNoSuperuser() {
@@ -153,6 +158,10 @@ class ConfigurationLoaderTest {
             "user id of this process has no name; set cadastre.security.superuser");
   }
 
+  /**
+   * Covers {@code oidc} without an issuer or an audience, or an issuer that is not HTTPS. The error
+   * names the missing key, or asks for an {@code https://} URL.
+   */
   @Test
   @Tag("bad-input:config.issuer")
   void anIssuerNeedsAnAudienceAndEncryption() {
@@ -168,6 +177,10 @@ class ConfigurationLoaderTest {
         .hasMessageContaining("expected a URL that begins with https://");
   }
 
+  /**
+   * Covers a comment after a value. The error says that the comment would become part of the value
+   * and needs its own line.
+   */
   @Test
   @Tag("bad-input:config.comment")
   void aCommentBehindAValueIsNoPartOfAPath() {
@@ -178,6 +191,10 @@ class ConfigurationLoaderTest {
         "cadastre.master.lock.timeout=10s # patient");
   }
 
+  /**
+   * Covers a path that does not exist and seems to end with a comment, such as {@code /srv/x ;
+   * disk}. The error says to put the comment on its own line, or the value in quotes.
+   */
   @Test
   @Tag("bad-input:config.remark")
   void aPathThatSeemsToEndWithACommentMustExistOrBeQuoted(@TempDir Path disk) throws IOException {
@@ -231,6 +248,7 @@ class ConfigurationLoaderTest {
     assertThat(configuration.warnings(ConfigScope.MASTER)).isEmpty();
   }
 
+  /** Covers an unmatched quote. The error says to remove the quotes. */
   @Test
   @Tag("bad-input:config.quote")
   void aLoneQuoteIsNoPartOfAPath() {
@@ -240,6 +258,10 @@ class ConfigurationLoaderTest {
         "cadastre.master.storage.dir=/srv/store'");
   }
 
+  /**
+   * Covers {@code $HOME} or <code>${HOME}</code> in a value. The error says that variables are not
+   * expanded.
+   */
   @Test
   @Tag("bad-input:config.variable")
   void aVariableIsNoDirectoryOfThatName() {
@@ -251,6 +273,9 @@ class ConfigurationLoaderTest {
         "cadastre.master.bind.address=$HOST");
   }
 
+  /**
+   * Covers {@code file:///srv/x} or {@code D:/x} as a path. The error asks for a plain Linux path.
+   */
   @Test
   @Tag("bad-input:config.path")
   void aUriOrAPathOfWindowsIsNoDirectoryOfThatName() {
@@ -260,6 +285,10 @@ class ConfigurationLoaderTest {
     refusedFor("a Windows path; masters run on Linux", "cadastre.master.storage.dir=D:/store");
   }
 
+  /**
+   * Covers {@code CORP\admins}, where the properties format would drop the backslash. The error
+   * says to double the backslash.
+   */
   @Test
   @Tag("bad-input:config.backslash")
   void aBackslashIsNotLostFromAName() {

@@ -19,6 +19,10 @@ class SettingWarningsTest {
         .warnings(ConfigScope.MASTER);
   }
 
+  /**
+   * Covers {@code cadastre.master.backup.keep=604800}, or a list as the operators' group. There is
+   * no error. A warning in the log and in {@code /health} says how the value is interpreted.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

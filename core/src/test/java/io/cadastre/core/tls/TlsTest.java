@@ -188,6 +188,12 @@ class TlsTest {
     }
   }
 
+  /**
+   * Covers a key that does not match its certificate, is encrypted, has an unsupported type or is
+   * readable by others; an expired or untrusted certificate; a file that is neither PEM nor DER.
+   * The error gives the setting, the file and the problem, and an {@code openssl} command if a
+   * conversion helps. A master does not start; a running master keeps its previous certificates.
+   */
   @Test
   @Tag("bad-input:tls.files")
   void whatDoesNotFitIsNamed() throws Exception {

@@ -147,7 +147,11 @@ class ChangingMembersTest {
     }
   }
 
-  /** One test for both, since the leader waits ten seconds for a silent voter. */
+  /**
+   * Covers a second change while one is in progress. The error says "The membership cannot be
+   * changed now". The exit code is 5. One test covers this and a silent new voter, because the
+   * leader waits ten seconds for that voter.
+   */
   @Test
   @Tag("bad-input:members.twice")
   void aNewVoterThatDoesNotAnswerIsNotTakenAndAConcurrentChangeIsRefused() {

@@ -295,6 +295,10 @@ class DamageTest {
         .hasMessageContaining("see \"Lost disk\" in docs/operating/recovery.md");
   }
 
+  /**
+   * Covers a flipped byte anywhere in a table. A read or a verification detects the damage, or the
+   * damage is harmless. The master never returns wrong data.
+   */
   @Test
   @Tag("bad-input:disk.table.anywhere")
   void aFlippedByteInATableIsFoundOrHarmlessWhereverItIs() throws Exception {

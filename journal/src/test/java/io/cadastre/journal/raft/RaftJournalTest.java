@@ -323,6 +323,10 @@ class RaftJournalTest {
     }
   }
 
+  /**
+   * Covers the case that a master of another cluster treats this master as a member. This master
+   * ignores it. The leader and the term do not change.
+   */
   @Test
   @Tag("bad-input:raft.group")
   void aPeerOfAnotherClusterIsNotHeard() throws Exception {
@@ -364,6 +368,10 @@ class RaftJournalTest {
         s.commitCap());
   }
 
+  /**
+   * Covers a forged entry sent with the Ratis client protocol. The port does not serve that
+   * protocol. The leader and its state do not change.
+   */
   @Test
   @Tag("bad-input:raft.client")
   void whoeverReachesTheRaftPortCannotWriteTheLog() throws Exception {

@@ -285,6 +285,10 @@ class CheckpointTransferTest {
     }
   }
 
+  /**
+   * Covers the case that a file is damaged on the source. The error says "A file of the checkpoint
+   * is damaged", with the file and the source. The master tries another source.
+   */
   @Test
   @Tag("bad-input:checkpoint.altered")
   void aLenderWithADamagedFileIsLeftOut() throws Exception {
@@ -298,6 +302,10 @@ class CheckpointTransferTest {
     }
   }
 
+  /**
+   * Covers a checkpoint from another cluster or an earlier epoch. The error says "The checkpoint
+   * belongs to another cluster" or "belongs to an earlier epoch of this cluster", with both values.
+   */
   @Test
   @Tag("bad-input:checkpoint.foreign")
   void aCheckpointOfAnotherClusterOrAnEarlierLifeIsRefused() throws Exception {
@@ -324,6 +332,10 @@ class CheckpointTransferTest {
         .begin(manifest);
   }
 
+  /**
+   * Covers too little disk space. The error says "Not enough disk space for the checkpoint", with
+   * the bytes needed, free and reserved. The transfer starts when there is enough space.
+   */
   @Test
   @Tag("bad-input:checkpoint.room")
   void withoutRoomNothingIsFetchedUntilThereIs() throws Exception {

@@ -81,6 +81,11 @@ class DamagedRepositoryTest {
     }
   }
 
+  /**
+   * Covers a backup file that is altered, truncated, extended, swapped or deleted. The error names
+   * the file and its contents, and the newest other backup that has all its files. The exit code is
+   * 8.
+   */
   @Test
   @Tag("bad-input:backup.damaged")
   void everyDamageIsFoundAndNamedBeforeAnythingChanges() throws Exception {

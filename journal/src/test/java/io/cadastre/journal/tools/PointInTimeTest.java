@@ -162,6 +162,10 @@ class PointInTimeTest {
     assertOnlyTheFirstHistoryIsRestored();
   }
 
+  /**
+   * Covers a damaged file in the archived log. The error says "The archived log is damaged", with
+   * the file and the entries that it covers. The exit code is 8.
+   */
   @Test
   @Tag("bad-input:restore.log")
   void aDamagedFileIsNamedAndNothingChanges() throws Exception {

@@ -163,6 +163,10 @@ class AdmissionTest {
     assertThat(other.admitted).isTrue();
   }
 
+  /**
+   * Covers more calls than the user's share, for longer than they may wait. The error is BUSY: "too
+   * many calls in progress for user", with the user and {@code cadastre.master.calls.max}.
+   */
   @Test
   @Tag("bad-input:share.timeout")
   void aRequestWaitsForHalfItsTimeoutOrTheQueuesAndTheRefusalNamesUserLimitAndKey() {
@@ -190,6 +194,10 @@ class AdmissionTest {
     assertThat(refused("timeout")).isEqualTo(2);
   }
 
+  /**
+   * Covers more waiting calls than the user's share of the queue. The error is BUSY: "its share of
+   * the queue", with {@code cadastre.master.queue.max}.
+   */
   @Test
   @Tag("bad-input:share.queue")
   void aUserCannotFillTheQueueForOthers() {

@@ -48,6 +48,7 @@ class BadConfigurationTest {
     program.run(arguments.toArray(String[]::new)).refuses(1, more.isEmpty() ? all : words);
   }
 
+  /** Covers an unknown key. The error names the key and suggests a similar one. */
   @Test
   @Tag("bad-input:config.key")
   void anUnknownKey() throws Exception {
@@ -58,6 +59,10 @@ class BadConfigurationTest {
         ":2");
   }
 
+  /**
+   * Covers a duration or size with an invalid unit. The error gives the key, the value and the
+   * expected form.
+   */
   @Test
   @Tag("bad-input:config.unit")
   void aWrongUnit() throws Exception {
@@ -71,6 +76,7 @@ class BadConfigurationTest {
         ":3");
   }
 
+  /** Covers a number out of range. The error gives the key, the value and the valid range. */
   @Test
   @Tag("bad-input:config.range")
   void aNumberOutOfRange() throws Exception {
@@ -80,6 +86,9 @@ class BadConfigurationTest {
         "a whole number from 1 to 10000000");
   }
 
+  /**
+   * Covers a negative number or duration. The error gives the key, the value and the expected form.
+   */
   @Test
   @Tag("bad-input:config.negative")
   void aNegativeNumber() throws Exception {
@@ -90,6 +99,10 @@ class BadConfigurationTest {
         "expected");
   }
 
+  /**
+   * Covers {@code perhaps} as a boolean. The error says that the key expects {@code true} or {@code
+   * false}.
+   */
   @Test
   @Tag("bad-input:config.type")
   void aValueOfTheWrongKind() throws Exception {
@@ -98,6 +111,7 @@ class BadConfigurationTest {
         "cadastre.master.http.enabled: got 'perhaps'; expected true or false");
   }
 
+  /** Covers a key that is set twice. The error gives both lines. */
   @Test
   @Tag("bad-input:config.twice")
   void aKeyThatIsThereTwice() throws Exception {
@@ -108,6 +122,10 @@ class BadConfigurationTest {
         ":3; remove one of them");
   }
 
+  /**
+   * Covers values that contradict each other. The error gives both keys, their values and their
+   * sources.
+   */
   @Test
   @Tag("bad-input:config.contradiction")
   void valuesThatContradictEachOther() throws Exception {
@@ -117,6 +135,10 @@ class BadConfigurationTest {
         "must be less than cadastre.master.raft.election.timeout.max: '900ms' (default)");
   }
 
+  /**
+   * Covers an address other than loopback, without TLS. The error suggests {@code 127.0.0.1} or, if
+   * you accept the risk, {@code cadastre.security.insecure.network=true}.
+   */
   @Test
   @Tag("bad-input:config.address")
   void anAddressThatOthersReach() throws Exception {
@@ -128,6 +150,10 @@ class BadConfigurationTest {
         "cadastre.security.insecure.network=true");
   }
 
+  /**
+   * Covers a malformed member list. The error says that the entry is not {@code
+   * NAME=HOST:RAFT:RPC:HTTP}.
+   */
   @Test
   @Tag("bad-input:config.members")
   void aMemberListThatIsNone() throws Exception {
@@ -137,6 +163,9 @@ class BadConfigurationTest {
         "'m1=127.0.0.1:1:2' is not NAME=HOST:RAFT:RPC:HTTP");
   }
 
+  /**
+   * Covers a master name that is not in the member list. The error gives the name and the members.
+   */
   @Test
   @Tag("bad-input:config.name")
   void aNameThatIsNotAMember() throws Exception {
@@ -146,12 +175,17 @@ class BadConfigurationTest {
         "is not one of the members m1 of cadastre.cluster.members");
   }
 
+  /** Covers a line without a key. The error says that it expects {@code key=value}. */
   @Test
   @Tag("bad-input:config.line")
   void aLineWithoutAKey() throws Exception {
     refuses("=3", "line without a key: expected key=value", ":2");
   }
 
+  /**
+   * Covers an invalid value passed with {@code -D}. The error gives the key and the value, and
+   * names {@code -D} as the source.
+   */
   @Test
   @Tag("bad-input:config.override")
   void aSettingOfTheCommandLine() throws Exception {
@@ -162,6 +196,7 @@ class BadConfigurationTest {
         "; -D");
   }
 
+  /** Covers a file that does not exist. The error suggests copying the template. */
   @Test
   @Tag("bad-input:config.missing")
   void aFileThatIsNotThere() throws Exception {
@@ -170,18 +205,27 @@ class BadConfigurationTest {
         .refuses(1, file.toString(), "does not exist", "cadastre-site.properties.template");
   }
 
+  /** Covers a directory instead of a file. The error says that the path is a directory. */
   @Test
   @Tag("bad-input:config.directory")
   void aFileThatIsADirectory() throws Exception {
     program.run("--conf", directory.toString()).refuses(1, directory.toString(), "is a directory");
   }
 
+  /**
+   * Covers a start without a configuration file. The error suggests {@code --conf} or {@code
+   * $CADASTRE_CONF}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:config.none")
   void noFileAtAll() throws Exception {
     program.run().refuses(2, "No configuration file", "--conf FILE", "$CADASTRE_CONF");
   }
 
+  /**
+   * Covers a file that is neither UTF-8 nor UTF-16. The error gives the line of the first invalid
+   * byte.
+   */
   @Test
   @Tag("bad-input:config.utf8")
   void aFileThatIsNotUtf8() throws Exception {
@@ -192,6 +236,10 @@ class BadConfigurationTest {
     refuses(List.of(), "cannot be read", "not UTF-8", ":2");
   }
 
+  /**
+   * Covers a file that the master's user may not read. The error names the file, with "permission
+   * denied".
+   */
   @Test
   @Tag("bad-input:config.unreadable")
   void aFileThatMayNotBeRead(@TempDir Path other) throws Exception {

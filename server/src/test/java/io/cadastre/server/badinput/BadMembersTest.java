@@ -25,6 +25,10 @@ class BadMembersTest extends RunningMaster {
     return master.address().substring(master.address().indexOf(':') + 1);
   }
 
+  /**
+   * Covers an unknown name. The error says that the master is not a member, and lists the members.
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.unknown")
   void aNameThatNobodyHas() {
@@ -35,6 +39,10 @@ class BadMembersTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers removing or demoting the last voter. The error says "the cluster would have no voter".
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.last")
   void theLastVoter() {
@@ -42,6 +50,10 @@ class BadMembersTest extends RunningMaster {
     shell.run("quorum", "demote", "m1", "--yes").refuses(INVALID, "would have no voter");
   }
 
+  /**
+   * Covers adding a name or an address that a member has. The error says that it is taken, and
+   * suggests {@code quorum replace} for a member that lost its disk. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:members.taken")
   void aNameOrAnAddressThatAMemberHas() {
@@ -50,6 +62,10 @@ class BadMembersTest extends RunningMaster {
         .refuses(EXISTS, "'m1' is already a member", "cadastre quorum replace m1");
   }
 
+  /**
+   * Covers a new master that does not respond. The error gives its address, and the commands to run
+   * on its machine. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:members.silent")
   void aMasterThatDoesNotAnswer() {
@@ -58,6 +74,10 @@ class BadMembersTest extends RunningMaster {
         .refuses(UNAVAILABLE, "m2 does not respond at 127.0.0.1:2", "journal format --join");
   }
 
+  /**
+   * Covers a new master with a different name. The error says "the master at ADDRESS is named
+   * NAME". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.name")
   void aMasterOfAnotherName() {
@@ -66,6 +86,10 @@ class BadMembersTest extends RunningMaster {
         .refuses(INVALID, "is named m1");
   }
 
+  /**
+   * Covers a master of another cluster. The error says to format its storage with {@code --join}.
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.foreign")
   void aMasterOfAnotherCluster() throws IOException {
@@ -78,6 +102,10 @@ class BadMembersTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers a name without addresses, or two masters in one command. The error says "expected
+   * NAME=HOST:RAFT:RPC:HTTP" or "specify one master at a time". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.form")
   void noAddressOrSeveral() {
@@ -87,6 +115,10 @@ class BadMembersTest extends RunningMaster {
         .refuses(INVALID, "one master at a time");
   }
 
+  /**
+   * Covers a new master whose host name has an underscore. The error says "masters cannot replicate
+   * to the host", with the names that work. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:members.host")
   void aHostWithAnUnderscore() {
@@ -95,6 +127,10 @@ class BadMembersTest extends RunningMaster {
         .refuses(INVALID, "'stack_master'", "underscore");
   }
 
+  /**
+   * Covers {@code quorum recover} on a running master, or on a missing directory. The error says
+   * that the directory is in use (5) or does not exist (1).
+   */
   @Test
   @Tag("bad-input:members.recover")
   void recoveringWhatRunsOrIsNoStorage() {
@@ -106,6 +142,11 @@ class BadMembersTest extends RunningMaster {
         .refuses(LOCAL, "storage directory does not exist");
   }
 
+  /**
+   * Covers a joining master whose {@code cadastre.cluster.members} lists no current member. {@code
+   * journal format --join} says that the list lacks the current members (2). {@code quorum add}
+   * reports no progress, with each master's response (5).
+   */
   @Test
   @Tag("bad-input:members.outdated")
   void aJoiningMasterWhoseListLacksTheMembers() throws IOException {
@@ -155,6 +196,10 @@ class BadMembersTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers {@code journal format --join} when no master responds, or with {@code --cluster-id}. The
+   * error lists the addresses that it tried (5), or says to omit {@code --cluster-id} (2).
+   */
   @Test
   @Tag("bad-input:members.join")
   void joiningNobodyOrWithAnIdOfOnesOwn() {

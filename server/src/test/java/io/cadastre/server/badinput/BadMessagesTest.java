@@ -113,12 +113,20 @@ class BadMessagesTest extends RunningMaster {
         .setCreateDirectory(CreateDirectory.newBuilder().setPath(path));
   }
 
+  /**
+   * Covers a NUL character in an API call. The error is INVALID_PATH: "The path contains a NUL
+   * character".
+   */
   @Test
   @Tag("bad-input:path.nul")
   void aNulInAPath() {
     assertSays(error(status("/full/a\0b")), "INVALID_PATH", "contains a NUL");
   }
 
+  /**
+   * Covers a path that is not UTF-8 in an API call. The error is gRPC INVALID_ARGUMENT: "the bytes
+   * are not a valid request message".
+   */
   @Test
   @Tag("bad-input:path.utf8")
   void aPathThatIsNotUtf8() {
@@ -129,6 +137,10 @@ class BadMessagesTest extends RunningMaster {
     refuses(Status.Code.INVALID_ARGUMENT, CALL, request, "request", CALL, "invalid UTF-8");
   }
 
+  /**
+   * Covers a truncated request. The error is gRPC INVALID_ARGUMENT: "the bytes are not a valid
+   * request message for METHOD", with the cause.
+   */
   @Test
   @Tag("bad-input:wire.truncated")
   void aRequestThatIsCutOff() {
@@ -142,6 +154,7 @@ class BadMessagesTest extends RunningMaster {
         "ended unexpectedly");
   }
 
+  /** Covers random bytes. The error is gRPC INVALID_ARGUMENT, as for a truncated request. */
   @Test
   @Tag("bad-input:wire.random")
   void randomBytes() {
@@ -155,6 +168,10 @@ class BadMessagesTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers the request message of another method. The error is UNSUPPORTED: "The request has no
+   * operation, or one that this release does not support".
+   */
   @Test
   @Tag("bad-input:wire.foreign")
   void theMessageOfAnotherMethod() {
@@ -164,12 +181,20 @@ class BadMessagesTest extends RunningMaster {
         error(list), "UNSUPPORTED", "no operation, or one that this release does not support");
   }
 
+  /**
+   * Covers a request without an operation. The error is UNSUPPORTED: "The request has no operation,
+   * or one that this release does not support".
+   */
   @Test
   @Tag("bad-input:wire.operation")
   void noOperation() {
     assertSays(error(CallRequest.newBuilder()), "UNSUPPORTED", "no operation, or one that this");
   }
 
+  /**
+   * Covers a request without a caller. The error is UNAUTHENTICATED: "The request does not identify
+   * the caller".
+   */
   @Test
   @Tag("bad-input:wire.caller")
   void noCaller() {
@@ -177,6 +202,7 @@ class BadMessagesTest extends RunningMaster {
         error(status("/full").build().toByteArray()), "UNAUTHENTICATED", "caller.user is empty");
   }
 
+  /** Covers an unknown method. The error is gRPC UNIMPLEMENTED, with the method. */
   @Test
   @Tag("bad-input:wire.method")
   void anUnknownMethod() {
@@ -184,12 +210,14 @@ class BadMessagesTest extends RunningMaster {
     refuses(Status.Code.UNIMPLEMENTED, method, new byte[0], method);
   }
 
+  /** Covers a method of another service. The error is gRPC UNIMPLEMENTED, with the method. */
   @Test
   @Tag("bad-input:wire.service")
   void anotherService() {
     refuses(Status.Code.UNIMPLEMENTED, "alluxio.Master/ls", new byte[] {1}, "alluxio.Master/ls");
   }
 
+  /** Covers a message of more than 16 MiB. The error is gRPC RESOURCE_EXHAUSTED, with the limit. */
   @Test
   @Tag("bad-input:wire.large")
   void aMessageThatIsTooLarge() {
@@ -201,6 +229,7 @@ class BadMessagesTest extends RunningMaster {
         "16777216");
   }
 
+  /** Covers HTTP/1, unexpected TLS, or garbage. The master closes the connection. */
   @Test
   @Tag("bad-input:wire.protocol")
   void anotherProtocol() throws IOException {
@@ -226,6 +255,7 @@ class BadMessagesTest extends RunningMaster {
     assertThat(client.exists("/full").value()).isTrue();
   }
 
+  /** Covers a request for another cluster. The error is EPOCH_CHANGED, with both cluster ids. */
   @Test
   @Tag("bad-input:wire.cluster")
   void anotherCluster() {
@@ -236,6 +266,10 @@ class BadMessagesTest extends RunningMaster {
         OTHER_CLUSTER);
   }
 
+  /**
+   * Covers a change without an operation id. The error is INVALID_ARGUMENT: {@code operation_id}
+   * "is required for every mutation".
+   */
   @Test
   @Tag("bad-input:operation.missing")
   void aChangeWithoutAnOperationId() {
@@ -248,6 +282,9 @@ class BadMessagesTest extends RunningMaster {
         "is required for every mutation");
   }
 
+  /**
+   * Covers an operation id with client 0. The error is INVALID_ARGUMENT: "client must not be 0".
+   */
   @Test
   @Tag("bad-input:operation.zero")
   void anOperationIdThatIsNone() {
@@ -258,6 +295,10 @@ class BadMessagesTest extends RunningMaster {
         "client must not be 0");
   }
 
+  /**
+   * Covers an operation id that is too old. The error is OPERATION_ID_EXPIRED, with the id's time
+   * and the cluster's time.
+   */
   @Test
   @Tag("bad-input:operation.expired")
   void anOperationIdThatIsTooOld() {
@@ -269,6 +310,10 @@ class BadMessagesTest extends RunningMaster {
         "cluster_millis");
   }
 
+  /**
+   * Covers the operation id of a different request. The error is OPERATION_ID_REUSED. A retry of
+   * the original request still gets the original response.
+   */
   @Test
   @Tag("bad-input:operation.reused")
   void anOperationIdOfAnotherRequest() throws IOException {
@@ -281,6 +326,7 @@ class BadMessagesTest extends RunningMaster {
     assertThat(CallResponse.parseFrom(wire.call(CALL, first)).getDone().getRepeated()).isTrue();
   }
 
+  /** Covers a mode above 7777. The error is INVALID_ARGUMENT: "expected 0 to 7777 in octal". */
   @Test
   @Tag("bad-input:wire.mode")
   void aModeThatIsNone() {
@@ -289,6 +335,10 @@ class BadMessagesTest extends RunningMaster {
     assertSays(error(request), "INVALID_ARGUMENT", "mode", "0 to 7777 in octal, got 10000");
   }
 
+  /**
+   * Covers a page size above 10,000 or below 0. The error is INVALID_ARGUMENT: "expected 1 to
+   * 10000, or 0 for the server's default".
+   */
   @Test
   @Tag("bad-input:list.page")
   void aPageThatIsTooLarge() {
@@ -301,6 +351,7 @@ class BadMessagesTest extends RunningMaster {
     }
   }
 
+  /** Covers a malformed resume token. The error is INVALID_ARGUMENT: "it is damaged". */
   @Test
   @Tag("bad-input:list.token")
   void aResumeTokenThatIsNone() {
@@ -314,6 +365,10 @@ class BadMessagesTest extends RunningMaster {
         "damaged");
   }
 
+  /**
+   * Covers the resume token of another listing. The error is INVALID_ARGUMENT: "it belongs to
+   * another listing".
+   */
   @Test
   @Tag("bad-input:list.token.foreign")
   void aResumeTokenOfAnotherListing() throws IOException {

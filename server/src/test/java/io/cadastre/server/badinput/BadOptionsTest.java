@@ -35,6 +35,10 @@ class BadOptionsTest extends RunningMaster {
     return master.directory().resolve("data");
   }
 
+  /**
+   * Covers an unknown option, with or without a value. The error names the option and suggests
+   * similar ones. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.unknown")
   void anUnknownOption() {
@@ -44,12 +48,20 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "mkdir", "--mod", "755", "/x").refuses(2, "'--mod'", "Did you mean", "--mode");
   }
 
+  /**
+   * Covers an unknown command. The error names the command and suggests a similar one. The exit
+   * code is 2.
+   */
   @Test
   @Tag("bad-input:option.command")
   void anUnknownCommand() {
     shell.run("fs", "mkdri", "/x").refuses(2, "'mkdri'", "Did you mean", "mkdir");
   }
 
+  /**
+   * Covers a missing argument or option value. The error names the missing parameter, or the value
+   * that the option expects. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.argument")
   void aMissingArgument() {
@@ -57,6 +69,10 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "ls", "/", "--limit").refuses(2, "--limit", "N");
   }
 
+  /**
+   * Covers {@code --limit many} or {@code --limit -1}. The error says that the option expects 1 or
+   * more. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.number")
   void aNumberThatIsNone() {
@@ -64,6 +80,10 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "ls", "/", "--limit", "-1").refuses(2, "--limit: expected 1 or more");
   }
 
+  /**
+   * Covers {@code fs chmod 9z9} or {@code fs mkdir --mode 77777}. The error says that the mode is
+   * invalid, and gives the expected form. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.mode")
   void aModeThatIsNone() {
@@ -75,6 +95,11 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "--mode", "'77777' is not a valid mode");
   }
 
+  /**
+   * Covers {@code fs chown a:b:c}, or a name with a space. The error lists the forms OWNER, {@code
+   * OWNER:GROUP} and {@code :GROUP}, or says that a name cannot contain whitespace. The exit code
+   * is 2.
+   */
   @Test
   @Tag("bad-input:option.owner")
   void anOwnerThatIsNone() {
@@ -82,12 +107,20 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "chown", "a b", "/file").refuses(2, "owner", "without whitespace");
   }
 
+  /**
+   * Covers {@code fs chown} to a user that the store does not know. The error is STORE_REFUSED,
+   * with the user name. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:option.owner.unknown")
   void anOwnerWhomTheStoreDoesNotKnow() {
     shell.run("fs", "chown", "no-such-user", "/w/f").refuses(3, "no-such-user");
   }
 
+  /**
+   * Covers an attribute name that is empty, contains a tab, or has 256 characters. The error says
+   * "expected 1 to 255 printable characters". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.xattr.name")
   void anAttributeNameThatIsNone() {
@@ -98,6 +131,10 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "xattr", "set", "/file", "n".repeat(256), "v").refuses(2, "xattr name", "255");
   }
 
+  /**
+   * Covers more than 64 KiB of extended attributes. The error is TOO_LARGE: "Too many or too large
+   * extended attributes", with the limits. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.xattr.size")
   void anAttributeThatIsTooLarge() {
@@ -106,6 +143,11 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "extended attributes", "65536");
   }
 
+  /**
+   * Covers {@code --sync-interval "5 parsecs"} or {@code --timeout soon}. The error gives examples
+   * of durations: {@code 500ms}, {@code 10s}, {@code 5m}, {@code 24h}, {@code 7d}. The exit code is
+   * 2.
+   */
   @Test
   @Tag("bad-input:option.duration")
   void aDurationThatIsNone() {
@@ -115,12 +157,20 @@ class BadOptionsTest extends RunningMaster {
     shell.run("--timeout", "soon", "fs", "ls", "/").refuses(2, "--timeout", "'soon'", "10s");
   }
 
+  /**
+   * Covers {@code fs find --larger big}. The error says that the option expects a size. The exit
+   * code is 2.
+   */
   @Test
   @Tag("bad-input:option.size")
   void aSizeThatIsNone() {
     shell.run("fs", "find", "/", "--larger", "big").refuses(2, "--larger", "'big'", "expected");
   }
 
+  /**
+   * Covers {@code fs find -size +1MB} or {@code fs find -mtime 2h}. The error gives the forms and
+   * units that find(1) accepts.
+   */
   @Test
   @Tag("bad-input:option.find.range")
   void aSizeOrAgeThatFindDoesNotAccept() {
@@ -130,6 +180,10 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "find", "/", "-size", "-type", "f").refuses(2, "-size", "got ''");
   }
 
+  /**
+   * Covers {@code fs ls --load-type SOMETIMES}. The error lists the valid values: NEVER, ONCE,
+   * ALWAYS. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.choice")
   void aChoiceThatIsNone() {
@@ -138,12 +192,20 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "--load-type", "'SOMETIMES'", "[NEVER, ONCE, ALWAYS]");
   }
 
+  /**
+   * Covers {@code fs find --name "[a"}. The error says that a {@code [} is not closed. The exit
+   * code is 2.
+   */
   @Test
   @Tag("bad-input:option.pattern")
   void aPatternThatIsNone() {
     shell.run("fs", "find", "/", "--name", "[a").refuses(2, "--name", "'[a'", "unclosed [");
   }
 
+  /**
+   * Covers {@code fs xattr set --base64} with a value that is not base64. The error says that the
+   * value is not valid base64. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.base64")
   void notBase64() {
@@ -152,6 +214,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "value is not valid base64");
   }
 
+  /**
+   * Covers {@code --masters} with an invalid address, a port out of range, or an empty entry. The
+   * error says that the entry is not {@code host:port}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.masters")
   void mastersOfTheWrongForm() {
@@ -160,6 +226,11 @@ class BadOptionsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers the case that no cluster is configured. The error lists the ways to name one: {@code
+   * --masters}, {@code $CADASTRE_MASTERS}, the configuration file, {@code cadastre local start}.
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.cluster")
   void noClusterIsNamed(@TempDir Path home) {
@@ -168,6 +239,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "--masters", "$CADASTRE_MASTERS", "cadastre local start");
   }
 
+  /**
+   * Covers the case that no master runs at the address. The error lists each address with its
+   * failure, and says where the addresses were configured. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:option.nobody")
   void noMasterRuns() throws IOException {
@@ -181,6 +256,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(5, "No master answers: " + address + " refuses the connection", "--masters");
   }
 
+  /**
+   * Covers {@code --conf} with a file that does not exist. The error names the file. The exit code
+   * is 2.
+   */
   @Test
   @Tag("bad-input:option.conf")
   void aConfigurationFileThatIsNotThere() {
@@ -189,6 +268,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "/no/such.properties", "does not exist");
   }
 
+  /**
+   * Covers {@code -D} with an unknown key. The error names the key and suggests a similar one. The
+   * exit code is 2.
+   */
   @Test
   @Tag("bad-input:option.key")
   void aKeyThatIsNone() {
@@ -197,6 +280,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "cadastre.user.call.timeuot", "did you mean cadastre.user.call.timeout?");
   }
 
+  /**
+   * Covers {@code path-conf set} with an unknown key, or a key of another scope. The error suggests
+   * a similar key, or gives the key's scope. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:policy.key")
   void aSettingThatIsNone() {
@@ -208,6 +295,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "cadastre.masters", "scope");
   }
 
+  /**
+   * Covers {@code path-conf set} with an invalid value. The error gives the key, the value and the
+   * expected form. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:policy.value")
   void aValueOfASettingThatIsNone() {
@@ -216,12 +307,20 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "cadastre.user.file.metadata.sync.interval", "'1x'", "expected");
   }
 
+  /**
+   * Covers a store URI with an unknown scheme. The error says "no store plugin for the scheme
+   * 'SCHEME' is installed", with the installed schemes. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.scheme")
   void aStoreOfAnUnknownKind() {
     shell.run("fs", "mount", "/new", "gopher://h/x").refuses(2, "store URI", "'gopher'", "file");
   }
 
+  /**
+   * Covers a store URI that is relative, has a host after {@code file://}, or contains {@code ..}.
+   * The error names the mistake and gives the expected form. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.relative")
   void aStoreUriThatIsRelative() {
@@ -232,12 +331,20 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "mount", "/new", "file:///a/../b").refuses(2, "store URI", "component '..'");
   }
 
+  /**
+   * Covers a store path that overlaps another mount. The error is MOUNT_INTERSECTS. The error names
+   * both paths and suggests {@code --shared}. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:mount.intersects")
   void aStoreThatIsMountedAlready() {
     shell.run("fs", "mount", "/new", store("w") + "/d").refuses(4, "overlaps", "/w", "--shared");
   }
 
+  /**
+   * Covers a literal secret as a mount option. The error asks for {@code env:NAME} or {@code
+   * file:/path}, and does not print the secret. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.secret")
   void aSecretAsItIs() {
@@ -248,6 +355,10 @@ class BadOptionsTest extends RunningMaster {
     assertThat(said.err()).doesNotContain("hunter2");
   }
 
+  /**
+   * Covers a secret reference that the master cannot resolve. The error is STORE_REFUSED. The error
+   * says that the variable is not set on the master. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:mount.secret.reference")
   void aSecretThatTheMasterDoesNotHave() throws IOException {
@@ -257,6 +368,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(3, "secret.key", "on this master: the variable is not set", "NO_SUCH_VARIABLE");
   }
 
+  /**
+   * Covers an unknown store option, or {@code store.name="my lake"}. The error lists the store's
+   * options, or the characters that a name may contain. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.option")
   void anOptionThatTheStoreDoesNotKnow() throws IOException {
@@ -269,6 +384,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "option store.name", "my lake", "such as data-lake");
   }
 
+  /**
+   * Covers a password in the store URI. The error says "pass credentials as mount options". The
+   * error does not print the password. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.credentials")
   void aPasswordInTheUri() {
@@ -279,6 +398,10 @@ class BadOptionsTest extends RunningMaster {
     assertThat(said.err()).doesNotContain("hunter2");
   }
 
+  /**
+   * Covers a local store that does not exist. The error is NOT_FOUND: "There is no directory DIR on
+   * the leader's host". The exit code is 1.
+   */
   @Test
   @Tag("bad-input:mount.missing")
   void aStoreThatIsNotThere() {
@@ -287,6 +410,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(1, "There is no directory", "no/such", "mount its file system there");
   }
 
+  /**
+   * Covers a store whose root is a file. The error is NOT_A_DIRECTORY, with the file. The exit code
+   * is 4.
+   */
   @Test
   @Tag("bad-input:mount.file")
   void aStoreThatIsAFile() throws IOException {
@@ -294,6 +421,10 @@ class BadOptionsTest extends RunningMaster {
     shell.run("fs", "mount", "/new", file.toString()).refuses(4, "Not a directory: " + file);
   }
 
+  /**
+   * Covers a mount point that is not empty. The error is NOT_EMPTY: "The mount point must be a new
+   * path or an empty directory". The exit code is 4.
+   */
   @Test
   @Tag("bad-input:mount.occupied")
   void aMountPointThatIsNotEmpty() throws IOException {
@@ -303,12 +434,20 @@ class BadOptionsTest extends RunningMaster {
         .refuses(4, "a new path or an empty directory: /full");
   }
 
+  /**
+   * Covers {@code fs unmount} of a path that is not a mount point. The error is NOT_A_MOUNT:
+   * "Nothing is mounted at PATH". The exit code is 4.
+   */
   @Test
   @Tag("bad-input:mount.none")
   void unmountingWhatIsNotMounted() {
     shell.run("fs", "unmount", "/full").refuses(4, "Nothing is mounted at /full");
   }
 
+  /**
+   * Covers {@code fs rm -R} of more than 1,000 entries without a terminal. The error gives the
+   * counts and asks for {@code --yes}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:delete.many")
   void deletingManyWithoutBeingAsked() {
@@ -317,6 +456,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "/many has 0 files and 1,002 directories", "not a terminal", "--yes");
   }
 
+  /**
+   * Covers {@code journal format} without {@code --yes} and without a terminal. The error says what
+   * would be deleted, and asks for {@code --yes}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:format.unconfirmed")
   void formattingWithoutBeingAsked() throws IOException {
@@ -326,6 +469,10 @@ class BadOptionsTest extends RunningMaster {
         .refuses(2, "This deletes the storage of master m1", "not a terminal", "--yes");
   }
 
+  /**
+   * Covers {@code journal format --yes} while the master runs. The error is BUSY: "Stop that
+   * process first". The exit code is 5.
+   */
   @Test
   @Tag("bad-input:format.running")
   void formattingUnderARunningMaster() {
@@ -336,6 +483,10 @@ class BadOptionsTest extends RunningMaster {
     assertThat(storage.resolve("identity.properties")).exists();
   }
 
+  /**
+   * Covers {@code journal format --yes} on a directory with unrelated files. The error is
+   * ALREADY_EXISTS, with the first such file. Nothing is deleted. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:format.foreign")
   void formattingADirectoryOfSomethingElse() throws IOException {
@@ -347,6 +498,10 @@ class BadOptionsTest extends RunningMaster {
     assertThat(photos.resolve("cat.jpg")).hasContent("miaow");
   }
 
+  /**
+   * Covers an invalid {@code --name} or {@code --cluster-id}. The error gives the option and the
+   * expected form. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:format.name")
   void aNameThatIsNone() {
@@ -361,6 +516,10 @@ class BadOptionsTest extends RunningMaster {
     assertThat(storage).doesNotExist();
   }
 
+  /**
+   * Covers {@code journal stat}, {@code dump} or {@code verify} while the master runs. The error is
+   * BUSY: "Stop that process first". The exit code is 5.
+   */
   @Test
   @Tag("bad-input:tools.running")
   void readingTheJournalOfARunningMaster() {
@@ -372,6 +531,11 @@ class BadOptionsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers {@code journal stat}, {@code dump} or {@code verify} on a missing or unrelated
+   * directory. The error says "The storage directory does not exist" (1) or "is not formatted" (2).
+   * The tool leaves no file behind.
+   */
   @Test
   @Tag("bad-input:tools.directory")
   void readingTheJournalInADirectoryOfSomethingElse() {
@@ -384,18 +548,30 @@ class BadOptionsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers {@code quorum transfer} to an unknown master. The error says "is not a member of this
+   * cluster", with the names of the voters. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:quorum.name")
   void handingOverToNobody() {
     shell.run("quorum", "transfer", "m9").refuses(2, "m9", "m1");
   }
 
+  /**
+   * Covers {@code report --master} with an unknown name. The error lists the masters that respond.
+   * The exit code is 5.
+   */
   @Test
   @Tag("bad-input:option.master")
   void aMasterThatIsNone() {
     shell.run("report", "--master", "m9").refuses(5, "No master 'm9'", "m1");
   }
 
+  /**
+   * Covers {@code local status} without a local cluster. The error names the directory that it
+   * searched. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:local.none")
   void noLocalCluster(@TempDir Path home) {

@@ -38,6 +38,11 @@ class BadReadsTest extends RunningMaster {
     shell.run("fs", "ls", "/", "--session", String.join(":", token)).succeeds();
   }
 
+  /**
+   * Covers {@code --read-level} with {@code soon}, {@code bounded=-1s} or {@code bounded=0}. The
+   * error lists the levels: {@code linearizable}, {@code session}, {@code bounded=2s} (1 ms to 1
+   * h), {@code local}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:read.level")
   void aLevelThatIsNone() {
@@ -48,6 +53,10 @@ class BadReadsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers {@code fs ls --read-from nobody}. The error lists the valid values: {@code auto}, {@code
+   * leader}, {@code any}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:read.from")
   void mastersThatAreNone() {
@@ -56,6 +65,10 @@ class BadReadsTest extends RunningMaster {
         .refuses(2, "--read-from: got 'nobody'; expected one of auto, leader, any");
   }
 
+  /**
+   * Covers {@code -Dcadastre.user.read.level=soon}. The error names the key and lists the levels.
+   * The exit code is 2.
+   */
   @Test
   @Tag("bad-input:read.key")
   void aLevelThatIsNoneInASetting() {
@@ -64,6 +77,10 @@ class BadReadsTest extends RunningMaster {
         .refuses(2, "cadastre.user.read.level: got 'soon'", "linearizable, session, bounded=2s");
   }
 
+  /**
+   * Covers {@code --session} with a truncated token. The error says that the value is not a valid
+   * session token. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:session.damaged")
   void aTokenThatWasCut() {
@@ -74,6 +91,10 @@ class BadReadsTest extends RunningMaster {
             2, "--session: '" + half + "' is not a session token, or was truncated or changed");
   }
 
+  /**
+   * Covers a session token of another cluster. The error is EPOCH_CHANGED: "The request is for a
+   * different cluster", with both cluster ids. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:session.cluster")
   void aTokenOfAnotherCluster() {
@@ -85,6 +106,10 @@ class BadReadsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers a session token from before a recovery. The error is EPOCH_CHANGED. The error says that
+   * the cluster was recovered, and to start a new session. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:session.epoch")
   void aTokenOfAnotherLife() {
@@ -96,6 +121,10 @@ class BadReadsTest extends RunningMaster {
     }
   }
 
+  /**
+   * Covers a session token for a state that the cluster has not reached. The call fails
+   * immediately, with the cluster's newest state index. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:session.index")
   void aTokenOfTheFuture() {
@@ -113,6 +142,10 @@ class BadReadsTest extends RunningMaster {
         .refuses(2, "session_index", "has not reached 99" + token[3], "newest state");
   }
 
+  /**
+   * Covers {@code --session TOKEN --read-level local}. The error says that {@code --session} allows
+   * only {@code --read-level session}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:session.level")
   void aSessionAtAnotherLevel() {

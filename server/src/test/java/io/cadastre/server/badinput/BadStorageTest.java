@@ -173,6 +173,10 @@ class BadStorageTest {
     Files.writeString(identity, text.replaceFirst(from, to));
   }
 
+  /**
+   * Covers an empty disk for an existing member. The error says "The storage directory is not
+   * formatted". The error gives the commands for a new cluster and for a lost disk.
+   */
   @Test
   @Tag("bad-input:disk.empty")
   void anEmptyDiskUnderAKnownName() throws Exception {
@@ -182,6 +186,10 @@ class BadStorageTest {
     assertThat(live).isEmptyDirectory();
   }
 
+  /**
+   * Covers the case that the storage directory does not exist. The error says "The storage
+   * directory is not formatted". The master does not create the directory.
+   */
   @Test
   @Tag("bad-input:disk.missing")
   void noDirectory() throws Exception {
@@ -190,6 +198,10 @@ class BadStorageTest {
     assertThat(live).doesNotExist();
   }
 
+  /**
+   * Covers the storage of another master. The error says "The storage directory belongs to another
+   * master", with both names.
+   */
   @Test
   @Tag("bad-input:disk.other.master")
   void theStorageOfAnotherMaster() throws Exception {
@@ -197,6 +209,10 @@ class BadStorageTest {
     refuses("belongs to another master", "m2", "m1", live.toString());
   }
 
+  /**
+   * Covers a damaged identity file. The error says "The identity file cannot be read", with the
+   * invalid value.
+   */
   @Test
   @Tag("bad-input:disk.identity")
   void anIdentityThatIsDamaged() throws Exception {
@@ -204,6 +220,10 @@ class BadStorageTest {
     refuses("identity file cannot be read", "joined must be true or false, not ture", live + "");
   }
 
+  /**
+   * Covers an incomplete identity file. The error says "A line is missing from the identity file",
+   * with the name of the line.
+   */
   @Test
   @Tag("bad-input:disk.identity.line")
   void anIdentityThatLacksALine() throws Exception {
@@ -211,6 +231,10 @@ class BadStorageTest {
     refuses("line is missing from the identity file", "incarnation", live.toString());
   }
 
+  /**
+   * Covers an identity file from a later release. The error says "The identity file has a version
+   * that this release does not know".
+   */
   @Test
   @Tag("bad-input:disk.identity.version")
   void anIdentityOfAnotherRelease() throws Exception {
@@ -218,6 +242,10 @@ class BadStorageTest {
     refuses("version that this release does not know", "9", live.toString());
   }
 
+  /**
+   * Covers an inode store and a log from another cluster. The error says "The inode store and the
+   * identity file belong to different clusters", with both ids.
+   */
   @Test
   @Tag("bad-input:disk.other.cluster")
   void theStorageOfAnotherCluster() throws Exception {
@@ -228,6 +256,10 @@ class BadStorageTest {
         cluster.toString());
   }
 
+  /**
+   * Covers a log from another cluster, and no inode store. The error says "The Raft log and the
+   * identity file belong to different clusters", with both ids.
+   */
   @Test
   @Tag("bad-input:disk.other.log")
   void theLogOfAnotherCluster() throws Exception {
@@ -239,6 +271,10 @@ class BadStorageTest {
         cluster.toString());
   }
 
+  /**
+   * Covers a directory that is in use. The error says "The storage directory is in use by a running
+   * master or another tool".
+   */
   @Test
   @Tag("bad-input:disk.locked")
   void aStorageThatIsInUse() throws Exception {
@@ -248,6 +284,10 @@ class BadStorageTest {
     }
   }
 
+  /**
+   * Covers an inode store from a later release. The error gives both format levels: "start this
+   * master with the release that wrote it".
+   */
   @Test
   @Tag("bad-input:disk.level")
   void aStoreOfALaterRelease() throws Exception {
@@ -259,6 +299,10 @@ class BadStorageTest {
     refuses("format level", "99", "the release that wrote it");
   }
 
+  /**
+   * Covers a damaged RocksDB MANIFEST file. The error says "Cannot open the inode store in DIR",
+   * with a reference to Lost disk.
+   */
   @Test
   @Tag("bad-input:disk.manifest")
   void aDamagedManifest() throws Exception {
@@ -267,6 +311,10 @@ class BadStorageTest {
     refusesTheStore();
   }
 
+  /**
+   * Covers a CURRENT file that points to a missing file. The error says "Cannot open the inode
+   * store in DIR".
+   */
   @Test
   @Tag("bad-input:disk.current")
   void aCurrentFileThatNamesNothing() throws Exception {
@@ -274,6 +322,10 @@ class BadStorageTest {
     refusesTheStore();
   }
 
+  /**
+   * Covers an inode store without a CURRENT file, although tables or logs exist. The error says
+   * "The inode store in DIR has lost its file CURRENT". Repeated starts change nothing.
+   */
   @Test
   @Tag("bad-input:disk.current.gone")
   void noCurrentFile() throws Exception {
@@ -290,6 +342,10 @@ class BadStorageTest {
     }
   }
 
+  /**
+   * Covers a missing table ({@code .sst} file). The error says "Cannot open the inode store in
+   * DIR".
+   */
   @Test
   @Tag("bad-input:disk.table.missing")
   void aTableThatIsMissing() throws Exception {
@@ -297,6 +353,10 @@ class BadStorageTest {
     refusesTheStore();
   }
 
+  /**
+   * Covers a damaged table. {@code journal verify --dir} reports "The inode store is damaged" and
+   * exits with 8.
+   */
   @Test
   @Tag("bad-input:disk.table")
   void aDamagedTable() throws Exception {
@@ -309,6 +369,10 @@ class BadStorageTest {
     assertThat(TreeHash.of(live)).isEqualTo(before);
   }
 
+  /**
+   * Covers a flipped byte in a closed segment. The error says that the log is damaged, and refers
+   * to Lost disk.
+   */
   @Test
   @Tag("bad-input:disk.log.closed")
   void aFlippedByteInTheMiddleOfTheLog() throws Exception {
@@ -321,6 +385,10 @@ class BadStorageTest {
     assertThat(dump.out()).as("the lines in front of the damage").startsWith("{\"term\":1,");
   }
 
+  /**
+   * Covers a flipped byte in the middle of the open segment. The error says "A segment of the Raft
+   * log is damaged".
+   */
   @Test
   @Tag("bad-input:disk.log.open")
   void aFlippedByteInTheMiddleOfTheOpenSegment() throws Exception {
@@ -330,6 +398,10 @@ class BadStorageTest {
     refuses("segment of the Raft log is damaged", "Lost disk");
   }
 
+  /**
+   * Covers a partly written last entry. The master starts with every acknowledged change, or
+   * reports a damaged segment. It never starts with less.
+   */
   @Test
   @Tag("bad-input:disk.log.torn")
   void anEntryThatWasHalfWritten() throws Exception {
@@ -362,6 +434,7 @@ class BadStorageTest {
     }
   }
 
+  /** Covers a missing segment in the middle. The error says that the log has a gap. */
   @Test
   @Tag("bad-input:disk.log.gap")
   void aMissingSegment() throws Exception {
@@ -371,6 +444,10 @@ class BadStorageTest {
     refuses("Raft log", "gap", "Lost disk");
   }
 
+  /**
+   * Covers a missing Raft log. The error says "its Raft log is missing. It cannot vote safely
+   * without its log".
+   */
   @Test
   @Tag("bad-input:disk.log.gone")
   void noLog() throws Exception {
@@ -378,6 +455,10 @@ class BadStorageTest {
     refuses("Raft log is missing", "cannot vote safely", "Lost disk", live.toString());
   }
 
+  /**
+   * Covers a missing last segment. The error says "The Raft log ends before the last entry that the
+   * inode store has applied".
+   */
   @Test
   @Tag("bad-input:disk.log.short")
   void aLogThatEndsTooEarly() throws Exception {
@@ -387,6 +468,10 @@ class BadStorageTest {
         "Put the missing files back");
   }
 
+  /**
+   * Covers an inode store that is older than the start of the log. The error says "entries between
+   * them are missing".
+   */
   @Test
   @Tag("bad-input:disk.store.old")
   void aStoreThatIsOlderThanTheLog() throws Exception {
@@ -395,6 +480,7 @@ class BadStorageTest {
     refuses("older than its Raft log", "Put the missing files back");
   }
 
+  /** Covers a file instead of a directory. The error says "The storage path is not a directory". */
   @Test
   @Tag("bad-input:disk.file")
   void aStorageThatIsAFile() throws Exception {
@@ -404,6 +490,10 @@ class BadStorageTest {
     Files.delete(live);
   }
 
+  /**
+   * Covers a directory that the master's user may not enter. The error is PERMISSION_DENIED: "it
+   * must belong to the user who runs the master".
+   */
   @Test
   @Tag("bad-input:disk.closed")
   void aStorageThatMayNotBeRead(@TempDir Path other) throws Exception {
@@ -423,6 +513,10 @@ class BadStorageTest {
     assertThat(TreeHash.of(closed)).isEqualTo(before);
   }
 
+  /**
+   * Covers a read-only disk. The error says "Cannot start", with the file and "Read-only file
+   * system".
+   */
   @Test
   @Tag("bad-input:disk.readonly")
   void aDiskThatMayNotBeWritten() throws Exception {
@@ -438,6 +532,10 @@ class BadStorageTest {
     }
   }
 
+  /**
+   * Covers the case that the disk fills up while the master runs. The master halts with exit code
+   * 70: "Check the disk, then restart this master". No acknowledged change is lost.
+   */
   @Test
   @Tag("bad-input:disk.full")
   void aDiskThatRunsFull() throws Exception {

@@ -113,6 +113,10 @@ class BadStoreTest {
     assertThat(shell.run("fs", "diff", "-R", "/" + name).succeeds().out()).isEmpty();
   }
 
+  /**
+   * Covers a directory that the master may not list. The load reports the path with "permission
+   * denied". The exit code is 7.
+   */
   @Test
   @Tag("bad-input:store.directory")
   void aDirectoryThatMayNotBeListed() throws Exception {
@@ -126,6 +130,10 @@ class BadStoreTest {
     mended("closed");
   }
 
+  /**
+   * Covers an entry that the master may not stat. The load reports the entry with "permission
+   * denied". The exit code is 7.
+   */
   @Test
   @Tag("bad-input:store.entry")
   void anEntryThatMayNotBeLookedAt() throws Exception {
@@ -138,6 +146,10 @@ class BadStoreTest {
     mended("unsearchable");
   }
 
+  /**
+   * Covers a root that the master may not read. The error says "permission denied". After the
+   * permission is restored, one load is enough. The exit code is not 0.
+   */
   @Test
   @Tag("bad-input:store.root")
   void aRootThatMayNotBeRead() throws Exception {
@@ -149,6 +161,10 @@ class BadStoreTest {
     mended("root");
   }
 
+  /**
+   * Covers a change that the store's permissions forbid. The error is STORE_REFUSED, with the path.
+   * The store and the namespace are unchanged. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:store.refuses")
   void aChangeThatTheStoreRefuses() throws Exception {
@@ -165,6 +181,10 @@ class BadStoreTest {
     Trees.mode(store.resolve("d"), "rwxr-xr-x");
   }
 
+  /**
+   * Covers a FIFO, a socket or a device. The load reports the path with "special file". The exit
+   * code is 7.
+   */
   @Test
   @Tag("bad-input:store.fifo")
   void aFifo() throws Exception {
@@ -175,6 +195,10 @@ class BadStoreTest {
     mended("fifo");
   }
 
+  /**
+   * Covers a name that is not UTF-8. The load reports the escaped name with "name is not UTF-8".
+   * The exit code is 7.
+   */
   @Test
   @Tag("bad-input:store.name")
   void aNameThatIsNotUtf8() throws Exception {
@@ -184,6 +208,10 @@ class BadStoreTest {
     loadsInPart("name", "b\\xFFd", "not UTF-8");
   }
 
+  /**
+   * Covers a symbolic link that points outside the store. The link is listed but never followed. A
+   * path below it fails with "Not a directory". The exit code is 4.
+   */
   @Test
   @Tag("bad-input:store.symlink")
   void aSymbolicLinkThatLeadsOut() throws Exception {
@@ -198,6 +226,10 @@ class BadStoreTest {
     shell.run("fs", "ls", "/symlink/out/secret").refuses(4, "Not a directory: /symlink/out");
   }
 
+  /**
+   * Covers a root that no longer exists. The error says "check that its file system is mounted on
+   * this host". The exit code is not 0.
+   */
   @Test
   @Tag("bad-input:store.gone")
   void aRootThatIsGone() throws Exception {
@@ -208,6 +240,10 @@ class BadStoreTest {
     compare("gone").succeeds();
   }
 
+  /**
+   * Covers a root that was replaced. The error is STORE_ROOT_CHANGED, or an error that says what is
+   * wrong with the root. The exit code is not 0.
+   */
   @Test
   @Tag("bad-input:store.changed")
   void aRootThatIsAnotherOne() throws Exception {

@@ -43,6 +43,10 @@ class NoClusterTest {
     }
   }
 
+  /**
+   * Covers {@code --timeout 5}, meant as seconds. The error says that the timeout was 5 ms, and
+   * suggests {@code 5s}. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:cluster.timeout")
   void fiveMillisecondsAreNotTakenForACluster() {

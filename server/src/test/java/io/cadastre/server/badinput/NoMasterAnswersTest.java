@@ -37,6 +37,11 @@ class NoMasterAnswersTest {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
   }
 
+  /**
+   * Covers the case that no master is running. After 10 seconds, the error lists each address with
+   * "refuses the connection". With {@code --timeout}, the command retries for that long, so it can
+   * reach a cluster that is starting. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:cluster.refused")
   void aClusterThatDoesNotRunIsGivenUpAfterSomeSeconds() throws IOException {
@@ -65,6 +70,10 @@ class NoMasterAnswersTest {
     assertThat(said.err().lines()).as("a line for each").hasSize(2);
   }
 
+  /**
+   * Covers the Raft or HTTP port instead of the client port. The command fails immediately and says
+   * which kind of port it reached. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:cluster.port")
   void theRaftAndTheHttpPortAreNamedAsSuch() throws IOException {

@@ -74,6 +74,10 @@ class RestoredMasterTest {
     return catchThrowableOfType(MetadataException.class, call).code();
   }
 
+  /**
+   * Covers a change, a load or {@code --writable} on a restored mount. The error is MOUNT_INACTIVE.
+   * Run {@code cadastre fs update-mount --activate}. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:mount.inactive")
   void noRequestGoesToAStoreBeforeItsMountIsActivated() {

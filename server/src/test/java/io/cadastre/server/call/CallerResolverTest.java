@@ -168,6 +168,11 @@ class CallerResolverTest {
         .hasMessageContaining("add token to cadastre.security.authentication");
   }
 
+  /**
+   * Covers an entry of {@code cadastre.security.impersonation.rules} that is malformed, names the
+   * superuser, or names a group whose members the master cannot know. The error gives the entry and
+   * the remedy. The master does not start.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

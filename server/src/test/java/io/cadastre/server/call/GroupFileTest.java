@@ -37,6 +37,10 @@ class GroupFileTest {
     assertThat(file.groupsOf("carol")).isEmpty();
   }
 
+  /**
+   * Covers a line of the group file that is not {@code GROUP = USER, USER}. The error gives the
+   * file and the line number. A master does not start; a running master keeps its previous groups.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -56,6 +60,10 @@ class GroupFileTest {
         .hasMessageNotContaining("bob");
   }
 
+  /**
+   * Covers an ambiguous list in the group file. A warning gives the file, the line number and the
+   * remedy. Only the unambiguous names are members.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -167,6 +167,11 @@ class IssuedTokensTest {
     awaitTaken(signed(new JWSHeader(JWSAlgorithm.ES256), new ECDSASigner(alone), issuer.claims()));
   }
 
+  /**
+   * Covers an OpenID Connect token that is expired or unsigned, has the wrong audience, issuer, key
+   * or algorithm, or has no user name. The error is UNAUTHENTICATED: "The token is not a valid
+   * token of the issuer ISSUER", with the reason. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:token.issued")
   void tokensThatDoNotCount() throws Exception {
@@ -235,6 +240,11 @@ class IssuedTokensTest {
     refused(typed("logout+jwt"), "logout+jwt");
   }
 
+  /**
+   * Covers the case that a token arrives before the issuer has ever responded. The error is
+   * UNAVAILABLE: "The keys of the issuer ISSUER are not available". The client retries until its
+   * timeout.
+   */
   @Test
   @Tag("bad-input:token.issuer.away")
   void anIssuerThatHasNeverAnswered() throws Exception {

@@ -249,6 +249,11 @@ class CheckMountTest {
     assertThat(((Map<?, ?>) report).get("passed")).isEqualTo(false);
   }
 
+  /**
+   * Covers {@code fs check-mount} with a path that is not a mount point, with conflicting options,
+   * or by a caller who is not a superuser. The error names the path or the option. No request goes
+   * to the store. The exit code is 2, 3 or 4.
+   */
   @Test
   @Tag("bad-input:mount.check")
   void wrongInputIsRefused() {

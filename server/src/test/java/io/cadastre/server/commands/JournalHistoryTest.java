@@ -204,6 +204,11 @@ class JournalHistoryTest {
     assertThat(events(run("/e", "--children"))).contains("deleted admin entry /e/1");
   }
 
+  /**
+   * Covers {@code journal history} with a {@code --since} in the future or after {@code --until},
+   * an {@code --until} before the oldest backup, or a malformed time. The error gives the option,
+   * its value and what was expected. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:history.period")
   void wrongInput() {

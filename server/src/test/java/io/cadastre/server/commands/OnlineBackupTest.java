@@ -90,6 +90,10 @@ class OnlineBackupTest {
     assertThat(cluster.halted()).isEmpty();
   }
 
+  /**
+   * Covers a repository inside a mounted store. The error is MOUNT_INTERSECTS: "The repository is
+   * inside a mounted store path", with both paths. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:backup.mounted")
   void aRepositoryInsideAMountedStore() throws IOException {
@@ -106,6 +110,10 @@ class OnlineBackupTest {
     assertThat(store.resolve("new")).doesNotExist();
   }
 
+  /**
+   * Covers a repository whose parent directory does not exist on the master. The error says "NAME
+   * cannot open the repository", with the cause. The exit code is not 0.
+   */
   @Test
   @Tag("bad-input:backup.missing")
   void aRepositoryThatTheMasterDoesNotHave() {

@@ -42,6 +42,10 @@ class ReadOnlyCommandsTest {
     return shell.run(words).succeeds().out();
   }
 
+  /**
+   * Covers a change while the cluster is read-only. The error is READ_ONLY. The error says who set
+   * the switch and why. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:readonly.change")
   void theSwitchRefusesChangesAndIsShownEverywhere() {
@@ -66,6 +70,11 @@ class ReadOnlyCommandsTest {
     assertThat(master.http("/metrics")).contains("cadastre_cluster_readonly 0");
   }
 
+  /**
+   * Covers {@code read-only on} or {@code off} by an ordinary user, or a reason with several lines
+   * or over 200 characters. The error is PERMISSION_DENIED (3), or INVALID_ARGUMENT with the limit
+   * (2).
+   */
   @Test
   @Tag("bad-input:readonly.options")
   void onlyASuperuserWithAValidReasonChangesIt() {
@@ -81,6 +90,10 @@ class ReadOnlyCommandsTest {
     shell.run("read-only", "off", "--user", "alice").refuses(3, "read-only switch");
   }
 
+  /**
+   * Covers {@code read-only on} before all masters are upgraded. The error is UNSUPPORTED. The
+   * error says that the cluster is still writable. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:readonly.level")
   void aClusterAtAnOlderFormatLevelStaysWritable() {

@@ -313,6 +313,10 @@ class SubtreeRestoreTest {
     assertThat(admin.exists("/t/c/last").value()).isTrue();
   }
 
+  /**
+   * Covers {@code --into} a path that has an unfinished restore from another source. The error
+   * gives the options that resume it, and the command that cancels it. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:restore.unfinished")
   void anUnfinishedRestoreMustBeResumedOrCanceled() {
@@ -465,6 +469,11 @@ class SubtreeRestoreTest {
     }
   }
 
+  /**
+   * Covers {@code --path} with missing or conflicting options, a path that did not exist, an {@code
+   * --into} without a parent or across a mount's boundary, or a caller who is not a superuser. The
+   * error names the option or path, and the remedy. The exit code is 1 to 4.
+   */
   @Test
   @Tag("bad-input:restore.subtree")
   void wrongInputChangesNothing() {
@@ -489,6 +498,11 @@ class SubtreeRestoreTest {
     assertThat(admin.listTasks(0, 0).value().getTasksList()).isEmpty();
   }
 
+  /**
+   * Covers {@code --path} with a backup of another cluster, or while some masters run an older
+   * release. The error suggests {@code --other-cluster}, or says to upgrade all masters. The exit
+   * code is 2.
+   */
   @Test
   @Tag("bad-input:restore.cluster")
   void anotherClusterNeedsAnOptionAndAllMastersMustBeUpgraded() {

@@ -70,6 +70,10 @@ class BadClustersTest {
     return refused;
   }
 
+  /**
+   * Covers {@code cross-cluster join} with an address that does not respond. The error says "No
+   * master of another cluster responds", with each address and its failure. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:cluster.silent")
   void anAddressWhereNobodyAnswers() {
@@ -81,6 +85,11 @@ class BadClustersTest {
             "No master of another cluster responds: " + address + ": it refuses the connection");
   }
 
+  /**
+   * Covers {@code cross-cluster join} with the address of another service. The error says "No
+   * master of another cluster responds". If the address is an HTTP port, the error says so. The
+   * exit code is 5.
+   */
   @Test
   @Tag("bad-input:cluster.stranger")
   void anAddressOfSomethingElse() throws IOException {
@@ -98,6 +107,10 @@ class BadClustersTest {
     }
   }
 
+  /**
+   * Covers {@code cross-cluster join} with an address of the same cluster. The error says "is a
+   * master of this cluster; specify a master of another cluster". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.own")
   void anAddressOfOnesOwnCluster() {
@@ -105,6 +118,10 @@ class BadClustersTest {
         .hasMessageContaining("is a master of this cluster");
   }
 
+  /**
+   * Covers {@code cross-cluster join} with a cluster that has not joined. The error says "belongs
+   * to a cluster that has no name yet", with the command to run there first. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.unnamed")
   void anAddressOfAClusterThatTakesNoPart() {
@@ -112,6 +129,10 @@ class BadClustersTest {
         .hasMessageContaining("has no name yet; run `cadastre cross-cluster join --as NAME` there");
   }
 
+  /**
+   * Covers {@code --as} with the name of another cluster. The error gives that cluster's id, and
+   * the command to forget it if it no longer exists. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.taken")
   void aNameThatIsTaken() {
@@ -119,6 +140,10 @@ class BadClustersTest {
         .hasMessageContaining("the name 'london' is taken by the cluster with the id ");
   }
 
+  /**
+   * Covers {@code --as "pa ris"}. The error says "expected up to 64 letters, digits, dots, dashes
+   * and underscores". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.name")
   void aNameThatIsNone() {
@@ -126,6 +151,10 @@ class BadClustersTest {
         .hasMessageContaining("expected up to 64 letters, digits, dots, dashes and underscores");
   }
 
+  /**
+   * Covers {@code cross-cluster forget berln}. The name "is not a known cluster". The error
+   * suggests a similar name. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.unknown")
   void aNameThatNobodyHas() {
@@ -133,6 +162,10 @@ class BadClustersTest {
         .hasMessageContaining("'berln' is not a known cluster; did you mean berlin?");
   }
 
+  /**
+   * Covers {@code cross-cluster forget} of the cluster itself. The error says "is this cluster;
+   * specify another cluster". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.itself")
   void theNameOfOnesOwnCluster() {

@@ -214,6 +214,11 @@ class ClusterCommandsTest {
         .until(() -> size(paris, "from-london") == 1 && size(london, "from-paris") == 1);
   }
 
+  /**
+   * Covers {@code cross-cluster resync} of an unknown cluster, the cluster itself, or a path
+   * outside mounts. The error rejects the cluster (2), or says "The path is not on an active mount"
+   * (4).
+   */
   @Test
   @Tag("bad-input:cluster.resync")
   void resyncOfSomethingThatIsNeitherAClusterNorOnAMount() {
@@ -225,6 +230,10 @@ class ClusterCommandsTest {
     run(paris, "resync").refuses(2, "NAME|PATH");
   }
 
+  /**
+   * Covers {@code cross-cluster leave} with a name, or on a cluster that has not joined. The error
+   * rejects the argument, or says that the cluster "cannot leave". The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.leave")
   void leaveWithANameOrASecondTime() {

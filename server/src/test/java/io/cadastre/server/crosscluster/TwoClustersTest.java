@@ -341,6 +341,10 @@ class TwoClustersTest {
     await().atMost(PATIENCE).until(() -> size("file") == 3);
   }
 
+  /**
+   * Covers {@code cross-cluster forget} of a connected cluster. The error says to run {@code
+   * cadastre cross-cluster leave} on that cluster instead. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:cluster.connected")
   void aClusterThatIsConnectedIsNotForgotten() {

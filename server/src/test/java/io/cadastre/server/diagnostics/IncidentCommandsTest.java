@@ -116,6 +116,9 @@ class IncidentCommandsTest {
     assertThat(isDebugEnabled()).isFalse();
   }
 
+  /**
+   * Covers an unknown name in {@code --master}. The error lists the masters. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:incident.master")
   void anUnknownMasterIsRefused() {
@@ -124,6 +127,7 @@ class IncidentCommandsTest {
     assertThat(isDebugEnabled()).isFalse();
   }
 
+  /** Covers a key that no master reads. The error suggests a similar key. The exit code is 2. */
   @Test
   @Tag("bad-input:incident.key")
   void anUnknownKeyIsRefused() {
@@ -133,6 +137,10 @@ class IncidentCommandsTest {
     run("config", "show", "--diff", "--master", "m1").refuses(2, "omit --master");
   }
 
+  /**
+   * Covers an unknown level or logger. The error lists the levels, or suggests a similar logger and
+   * {@code --force}. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:incident.level")
   void aWrongLevelOrLoggerIsRefused() {
@@ -145,6 +153,10 @@ class IncidentCommandsTest {
     assertThat(logLevel(0, "set io.cadastre.sever DEBUG --force")).contains("changed");
   }
 
+  /**
+   * Covers the audit log's logger, or DEBUG for a library or {@code root}. The error says why the
+   * logger is protected. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:incident.logger")
   void aProtectedLoggerIsRefused() {
@@ -153,6 +165,10 @@ class IncidentCommandsTest {
     assertThat(isDebugEnabled()).isFalse();
   }
 
+  /**
+   * Covers a bundle that exists or does not end in {@code .zip}, or a {@code --log-size} out of
+   * range. The error names the value, and what was expected. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:incident.bundle")
   void aWrongFileOrSizeIsRefused(@TempDir Path out) throws IOException {

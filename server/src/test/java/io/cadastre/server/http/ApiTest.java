@@ -201,6 +201,10 @@ class ApiTest {
     assertThat(error(refused, "code")).isEqualTo("PERMISSION_DENIED");
   }
 
+  /**
+   * Covers {@code GET /v1/status} of a path that does not exist. The error is NOT_FOUND: "No such
+   * file or directory: PATH". The status is 404.
+   */
   @Test
   @Tag("bad-input:http.missing")
   void nothingIsThere() throws Exception {
@@ -212,6 +216,7 @@ class ApiTest {
     assertThat(error(answer, "message")).isEqualTo(((Map<?, ?>) shown.get("error")).get("message"));
   }
 
+  /** Covers {@code GET /v1/lst}. The error suggests {@code /v1/list}. The status is 404. */
   @Test
   @Tag("bad-input:http.route")
   void anUnknownRouteNamesTheNearest() throws Exception {
@@ -221,6 +226,10 @@ class ApiTest {
     assertThat(answer.body()).contains("did you mean /v1/list?");
   }
 
+  /**
+   * Covers {@code DELETE /v1/list}. The error and the {@code Allow} header list the valid methods.
+   * The status is 405.
+   */
   @Test
   @Tag("bad-input:http.method")
   void anotherMethodNamesTheRightOne() throws Exception {
@@ -230,6 +239,10 @@ class ApiTest {
     assertThat(answer.headers().firstValue("Allow")).contains("GET, HEAD");
   }
 
+  /**
+   * Covers an unknown field: {@code recursiv=true}. The error is INVALID_ARGUMENT. The error
+   * suggests {@code recursive}. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.field")
   void anUnknownFieldNamesTheNearest() throws Exception {
@@ -239,6 +252,10 @@ class ApiTest {
     assertThat(error(answer, "message")).asString().contains("did you mean 'recursive'?");
   }
 
+  /**
+   * Covers a path that is missing, relative, or contains {@code %00}, {@code ..} or {@code %ff}.
+   * The error says what is wrong with the path. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.path")
   void aPathThatIsNone() throws Exception {
@@ -251,6 +268,10 @@ class ApiTest {
     assertThat(get("/v1/status?path=/%ff").body()).contains("path: is not UTF-8");
   }
 
+  /**
+   * Covers {@code limit=ten}, {@code recursive=maybe} or {@code readLevel=old}. The error is
+   * INVALID_ARGUMENT, with the field and the expected form. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.value")
   void aValueThatIsNone() throws Exception {
@@ -368,6 +389,11 @@ class ApiTest {
     assertThat(get("/v1/status?path=/m").statusCode()).isEqualTo(404);
   }
 
+  /**
+   * Covers an unauthorized change of a mount or policy, an empty update, or an unknown key. The
+   * error is PERMISSION_DENIED (403), or INVALID_ARGUMENT with the expected form or a similar key
+   * (400).
+   */
   @Test
   @Tag("bad-input:http.settings")
   void aChangeOfSettingsThatIsNone() throws Exception {
@@ -436,6 +462,10 @@ class ApiTest {
     assertThat(hidden.statusCode()).as("a tag lets nobody see more").isEqualTo(403);
   }
 
+  /**
+   * Covers a body that is not a JSON object, has an unknown field, or exceeds 1 MiB. The error
+   * gives the position of the syntax error or a similar field (400), or the size limit (413).
+   */
   @Test
   @Tag("bad-input:http.body")
   void aBodyThatIsNone() throws Exception {
@@ -453,6 +483,10 @@ class ApiTest {
     assertThat(send(change("/v1/mkdir", large)).statusCode()).isEqualTo(413);
   }
 
+  /**
+   * Covers a POST without {@code Content-Type: application/json}. The error names the required
+   * header. The status is 415.
+   */
   @Test
   @Tag("bad-input:http.type")
   void aBodyOfAnotherType() throws Exception {
@@ -463,6 +497,10 @@ class ApiTest {
     assertThat(get("/v1/status?path=/form").statusCode()).isEqualTo(404);
   }
 
+  /**
+   * Covers a POST with fields in its query string. The error is INVALID_ARGUMENT. The error says to
+   * move the fields to the JSON body. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.query")
   void theQueryOfAChangeIsNeverOverlooked() throws Exception {
@@ -473,6 +511,10 @@ class ApiTest {
     assertThat(get("/v1/status?path=/query").statusCode()).isEqualTo(404);
   }
 
+  /**
+   * Covers {@code Operation-Id: 7}. The error explains the form {@code MILLIS-CLIENT-SEQUENCE}. The
+   * status is 400.
+   */
   @Test
   @Tag("bad-input:http.operation.id")
   void anOperationIdThatIsNone() throws Exception {
@@ -483,6 +525,10 @@ class ApiTest {
     assertThat(error(answer, "message")).asString().contains("expected MILLIS-CLIENT-SEQUENCE");
   }
 
+  /**
+   * Covers a request from a web page on another site. The error is PERMISSION_DENIED (403). A
+   * request that reaches a loopback master under a foreign host name gets 421.
+   */
   @Test
   @Tag("bad-input:http.origin")
   void aPageOfAnotherSite() throws Exception {

@@ -132,6 +132,10 @@ class ListingsAndLoadTest {
         .until(() -> master.http("/metrics").lines().anyMatch(line::equals));
   }
 
+  /**
+   * Covers {@code fields=siez} in a listing. The error is INVALID_ARGUMENT. The error suggests
+   * {@code size}. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.fields")
   void fieldsAreSelectedByParameterOrHeader() throws Exception {

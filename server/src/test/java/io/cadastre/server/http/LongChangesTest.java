@@ -97,6 +97,10 @@ class LongChangesTest {
     }
   }
 
+  /**
+   * Covers a {@code Cadastre-Progress} header that is not a duration, or comes without {@code
+   * Operation-Id}. The error is INVALID_ARGUMENT, with the expected form. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.progress")
   void theHeaderNeedsADurationAndAnOperationId() throws Exception {

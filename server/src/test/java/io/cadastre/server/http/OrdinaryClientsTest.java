@@ -82,6 +82,10 @@ class OrdinaryClientsTest {
     assertThat(get("/v1/status?path=/{à|€}")).startsWith("HTTP/1.1 404").contains("/{à|€}");
   }
 
+  /**
+   * Covers a request that is not valid HTTP, such as one with a space in its URL. The error is
+   * UNSUPPORTED, with likely causes. The master closes the connection. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.malformed")
   void aSpaceInTheTargetDoesNotShortenThePath() throws IOException {
@@ -148,6 +152,11 @@ class OrdinaryClientsTest {
         .contains("cadastre.master.http.hosts");
   }
 
+  /**
+   * Covers {@code "mode":511}, which is how JSON encodes {@code 0o777}. The error is
+   * INVALID_ARGUMENT. The error says that the number is ambiguous, and gives the strings to send
+   * instead. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.mode.number")
   void anOctalLiteralOfAProgramNeverBecomesAnotherMode() throws Exception {

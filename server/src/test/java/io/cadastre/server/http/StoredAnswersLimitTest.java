@@ -90,6 +90,11 @@ class StoredAnswersLimitTest {
     assertThat(mkdir(31)).isEqualTo("OK");
   }
 
+  /**
+   * Covers an {@code Operations-Answered-Below} header that is not a number, exceeds the request's
+   * sequence, or comes without {@code Operation-Id}. The error is INVALID_ARGUMENT, with the
+   * expected form. The status is 400.
+   */
   @Test
   @Tag("bad-input:http.answered.below")
   void acknowledgedAnswersAreRemoved() throws Exception {

@@ -68,6 +68,10 @@ class AcceptedRootTest {
     client.updateMount("/m", MountChanges.NONE.withWritable(true));
   }
 
+  /**
+   * Covers a writable mount of a master's own storage directory. The error is STORE_REFUSED:
+   * "Masters keep their own state in DIR". The exit code is 3.
+   */
   @Test
   @Tag("bad-input:mount.storage")
   void theMastersOwnStorageIsNeverWritable() {

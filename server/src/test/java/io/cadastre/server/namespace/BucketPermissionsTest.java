@@ -251,6 +251,11 @@ class BucketPermissionsTest {
         .containsExactly("admin:supergroup 700", "admin:supergroup 755");
   }
 
+  /**
+   * Covers {@code --owner}, {@code --group}, {@code --mode} or {@code permissions.inherit} with an
+   * invalid value, or for a store that has owners. The error gives the expected form, or says to
+   * change them in the store. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:mount.ownership")
   void invalidSettingsAreRefused() {

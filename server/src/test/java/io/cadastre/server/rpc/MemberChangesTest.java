@@ -84,6 +84,10 @@ class MemberChangesTest {
         .orElseThrow();
   }
 
+  /**
+   * Covers a change that would leave no reachable majority. The error says "no leader could be
+   * elected", with the number of voters and those that respond. The exit code is 5.
+   */
   @Test
   @Tag("bad-input:members.majority")
   void aNewDiskTakesThePlaceOfALostOne() {

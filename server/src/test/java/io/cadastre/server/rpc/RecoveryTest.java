@@ -128,6 +128,11 @@ class RecoveryTest {
     assertThat(master.client().getStatus("/second").served().epoch()).isEqualTo(3);
   }
 
+  /**
+   * Covers {@code quorum recover} or {@code journal restore --take-over} while the cluster has a
+   * leader. The error says that the cluster is still serving, and names its leader. The exit code
+   * is 5.
+   */
   @Test
   @Tag("bad-input:recover.alive")
   void aClusterThatServesIsNotTakenOver() {

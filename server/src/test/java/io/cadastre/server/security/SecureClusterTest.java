@@ -140,6 +140,10 @@ class SecureClusterTest {
         .hasMessageContaining(words);
   }
 
+  /**
+   * Covers a call on behalf of another user. The error names the certificate's user, "who may not
+   * act as" the other user. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:tls.name")
   void everybodyIsWhoHisCertificateSays() throws Exception {
@@ -186,6 +190,11 @@ class SecureClusterTest {
     }
   }
 
+  /**
+   * Covers a caller without a client certificate, with a certificate from another CA, or with plain
+   * text to a TLS port. The error is UNAUTHENTICATED with the keys to set, or a connection error:
+   * "it may require TLS" or "it may not accept the certificate".
+   */
   @Test
   @Tag("bad-input:tls.caller")
   void whoProvesNothingGetsNothing() throws Exception {
@@ -513,6 +522,10 @@ class SecureClusterTest {
     }
   }
 
+  /**
+   * Covers a token that is unknown, revoked, expired or malformed, or belongs to another user. The
+   * error gives the reason and the token's id. The exit code is 3.
+   */
   @Test
   @Tag("bad-input:token.refused")
   void aTokenThatDoesNotCountIsNamedAndNeverShown() throws Exception {
@@ -547,6 +560,11 @@ class SecureClusterTest {
     }
   }
 
+  /**
+   * Covers a literal token in {@code cadastre.token}, a token without a user or with a TTL of 0, or
+   * an unknown token id. The error asks for {@code file:PATH} or {@code env:NAME}, a user, or a TTL
+   * (2), or says "There is no such token" (1).
+   */
   @Test
   @Tag("bad-input:token.options")
   void aTokenIsNeverTypedAndProvesSomebody() throws Exception {

@@ -97,6 +97,10 @@ class ListViewsTest {
     }
   }
 
+  /**
+   * Covers the case that a client stops reading a listing while others wait for a view. The error
+   * is VIEW_EXPIRED: "The client stopped reading this listing".
+   */
   @Test
   @Tag("bad-input:share.stalled")
   void theLongestStalledListingOfTheGreediestUserGivesWay() {
@@ -120,6 +124,11 @@ class ListViewsTest {
     assertThat(views.isLive(stalledLater)).isTrue();
   }
 
+  /**
+   * Covers more open listings than the user's share, for longer than they may wait. The error is
+   * BUSY: "too many open listings for user", with the user and {@code
+   * cadastre.master.list.views.max}.
+   */
   @Test
   @Tag("bad-input:share.views")
   void aUsersOwnStalledListingsGiveWayOnlyAfterTheIdleTime() {

@@ -45,6 +45,11 @@ class NewDirectoryOwnerTest {
     master.close();
   }
 
+  /**
+   * Covers a new directory that the master cannot give to its creator, who could not write to it.
+   * The error is STORE_REFUSED, with the remedy. The directory is removed again. The exit code is
+   * 3.
+   */
   @Test
   @Tag("bad-input:store.creator")
   void aDirectoryThatItsCreatorCouldNotUseIsRefusedAndLeavesNothing() {

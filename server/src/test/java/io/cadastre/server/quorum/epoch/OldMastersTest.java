@@ -93,6 +93,11 @@ class OldMastersTest {
         .until(() -> !client.admin().changeMembers(change.build()).getChanges());
   }
 
+  /**
+   * Covers the case that a master starts with its storage from before a recovery. The master halts:
+   * "The cluster was recovered without this master". The error says how to rejoin or undo. The exit
+   * code is 70.
+   */
   @Test
   @Tag("bad-input:recover.old.master")
   void aReaderIsRecoveredAndTheOldVoterHaltsUntilItJoinsAgain() throws Exception {
@@ -177,6 +182,10 @@ class OldMastersTest {
         .isGreaterThan(index / ClusterEpoch.INDEXES);
   }
 
+  /**
+   * Covers the case that two masters of one cluster were recovered separately, and both run. The
+   * error says "The cluster was recovered twice", with both addresses. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:recover.twice")
   void twoRecoveriesOfOneEpochAreReportedAndANewClientChoosesNeither() throws Exception {
@@ -225,6 +234,10 @@ class OldMastersTest {
     await().atMost(PATIENCE).until(() -> !old.halted.isEmpty());
   }
 
+  /**
+   * Covers a {@code Cadastre-Epoch} header that is malformed or has a higher epoch. The error is
+   * INVALID_ARGUMENT with the expected form, or UNAVAILABLE with both epochs.
+   */
   @Test
   @Tag("bad-input:recover.epoch.header")
   void aCallersHigherEpochRefusesItsChangeAndHaltsNobody() throws Exception {

@@ -314,6 +314,11 @@ class StoreEventsTest {
     assertThat(mounted().getCondition()).isEmpty();
   }
 
+  /**
+   * Covers one event source more than {@code cadastre.master.ufs.events.sources.max}. The error
+   * says "a cluster reads at most N event sources", with the remedies. Nothing is mounted or
+   * changed. The exit code is 2.
+   */
   @Test
   @Tag("bad-input:events.limit")
   void aSourceOverTheLimitIsRefusedOrReportedAndReadOnceThereIsRoom() {
@@ -341,6 +346,10 @@ class StoreEventsTest {
     }
   }
 
+  /**
+   * Covers a queue whose events never concern a mounted path. {@code fs mounts} and {@code /health}
+   * warn that it may be the wrong event source.
+   */
   @Test
   @Tag("bad-input:events.elsewhere")
   void aSourceThatNeverNamesAMountIsDoubted() {
@@ -351,6 +360,10 @@ class StoreEventsTest {
     assertThat(new EventStanding(row.setMountedChanges(1).build()).problem()).isEmpty();
   }
 
+  /**
+   * Covers a queue that denies access or is deleted while it is in use. {@code fs mounts} and
+   * {@code /health} show EVENTS and the cause. Reading resumes when the queue is available again.
+   */
   @Test
   @Tag("bad-input:events.refused")
   void aSourceThatFailsSaysWhyAndGoesOn() throws Exception {

@@ -54,6 +54,10 @@ class EditEventsTest {
     }
   }
 
+  /**
+   * Covers {@code hdfs.events=true} for a user who is not an HDFS superuser. The error says that
+   * the edits cannot be read, and gives the NameNode's reason. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:events.superuser")
   void editsAreReadOnFromThePositionAndTellWhatIsMissing(@TempDir java.nio.file.Path directory)

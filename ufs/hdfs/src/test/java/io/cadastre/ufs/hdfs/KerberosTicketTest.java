@@ -10,6 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Hadoop enables Kerberos for a whole JVM, so this test starts one of its own. */
 class KerberosTicketTest {
+  /**
+   * Covers a missing keytab, {@code krb5.conf} or realm, a principal that is not in the keytab, or
+   * an outdated key. The error names the file and the remedy. Nothing is mounted, and other mounts
+   * keep working. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:hdfs.kerberos")
   void aMountWorksAfterFailedOnesAndOutlivesItsTicket(@TempDir Path directory) throws Exception {

@@ -59,6 +59,11 @@ class ProxyUserTest {
     }
   }
 
+  /**
+   * Covers {@code hdfs.proxy.user=true}, and a NameNode that does not allow the impersonation. The
+   * error is PERMISSION_DENIED, with the {@code hadoop.proxyuser} keys to set. Nothing is changed.
+   * The exit code is 4.
+   */
   @Test
   @Tag("bad-input:hdfs.impersonation")
   void aRefusedImpersonationNamesTheKeysToSet() {

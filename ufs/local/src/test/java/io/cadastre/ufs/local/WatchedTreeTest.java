@@ -142,6 +142,10 @@ class WatchedTreeTest {
     awaitTold("ENTRY /new");
   }
 
+  /**
+   * Covers {@code file.events=true} for a directory on NFS. The error says "inotify reports only
+   * this host's changes". Remove the option and set a sync interval. The exit code is 4.
+   */
   @Test
   @Tag("bad-input:events.network")
   void aFileSystemOfNoDiskOfThisHostIsRefused() {

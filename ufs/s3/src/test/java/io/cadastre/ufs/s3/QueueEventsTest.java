@@ -90,6 +90,10 @@ class QueueEventsTest {
     }
   }
 
+  /**
+   * Covers a message that is not an S3 event notification. The leader treats it as a gap in the
+   * events, and invalidates every mount that uses the queue.
+   */
   @Test
   @Tag("bad-input:events.message")
   void aMessageThatCannotBeReadIsAGap() {
@@ -113,6 +117,10 @@ class QueueEventsTest {
     }
   }
 
+  /**
+   * Covers a queue that does not exist. The error says "There is no queue URL". Nothing is mounted.
+   * The exit code is 1.
+   */
   @Test
   @Tag("bad-input:events.missing")
   void aQueueThatIsNotThereIsNamed() {
@@ -177,6 +185,10 @@ class QueueEventsTest {
     assertThat(QueueOptions.of(settings).orElseThrow().region()).contains(region);
   }
 
+  /**
+   * Covers {@code s3.events.queue=bucket-events}. The error says "expected the URL or ARN of an SQS
+   * queue", with an example. The exit code is 2.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

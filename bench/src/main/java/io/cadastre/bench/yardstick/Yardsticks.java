@@ -6,7 +6,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** What the parts can do alone, on this machine, now. For one thread. */
+/**
+ * What the parts can do alone, on this machine, now. For one thread.
+ *
+ * <ul>
+ *   <li>"echo, unary" makes one unary gRPC call for each operation.
+ *   <li>"echo, stream" uses one bidirectional stream with one call in each message. With "frames of
+ *       N", each message has N calls, as the client sends them under load. The echo has the
+ *       transport, executors, flow-control windows and message sizes of a master.
+ *   <li>"Ratis" runs three processes with an empty state machine; the leader submits the entries.
+ *   <li>"RocksDB" runs one thread on a database with the rows of a master.
+ *   <li>The walk of a local tree reads the attributes that a sync needs, with a warm page cache.
+ * </ul>
+ */
 public final class Yardsticks {
   private final Report report;
   private final Path directory;

@@ -24,6 +24,18 @@ import java.util.stream.Stream;
  * Bounds the store requests that no read asks for: those of an idle cluster, of events, of
  * abandoned uploads and of watchers. It has a bucket of its own, and needs a cluster without
  * faults. Used by the run's thread.
+ *
+ * <p>A quarter of the freshness seeds check the idle cluster and one other cause. Every limit above
+ * 0 allows 10 more requests.
+ *
+ * <ul>
+ *   <li>An idle cluster sends none, also with watchers at the default settings.
+ *   <li>A burst of events in a large directory costs three listings of it, and each later single
+ *       event one lookup.
+ *   <li>An abandoned upload costs 2, and 2 more during a watch of 20 s.
+ *   <li>Up to five watchers of a directory with a sync interval together cost twice its pages for
+ *       each interval.
+ * </ul>
  */
 final class BackgroundCosts implements AutoCloseable {
   private static final String NAME = "costs";

@@ -21,6 +21,14 @@ import java.util.Optional;
  * loads, the sync of invalidated paths, changes in steps, and the read-only switch. It consists of
  * episodes with faults. The oracle is the {@link Bucket} itself, which the namespace equals before
  * and after each episode.
+ *
+ * <ul>
+ *   <li>After a resumed load, existing entries keep their ids.
+ *   <li>After outside changes with events and gaps, the background sync catches up without any
+ *       access.
+ *   <li>A rename or delete in steps, which is sometimes cancelled, matches its response.
+ *   <li>No change commits while the switch is on, also after a failover.
+ * </ul>
  */
 final class BucketRun implements Run {
   private static final int EVERY_SEEDS = 5;

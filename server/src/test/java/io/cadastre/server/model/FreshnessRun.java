@@ -31,6 +31,22 @@ import java.util.function.BooleanSupplier;
  * are mounted twice in the cluster, and in some runs also in a peer cluster. Some rounds add path
  * policies, an {@link InnerMount} or a {@link LongRename}. Some runs end with {@link
  * BackgroundCosts}.
+ *
+ * <p>Four readers run beside an outside writer and a client that renames, deletes and uploads, and
+ * the store's responses overtake each other. Half of the seeds have the peer cluster. Reads must
+ * also show:
+ *
+ * <ul>
+ *   <li>each entry as fresh as the policy of its directory requires;
+ *   <li>an inner mount's store, and after the unmount the directory that it covered;
+ *   <li>the whole source until a long rename ends, or else an error or a stale reason;
+ *   <li>a change through another mount or the peer at the destination of a later rename, once the
+ *       change is announced;
+ *   <li>each object that was uploaded during its lease, even if the writer died or the lease
+ *       expired.
+ * </ul>
+ *
+ * <p>Only a long rename or an unmount below its path may fail a read of a healthy store.
  */
 final class FreshnessRun implements Run {
   private static final int OPERATIONS_PER_ROUND = 100;

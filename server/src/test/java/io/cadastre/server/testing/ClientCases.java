@@ -31,7 +31,23 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code client-cases.json} against a master. A subclass connects it to one client. */
+/**
+ * Runs {@code client-cases.json} against a master. A subclass connects it to one client.
+ *
+ * <ul>
+ *   <li>{@code addresses}: a call succeeds. The runner replaces PORT, and resolves {@code host} to
+ *       loopback.
+ *   <li>{@code invalidAddresses}: the error names the setting and the address.
+ *   <li>{@code addressesWithPath}: HTTP clients send the path before each route, and gRPC clients
+ *       refuse it.
+ *   <li>{@code storeUrls}: a call that gets one in place of a path fails.
+ *   <li>{@code users}: the user owns the directory that it creates.
+ *   <li>{@code invalidUsers}: HTTP clients refuse the name, and gRPC carries it unchanged.
+ *   <li>{@code partitions}: the pattern loads no files but its matches from the store.
+ *   <li>{@code patterns}: of {@code files}, the pattern finds {@code matches}. {@code except} gives
+ *       a client's intended difference.
+ * </ul>
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 public abstract class ClientCases {

@@ -21,6 +21,10 @@ import java.util.concurrent.CompletionException;
  * Runs random renames and deletes through the product's S3 store, on two mounts of one bucket,
  * while the {@link ConservationChecker} judges each change of the bucket. A run consists of rounds,
  * each in a new directory that another program has filled.
+ *
+ * <p>The seed chooses the bucket's modes, the faults, cancellations, the read-only switch and the
+ * other program's writes. Writers often use equal names, sizes and bytes. Every change must end
+ * within 60 store deadlines.
  */
 final class ConservationRun implements Run {
   private static final int OPERATIONS_PER_ROUND = 200;

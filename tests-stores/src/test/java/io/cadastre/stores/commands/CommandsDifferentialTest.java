@@ -15,7 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random copies and moves lose no file, widen no access, and agree with GNU coreutils. */
+/**
+ * Random copies and moves lose no file, widen no access, and agree with GNU coreutils.
+ *
+ * <p>A seed has 15 commands, on a disk or in a bucket. Each store is mounted twice, and has links,
+ * owners and ACLs if it can. At a random request to the store, the request fails, its response is
+ * lost, the command is interrupted, or another program writes. The tree must match that of
+ * coreutils, except for the differences in docs/concepts/copies.md.
+ */
 class CommandsDifferentialTest {
   private static final String STORE = System.getProperty("cadastre.commands.store", "");
   private static final long FIRST_SEED = Long.getLong("cadastre.commands.first", 1);

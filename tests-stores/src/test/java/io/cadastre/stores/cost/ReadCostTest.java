@@ -26,6 +26,37 @@ import org.junit.jupiter.api.io.TempDir;
  * On random lakes, every read is correct and sends at most twice the requests of a good client of
  * the bucket, plus 10. Directories that another program has deleted add {@link
  * Lake#costOfDeletions}. A fresh read sends none.
+ *
+ * <p>A seed sends four reads, each twice, through the Java client, the command line, the Hadoop
+ * client or the gateway. One lake of 20 is also read from Python. The seed draws:
+ *
+ * <ul>
+ *   <li>the shape: partitions, eight levels, two large directories among small ones, or no
+ *       directories;
+ *   <li>100 to 4,000 files, and in one lake of 20 up to 20,000, with or without markers and {@code
+ *       _SUCCESS} files;
+ *   <li>no sync interval or one minute, and {@code s3.ranges} on or auto;
+ *   <li>below the path, a policy, another mount, or up to 30 abandoned uploads;
+ *   <li>the state before a read: unloaded, partly loaded, due, partly fresh, or fresh. A due lake
+ *       may have outside changes.
+ * </ul>
+ *
+ * <p>A bare client needs one request per 1,000 keys of each mount for a recursive read, and one per
+ * 1,000 entries for a directory. For a glob without {@code **}, it lists each directory that the
+ * pattern enters, as Hadoop's globber does. It needs one request for a page of the gateway, a stat
+ * or a wait.
+ *
+ * <p>A read and its repetition share one limit, and the repetition sends no request. These cases
+ * differ:
+ *
+ * <ul>
+ *   <li>Interval 0, load type ALWAYS, an abandoned upload and a wait are never fresh, so each read
+ *       has its own limit. So has each listing through the gateway, unless the lake was synced just
+ *       before.
+ *   <li>After an outside change, the repetition may sync what the first read has outdated.
+ *   <li>Each directory that another program has deleted adds one lookup and its former pages.
+ *   <li>The command line may look up a pattern as a literal name.
+ * </ul>
  */
 @Timeout(7200)
 class ReadCostTest {

@@ -34,7 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the calls of query engines, and an idle watch, cost on a partitioned table. */
+/**
+ * What the calls of query engines, and an idle watch, cost on a partitioned table.
+ *
+ * <p>To count round trips, the bucket holds all requests until no thread of the process runs, and
+ * then answers them together.
+ */
 @Timeout(1800)
 class TableCostTest {
   private static final int PARTITIONS = Integer.getInteger("cadastre.cost.partitions", 300);

@@ -15,7 +15,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random calls have the same results and effects through cadastre:// as on the bare store. */
+/**
+ * Random calls have the same results and effects through cadastre:// as on the bare store.
+ *
+ * <p>A seed has 30 calls, and then lists and deletes everything. A failure prints the command that
+ * repeats it, and a shrunk tree and sequence. A run of 500 seeds also fails if an intended
+ * difference never occurs.
+ *
+ * <p>Each seed also draws 6 copies or moves on local, hdfs and s3, each with new trees, groups and
+ * ACLs. A path is named through one of two mounts, the store's URL or a link. During the call,
+ * another program may write, the mounts may sync or become read-only, and any read or write may
+ * fail.
+ */
 class DifferentialTest {
   private static final String STORE = System.getProperty("cadastre.differential.store", "");
   private static final long FIRST_SEED = Long.getLong("cadastre.differential.first", 1);

@@ -10,7 +10,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The stores on which the test runs. */
+/**
+ * The stores on which the test runs.
+ *
+ * <p>In s3-archive, some objects refuse reads and copies. In s3-slow-completion, a multipart
+ * completion gets 504, and takes effect later.
+ */
 enum Setup {
   LOCAL,
   HDFS,

@@ -16,7 +16,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Cadastre allows and refuses random calls of random users as a NameNode and the kernel do. */
+/**
+ * Cadastre allows and refuses random calls of random users as a NameNode and the kernel do.
+ *
+ * <p>The trees have random owners, groups, modes, sticky and setgid bits, ACLs and default ACLs.
+ * Odd seeds have sync interval 0, and another program runs chmod, chown and setfacl between the
+ * calls. Even seeds have interval -1 and no such changes, so Cadastre decides from what it has
+ * loaded and written. The store local needs root on Linux.
+ *
+ * <ul>
+ *   <li>A refused call must change nothing.
+ *   <li>An allowed call must return and leave the same owners, groups, modes and ACLs.
+ *   <li>No error may name an entry that the caller may not list, or reveal what is at a path that
+ *       the caller may not reach.
+ * </ul>
+ */
 class PermissionsDifferentialTest {
   private static final String STORE = System.getProperty("cadastre.permissions.store", "");
   private static final long FIRST_SEED = Long.getLong("cadastre.permissions.first", 1);

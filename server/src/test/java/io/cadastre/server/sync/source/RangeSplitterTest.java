@@ -11,7 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Lists computed buckets in rounds, in which every range gets one page. */
+/**
+ * Lists computed buckets in rounds, in which every range gets one page.
+ *
+ * <p>Uneven tables, one large directory and hashed names must each reach 85% of the rate of 24
+ * equal ranges, with at most 2% more requests than pages.
+ */
 class RangeSplitterTest {
   private static final int RANGES = 24;
   private static final int PAGE = 1_000;

@@ -23,7 +23,7 @@ public final class LocalKillCommand extends LocalBase {
     @Option(names = "--leader", description = "Signal the current leader.")
     private boolean leader;
 
-    @Option(names = "--master", paramLabel = "NAME", description = "Same as --leader.")
+    @Option(names = "--master", paramLabel = "NAME", description = "Same as the parameter NAME.")
     private String master;
 
     @Parameters(paramLabel = "NAME", arity = "1", description = "Signal the master with this name.")

@@ -70,8 +70,8 @@ final class PointInTimeTest {
   }
 
   /**
-   * Covers {@code --to-time 20261225}. The error says that a number needs a unit, and that
-   * <code>&#64;SECONDS</code> means seconds since 1970. The exit code is 2.
+   * Covers {@code --to-time 20261225}. The error says that a number needs a unit, and that <code>
+   * &#64;SECONDS</code> means seconds since 1970. The exit code is 2.
    */
   @ParameterizedTest
   @ValueSource(strings = {"20261225", "1798208405", "1420", "10", "0", "-10", "10 ago", "14.00"})

@@ -48,6 +48,7 @@ public final class MetricNames
         INODE_STORE,
         SYNC,
         EVENTS,
+        MOUNTS,
         STORES,
         LISTINGS,
         HEALTH,

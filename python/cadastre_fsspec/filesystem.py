@@ -29,6 +29,7 @@ from .paths import PathLike, Paths, normalize, topmost
 from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, may_enter
 from .plans import Pairs
 from .reading import Reader, is_absent
+from .savings import COST, NEUTRAL
 from .stores import Drivers, StoreFile
 from .transactions import FileTransaction
 from .transfers import Copier, Mover
@@ -74,13 +75,13 @@ class CadastreFileSystem(AbstractFileSystem):
     # Attributes and listings
 
     def info(self, path: PathLike, **kwargs: Any) -> Entry:
-        entry = self._namespace.status(normalize(path), requested=True)
+        entry = self._namespace.status(normalize(path), self._namespace.savings.of_status(normalize(path)))
         if is_absent(entry):
             raise FileNotFoundError(f"{entry['name']} does not exist yet: its writer has not closed it")
         return follow_links(self._namespace, [entry])[0]
 
     def _type(self, path: PathLike) -> str:
-        entry = self._namespace.lookup(normalize(path), requested=True)
+        entry = self._namespace.lookup(normalize(path), effect=self._namespace.savings.of_status(normalize(path)))
         return str(follow_links(self._namespace, [entry])[0]["type"]) if entry and not is_absent(entry) else ""
 
     def exists(self, path: PathLike, **kwargs: Any) -> bool:
@@ -324,7 +325,8 @@ class CadastreFileSystem(AbstractFileSystem):
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
             whole = kwargs.pop(_WHOLE, False)
-            return self._reader.open(self._namespace.status(normalize(path)), kwargs, whole)
+            entry = self._namespace.status(normalize(path), self._namespace.savings.of_open(normalize(path)))
+            return self._reader.open(entry, kwargs, whole)
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
         file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
@@ -342,7 +344,8 @@ class CadastreFileSystem(AbstractFileSystem):
         return self.transaction
 
     def cat_file(self, path: PathLike, start: Optional[int] = None, end: Optional[int] = None, **kwargs: Any) -> bytes:
-        return self._reader.read(self._namespace.status(normalize(path)), start, end, kwargs)
+        effect = NEUTRAL if start is None and end is None else COST  # A range needs a HEAD.
+        return self._reader.read(self._namespace.status(normalize(path), effect), start, end, kwargs)
 
     def cat_ranges(self, paths: list[PathLike], starts: Any, ends: Any, max_gap: Optional[int] = None, on_error: str = "return",
                    **kwargs: Any) -> list[Any]:

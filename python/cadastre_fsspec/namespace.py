@@ -10,11 +10,11 @@ from .identity import header_value
 from .listing import ACCEPT, Batch, Listing, for_fsspec, of_one_state, warn_once_if_stale
 from .masters import Masters
 from .mounts import Mounts
+from .savings import NEUTRAL, Headers, Savings
 
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
 _ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
-_AUXILIARY = {"Cadastre-Auxiliary": "true"}  # Keeps a lookup out of the mount's balance.
 _MAX_INVALIDATED_PATHS = 1000
 _MAX_INVALIDATED_CHARS = 50_000
 
@@ -24,6 +24,7 @@ class Namespace:
 
     def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool) -> None:
         self._masters = masters
+        self.savings = Savings()
         self._query = {"sync-interval": sync_interval} if sync_interval else {}
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
@@ -31,10 +32,9 @@ class Namespace:
         interval = header_value("sync_interval", sync_interval.strip())
         self._change_headers = self._read_headers | ({"Cadastre-Sync-Interval": interval} if interval else {})
 
-    def status(self, path: str, requested: bool = False) -> Entry:
-        """Only a status that the caller has `requested` saves the store a request. That of an open or a write does not."""
-        headers = self._read_headers if requested else self._read_headers | _AUXILIARY
-        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, headers, json.load))
+    def status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
+        """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing."""
+        return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers | effect, json.load))
 
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
@@ -58,7 +58,7 @@ class Namespace:
         """
         query = {"path": path, "sync-interval": "0", **({"access": access} if access else {})}
         try:
-            return for_fsspec(self._masters.get("status", query, self._read_headers | _AUXILIARY, json.load))
+            return for_fsspec(self._masters.get("status", query, self._read_headers | NEUTRAL, json.load))
         except FileNotFoundError:
             return None
         except NoAnswer as error:
@@ -71,10 +71,10 @@ class Namespace:
         with suppress(OSError, NoAnswer):
             self.refresh(path)
 
-    def lookup(self, path: str, fresh: bool = False, requested: bool = False) -> Optional[Entry]:
+    def lookup(self, path: str, fresh: bool = False, effect: Headers = NEUTRAL) -> Optional[Entry]:
         """The status, or None if nothing is at this path."""
         try:
-            return self.refresh(path) if fresh else self.status(path, requested)
+            return self.refresh(path) if fresh else self.status(path, effect)
         except OSError as error:
             if code_of(error) in _ABSENT:
                 return None
@@ -89,7 +89,7 @@ class Namespace:
         """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields."""
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
         query |= {"sync-interval": "0"} if fresh else {}
-        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {})
+        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | self.savings.of_listing(path, recursive)
         listing = Listing(path)
         while not listing.complete:
             with suppress(Interrupted):

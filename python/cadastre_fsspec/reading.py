@@ -8,6 +8,7 @@ from typing import Any, Callable, Optional, TypeVar, Union
 
 from .links import check_target
 from .namespace import Entry, Namespace
+from .savings import COST
 from .stores import Drivers, is_object, outside_mounts
 
 T = TypeVar("T")
@@ -91,7 +92,7 @@ class Reader:
         """Fetches each (path, start, end) concurrently, and looks each file up once."""
 
         def look_up(path: str) -> tuple[Entry, int]:
-            entry = self._namespace.status(path)
+            entry = self._namespace.status(path, COST)
             return entry, self._size_in_store(entry, options)
 
         def read(path: str, start: Optional[int], end: Optional[int]) -> Union[bytes, OSError]:

@@ -19,8 +19,7 @@ function row(difference, top) {
 }
 
 function verdict(end) {
-  const compared = `${plural(end.files, 'file')} and ${plural(end.directories, 'directory', 'directories')}`;
-  return [h('p', { class: end.differences === 0 && end.failed === 0 ? 'good' : '' }, `${plural(end.differences, 'difference')} in ${compared}.`),
+  return [h('p', { class: end.differences === 0 && end.failed === 0 ? 'good' : '' }, `Found ${plural(end.differences, 'difference')}.`),
     end.failed > 0 && h('p', { class: 'bad' }, `${plural(end.failed, 'path')} could not be compared.`),
     ...end.failures.slice(0, 5).map((failure) => h('p', { class: 'bad name' }, visible(`${failure.path}: ${failure.message}`)))];
 }

@@ -12,7 +12,7 @@ const WAIT_MILLIS = 1000;
 /** A gateway announces itself every 5 seconds. */
 const SILENT_MILLIS = 20000;
 
-const CAUSES = { read: 'due reads', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands' };
+const CAUSES = { read: 'due reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands' };
 
 /** The requests of the open view. They start anew with each view, because the user may have changed. */
 let latest = { isShown: () => false, table: undefined, failure: undefined, request: undefined, millis: 0 };
@@ -35,7 +35,7 @@ function net(balance) {
 }
 
 function comparison(requests) {
-  return `${plural(Math.abs(requests), 'request')} ${requests < 0 ? 'more' : 'fewer'}`;
+  return requests === 0 ? 'No more requests' : `${plural(Math.abs(requests), 'request')} ${requests < 0 ? 'more' : 'fewer'}`;
 }
 
 function summary(quorum, { table, failure }) {
@@ -45,7 +45,7 @@ function summary(quorum, { table, failure }) {
   let title = quorum.leader ? 'Reading the mounts\u2026' : 'No leader';
   if (quorum.leader && table) {
     title = table.mounts.length === 0 ? 'No store is mounted' : plural(table.mounts.length, 'mount');
-    title += balances.some((balance) => balance.saved + balance.cost > 0) ? `: ${comparison(total)} than with the bare ${balances.length === 1 ? 'store' : 'stores'}` : '';
+    title += balances.some((balance) => balance.saved + balance.cost > 0) ? `: ${comparison(total).toLowerCase()} than with the bare ${balances.length === 1 ? 'store' : 'stores'}` : '';
   }
   return h('section', { class: 'card', role: 'status' }, h('h1', {}, title),
     h('p', { class: 'small' }, h('span', { class: `dot ${kind}` }), ' ', h('a', { href: '#/cluster', 'data-key': 'cluster' }, visible(text))),

@@ -26,9 +26,12 @@ final class Cluster {
   private static final String UNMASKED_MODE = "unmaskedMode";
   private static final String FINGERPRINT = "fingerprint";
 
-  /** Keeps a lookup out of the mount's balance, because the store gets its own request anyway. */
+  /**
+   * Tells the mount's balance that a lookup saves nothing, because the store gets its own request
+   * anyway.
+   */
   private static final Map<String, String> AUXILIARY =
-      Collections.singletonMap("Cadastre-Auxiliary", "true");
+      Collections.singletonMap("Cadastre-Balance", "neutral");
 
   private final Masters masters;
   private final String syncInterval;

@@ -102,9 +102,11 @@ public final class MountStateText {
     lines.add(
         row(
             "balance",
-            counted(Math.abs(net), "request")
-                + (net < 0 ? " more" : " fewer")
-                + " than with the bare store"));
+            net == 0
+                ? "as many requests as with the bare store"
+                : counted(Math.abs(net), "request")
+                    + (net < 0 ? " more" : " fewer")
+                    + " than with the bare store"));
     if (!balance.getWarning().isEmpty()) {
       lines.add(row("warning", balance.getWarning()));
     }
@@ -150,9 +152,10 @@ public final class MountStateText {
   }
 
   private static String size(MountState state) {
+    long bytes = state.getSize().getBytes();
     return counted(state.getSize().getFiles(), "file")
         + ", "
-        + SizeText.human(state.getSize().getBytes())
+        + (bytes < 1_024 ? counted(bytes, "byte") : SizeText.human(bytes) + "B")
         + (state.getLoaded() ? "" : " loaded so far");
   }
 

@@ -64,7 +64,7 @@ public final class StatusText {
     if (!status.getStoreUri().isEmpty()) {
       add(lines, "synced", TimeText.full(status.getSyncedMillis(), zone));
       if (typeLetter(status) == 'd') {
-        add(lines, "children synced", TimeText.full(status.getChildrenSyncedMillis(), zone));
+        add(lines, "last listing", TimeText.full(status.getChildrenSyncedMillis(), zone));
       }
     }
     addIfPresent(lines, "sync due", status.getDue());

@@ -55,7 +55,8 @@ public interface StoreMetricNames {
           .unit("requests")
           .advice(
               "Summed over all masters and without the cause `change`, it should stay below the saved requests.")
-          .help("Requests that this master sent to the mount's store.");
+          .help(
+              "Requests to the mount's store: those of this master, and with the cause `open` those of the Python client.");
 
   MetricName MOUNT_FILES =
       MOUNTS

@@ -73,9 +73,9 @@ public final class MountCounts {
     return mount;
   }
 
-  void lookup() {
+  void lookup(long bareRequests) {
     lookups.add(1);
-    saved.add(1);
+    saved.add(bareRequests);
   }
 
   void listing(long bareRequests) {

@@ -2,11 +2,13 @@ package io.cadastre.server.balance;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.SyncRules;
+import io.cadastre.ufs.spi.RequestCause;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -35,8 +37,16 @@ public final class ServedReads {
     this.rules = rules;
   }
 
-  public void lookup(MountPoint mount) {
-    counts.of(mount).lookup();
+  public void lookup(MountPoint mount, BalanceEffect effect) {
+    counts.of(mount).lookup(effect == BalanceEffect.SAVES_REQUESTS ? 1 : 0);
+    if (effect == BalanceEffect.COSTS_A_REQUEST && isBucket(mount)) {
+      counts.of(mount).sent(RequestCause.OPEN);
+    }
+  }
+
+  /** A listing that a bare client would have taken from its own cache. */
+  public void repeatedListing(MountPoint mount) {
+    counts.of(mount).listing(0);
   }
 
   /** A listing of one directory, or a part of any listing. */
@@ -57,11 +67,11 @@ public final class ServedReads {
             .filter(found -> view.hasTotals())
             .map(found -> EntryCounter.onMount(view, rules, found, 0))
             .orElse(EntryCounter.Size.UNKNOWN);
-    boolean flat = mount.storeUri().startsWith("s3");
+
     counts
         .of(mount)
         .listing(
-            flat
+            isBucket(mount)
                 ? pages(size.files())
                 : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES));
   }
@@ -82,6 +92,10 @@ public final class ServedReads {
     if (last == null || (now - last >= period && polled.asMap().replace(top, last, now))) {
       subtree(view, top);
     }
+  }
+
+  private static boolean isBucket(MountPoint mount) {
+    return mount.storeUri().startsWith("s3");
   }
 
   private static long pages(long entries) {

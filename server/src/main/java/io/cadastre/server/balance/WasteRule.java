@@ -24,7 +24,7 @@ final class WasteRule {
    * later.
    */
   private static final List<RequestCause> RECURRING =
-      List.of(RequestCause.READ, RequestCause.EVENT, RequestCause.SCHEDULE);
+      List.of(RequestCause.READ, RequestCause.OPEN, RequestCause.EVENT, RequestCause.SCHEDULE);
 
   private WasteRule() {}
 
@@ -39,7 +39,7 @@ final class WasteRule {
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "In the last %s, the syncs of %s have sent %,d requests to its store, and its reads have saved %,d. %s",
+            "In the last %s, %s has cost %,d requests to its store, and saved %,d. %s",
             DurationType.text(window.length().toMillis()),
             mount,
             cost,
@@ -52,6 +52,9 @@ final class WasteRule {
       case SCHEDULE ->
           "The main cause is a sync schedule. Lengthen it, or use a sync interval, which costs nothing"
               + " without readers; `cadastre fs sync-status` shows the schedules";
+      case OPEN ->
+          "The main cause is the Python client's check of each object that it opens. To scan many"
+              + " files, pass the URIs of `fs.store_files` to the store's own client";
       case EVENT ->
           "The main cause is the background sync of reported changes. Report only the prefixes that"
               + " are read, or use a sync interval instead of events";

@@ -181,6 +181,7 @@ final class MountSchemas {
       String text =
           switch (cause) {
             case READ -> "For reads that found their paths due.";
+            case OPEN -> "Of the Python client, to check objects that it opens.";
             case CHANGE -> "For changes through the cluster.";
             case EVENT -> "For the background sync of reported changes.";
             case SCHEDULE -> "For scheduled syncs.";

@@ -1,6 +1,8 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.api.proto.SyncOptions;
+import java.util.Map;
 
 /**
  * A client's sync settings, which apply to reads and changes alike. They are headers because
@@ -10,7 +12,10 @@ final class SyncHeaders {
   static final String INTERVAL = "Cadastre-Sync-Interval";
   static final String TABLES = "Cadastre-Sync-Tables";
 
-  static final String AUXILIARY = "Cadastre-Auxiliary";
+  static final String BALANCE = "Cadastre-Balance";
+
+  private static final Map<String, BalanceEffect> EFFECTS =
+      Map.of("neutral", BalanceEffect.SAVES_NOTHING, "cost", BalanceEffect.COSTS_A_REQUEST);
 
   private SyncHeaders() {}
 
@@ -21,9 +26,7 @@ final class SyncHeaders {
         .flatMap(text -> exchange.arguments().millis(INTERVAL, text))
         .ifPresent(sync::setIntervalMillis);
     exchange.header(TABLES).ifPresent(text -> sync.setFreshTables(Arguments.flag(TABLES, text)));
-    exchange
-        .header(AUXILIARY)
-        .ifPresent(text -> sync.setAuxiliary(Arguments.flag(AUXILIARY, text)));
+    exchange.header(BALANCE).map(EFFECTS::get).ifPresent(sync::setBalance);
     return sync;
   }
 }

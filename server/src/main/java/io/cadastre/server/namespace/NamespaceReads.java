@@ -115,15 +115,11 @@ public final class NamespaceReads {
         need(call, path, SyncDepth.SELF, options),
         (view, pass) -> {
           boolean exists = exists(view, pass, path, call.caller());
-          view.mounts().resolve(path).ifPresent(found -> countLookup(found, options));
+          view.mounts()
+              .resolve(path)
+              .ifPresent(found -> counted.lookup(found.mount(), options.getBalance()));
           return CallResponse.newBuilder().setExists(exists);
         });
-  }
-
-  private void countLookup(MountResolution found, SyncOptions options) {
-    if (!options.getAuxiliary()) {
-      counted.lookup(found.mount());
-    }
   }
 
   /**
@@ -388,7 +384,8 @@ public final class NamespaceReads {
       }
       state = freshness.state(view, mount.get(), resolution);
     }
-    countLookup(state.read().mount(), call.request().getGetStatus().getSync());
+    counted.lookup(
+        state.read().mount().mount(), call.request().getGetStatus().getSync().getBalance());
     String due = freshness.explain(view, state, pass.nowMillis(view));
     if (!state.target().exists()) {
       throw MetadataException.notFound(path).with("sync", due);

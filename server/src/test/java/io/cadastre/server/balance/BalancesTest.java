@@ -76,7 +76,7 @@ class BalancesTest {
 
   @Test
   void addsAllMembersByPeriodAndForgetsWhatIsOlderThanTheWindow() {
-    leader.of(LAKE).lookup();
+    leader.of(LAKE).lookup(1);
     send(RequestCause.READ, 2);
     pass(2);
     follower.of(LAKE).listing(7);
@@ -134,7 +134,7 @@ class BalancesTest {
   void anUnreachableOrForeignMemberIsNamedAndRaisesNoWarning() {
     pass(61);
     send(RequestCause.READ, 500);
-    start("m2", "another group").of(LAKE).lookup();
+    start("m2", "another group").of(LAKE).lookup(1);
     assertThat(cluster.collect().join().missing()).containsExactly("m2");
     assertThat(balance().getTotal().getLookups()).isZero();
 
@@ -155,7 +155,7 @@ class BalancesTest {
               return calls.get(calls.size() - 1);
             });
     CompletableFuture<Balances> first = slow.collect();
-    leader.of(LAKE).lookup();
+    leader.of(LAKE).lookup(1);
     CompletableFuture<Balances> impatient = slow.collect();
     CompletableFuture<Balances> second = slow.collect();
     impatient.cancel(false);

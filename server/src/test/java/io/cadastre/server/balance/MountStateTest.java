@@ -93,7 +93,9 @@ class MountStateTest {
     assertThat(savedBy(() -> client.getStatus("/lake/d1/f"))).isEqualTo(1);
     assertThat(savedBy(() -> client.exists("/lake/missing"))).isEqualTo(1);
     assertThat(savedBy(() -> client.exists("/elsewhere"))).isZero();
-    assertThat(savedBy(() -> get("/v1/status?path=/lake/d1/f", "Cadastre-Auxiliary", "true")))
+    assertThat(savedBy(() -> get("/v1/status?path=/lake/d1/f", "Cadastre-Balance", "neutral")))
+        .isZero();
+    assertThat(savedBy(() -> get("/v1/list?path=/lake/d1", "Cadastre-Balance", "neutral")))
         .isZero();
     assertThat(savedBy(() -> list("/lake/d1", ListOptions.DEFAULT))).isEqualTo(1);
     assertThat(savedBy(() -> list("/lake/big", ListOptions.DEFAULT))).isEqualTo(3);
@@ -160,7 +162,7 @@ class MountStateTest {
     assertThat(shell.run("fs", "mounts").out().lines())
         .singleElement()
         .asString()
-        .endsWith("[sync: manual only; 0 files, 0 loaded so far; requests saved 0, cost 0]");
+        .endsWith("[sync: manual only; 0 files, 0 bytes loaded so far; requests saved 0, cost 0]");
 
     shell.run("fs", "load-metadata", "-R", "-F", "/lake").succeeds();
     client.setPolicy("/lake", Map.of("cadastre.user.file.metadata.sync.interval", "1h"));

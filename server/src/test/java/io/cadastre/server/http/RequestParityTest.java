@@ -82,7 +82,7 @@ class RequestParityTest {
           "only a master sets them, for a webhook and for a feed's own sync",
           List.of("CallRequest.push_events", "SyncOptions.skip_refused"),
           "only the Hadoop and Python clients look up files in order to open them",
-          List.of("SyncOptions.auxiliary"),
+          List.of("SyncOptions.balance"),
           "the client waits until a load ends, and HTTP cannot limit a load either",
           List.of("LoadMetadataRequest.timeout_millis"));
 

@@ -206,7 +206,7 @@ class WebPageTest {
       store.write("a.csv", 31);
       browser.click("button", "Compare with the store");
       browser.waitFor(
-          "document.querySelector('#differences').textContent.includes('2 differences in')");
+          "document.querySelector('#differences').textContent.includes('Found 2 differences')");
       assertThat((String) browser.value("document.querySelector('#differences table').textContent"))
           .contains(
               MARKUP + "only in the store", "a.csvdiffers", "30 in Cadastre, 31 in the store");

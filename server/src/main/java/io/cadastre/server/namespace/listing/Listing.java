@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.BalanceEffect;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
@@ -188,7 +189,11 @@ public final class Listing implements AutoCloseable {
       return;
     }
     try (AppliedView view = view()) {
-      if (whole && (request.getRecursive() || withTotals)) {
+      if (request.getSync().getBalance() != BalanceEffect.SAVES_REQUESTS) {
+        view.mounts()
+            .resolve(listed.path())
+            .ifPresent(found -> listed.counted().repeatedListing(found.mount()));
+      } else if (whole && (request.getRecursive() || withTotals)) {
         listed.counted().subtree(view, listed.path());
       } else {
         view.mounts()

@@ -2,10 +2,14 @@ package io.cadastre.ufs.spi;
 
 import java.util.Locale;
 
-/** Why a master sends a request to a store. */
+/** Why a request is sent to a store. */
 public enum RequestCause {
   /** A read that found its path due, or the read-ahead for such reads. */
   READ,
+  /**
+   * A client checks an object before it reads it. The only cause whose requests no master sends.
+   */
+  OPEN,
   /** A change through the cluster, with the lookups before it. */
   CHANGE,
   /** The background sync of paths that an event, a peer cluster or a user has reported. */

@@ -35,7 +35,7 @@ class Drivers:
         options: dict[str, Any] = {"use_listings_cache": False}
         options |= driver._get_kwargs_from_urls(uri)
         options |= self._options.get(scheme, self._options.get("s3", {}) if is_object(uri) else {})
-        if self._buckets and is_object(uri):
+        if self._buckets and any(base.__module__.startswith("s3fs.") for base in driver.__mro__):
             options = self._buckets.complete(rest.partition("/")[0], options)
         # Store URIs are not escaped. The HDFS drivers would parse one as a URL, and take the file `a?b` for `a`.
         path = "/" + rest.partition("/")[2] if scheme == "hdfs" else driver._strip_protocol(uri)

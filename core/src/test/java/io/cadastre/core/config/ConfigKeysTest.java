@@ -81,6 +81,7 @@ class ConfigKeysTest {
       cadastre.master.ufs.events.gap.pause = 1m
       cadastre.master.ufs.events.compare.interval = 1d
       cadastre.master.ufs.events.sources.max = 100
+      cadastre.master.balance.window = 1h
       cadastre.master.ufs.changes.max = 50000 per GB of disk, from 1 million to 100 million
       cadastre.master.ufs.changes.ttl = 7d
       cadastre.master.cross.cluster.silence = 10s
@@ -152,6 +153,7 @@ class ConfigKeysTest {
       cadastre.gateway.idle.timeout = 2m
       cadastre.gateway.s3.endpoint =
       cadastre.gateway.s3.region = us-east-1
+      cadastre.gateway.s3.path.style = true
       cadastre.gateway.s3.access.key.id =
       cadastre.gateway.s3.secret.key =
       cadastre.gateway.s3.ca.file =

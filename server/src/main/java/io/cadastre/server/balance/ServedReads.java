@@ -3,13 +3,15 @@ package io.cadastre.server.balance;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.proto.BalanceEffect;
+import io.cadastre.core.api.proto.CountResult;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.ufs.spi.RequestCause;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,6 +33,12 @@ public final class ServedReads {
   /** When each watched directory last counted as a listing, in nanoseconds. */
   private final Cache<NamespacePath, Long> polled =
       Caffeine.newBuilder().maximumSize(MAX_WATCHED).executor(Runnable::run).build();
+
+  private record Size(long directories, long files) {
+    Size plus(Size other) {
+      return new Size(directories + other.directories, files + other.files);
+    }
+  }
 
   public ServedReads(LocalCounts counts, SyncRules rules) {
     this.counts = counts;
@@ -56,24 +64,45 @@ public final class ServedReads {
 
   /** A read of everything below a directory. It counts for each mount in it. */
   public void subtree(AppliedView view, NamespacePath top) {
-    view.mounts().resolve(top).ifPresent(found -> subtree(view, found.mount(), top));
-    view.mounts().mountsBelow(top).forEach(mount -> subtree(view, mount, mount.path()));
+    if (view.mounts().resolve(top).isPresent() || view.mounts().holdsMountBelow(top)) {
+      subtree(view, top, size(view, top));
+    }
   }
 
-  private void subtree(AppliedView view, MountPoint mount, NamespacePath top) {
-    EntryCounter.Size size =
-        rules
-            .directory(view, top)
-            .filter(found -> view.hasTotals())
-            .map(found -> EntryCounter.onMount(view, rules, found, 0))
-            .orElse(EntryCounter.Size.UNKNOWN);
+  /** The same, for a caller that has counted the subtree. */
+  public void subtree(AppliedView view, NamespacePath top, CountResult counted) {
+    subtree(view, top, new Size(counted.getDirectories(), counted.getFiles()));
+  }
 
-    counts
-        .of(mount)
-        .listing(
-            isBucket(mount)
-                ? pages(size.files())
-                : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES));
+  private void subtree(AppliedView view, NamespacePath top, Size all) {
+    Map<MountPoint, Size> sizes = new HashMap<>();
+    view.mounts().resolve(top).ifPresent(found -> sizes.put(found.mount(), all));
+    for (MountPoint inner : view.mounts().mountsBelow(top)) {
+      Size size = size(view, inner.path());
+      sizes.merge(inner, size, Size::plus);
+      MountPoint outer = view.mounts().around(inner);
+      if (outer != null) {
+        sizes.merge(outer, new Size(-size.directories(), -size.files()), Size::plus);
+      }
+    }
+    sizes.forEach(
+        (mount, size) ->
+            counts
+                .of(mount)
+                .listing(
+                    isBucket(mount)
+                        ? pages(size.files())
+                        : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES)));
+  }
+
+  /** Includes the mounts below; zero while the cluster has no totals. */
+  private Size size(AppliedView view, NamespacePath directory) {
+    return rules
+        .directory(view, directory)
+        .filter(found -> view.hasTotals())
+        .map(found -> view.totals(found.id()))
+        .map(totals -> new Size(totals.directories() + 1, totals.files()))
+        .orElse(new Size(0, 0));
   }
 
   /**

@@ -183,16 +183,7 @@ public final class MasterServer implements AutoCloseable {
     role = following.role();
     peers = new TopLinks(storage.groupId(), journal::membership, dialer);
     balances = BalanceParts.of(configuration, storage, peers, metrics);
-    UfsParts ufs =
-        UfsParts.of(
-            configuration,
-            storeTypes,
-            storage,
-            journal,
-            executors,
-            balances.own(),
-            metrics,
-            failpoints);
+    UfsParts ufs = ufs(configuration, storeTypes, failpoints);
     mounted = ufs.mounted();
     ChangeParts changes =
         ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
@@ -202,17 +193,7 @@ public final class MasterServer implements AutoCloseable {
     checkpoints =
         CheckpointParts.of(configuration, storage, journal, disk, dialer, metrics, this::fetched);
     checks = stateChecks(name);
-    backups =
-        BackupParts.of(
-            configuration,
-            storeTypes,
-            ufs.deadline(),
-            storage,
-            journal,
-            checks,
-            disk::isLow,
-            dialer,
-            metrics);
+    backups = backups(configuration, storeTypes, ufs);
     others = new MemberInfos(name, storage.groupId(), journal::membership, dialer);
     epochs = new EpochParts(self, members, storage, journal, dialer, fatal);
     status = status(configuration, name, parts.formatLevel());
@@ -231,17 +212,7 @@ public final class MasterServer implements AutoCloseable {
     clusters =
         ClusterParts.of(
             configuration, storage, following, syncs, replica, executors, dialer, metrics);
-    NamespaceParts namespace =
-        NamespaceParts.of(
-            configuration,
-            following,
-            replica.reads(),
-            ufs,
-            changes,
-            syncs,
-            balances,
-            executors,
-            metrics);
+    NamespaceParts namespace = namespace(configuration, following, ufs, changes, syncs);
     mountStates = namespace.mounts();
     views = namespace.views();
     rpc = rpc(configuration, self, namespace);
@@ -265,6 +236,51 @@ public final class MasterServer implements AutoCloseable {
     http = new HttpParts(configuration, self, tls);
     memberMetrics =
         MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
+  }
+
+  private UfsParts ufs(
+      Configuration configuration, UnderFileSystems storeTypes, Failpoints failpoints) {
+    return UfsParts.of(
+        configuration,
+        storeTypes,
+        storage,
+        journal,
+        executors,
+        balances.own(),
+        metrics,
+        failpoints);
+  }
+
+  private BackupParts backups(
+      Configuration configuration, UnderFileSystems storeTypes, UfsParts ufs) {
+    return BackupParts.of(
+        configuration,
+        storeTypes,
+        ufs.deadline(),
+        storage,
+        journal,
+        checks,
+        disk::isLow,
+        dialer,
+        metrics);
+  }
+
+  private NamespaceParts namespace(
+      Configuration configuration,
+      JournalParts following,
+      UfsParts ufs,
+      ChangeParts changes,
+      SyncParts syncs) {
+    return NamespaceParts.of(
+        configuration,
+        following,
+        replica.reads(),
+        ufs,
+        changes,
+        syncs,
+        balances,
+        executors,
+        metrics);
   }
 
   private void wire(Configuration configuration, MasterParts parts, List<LeaderTask> work) {

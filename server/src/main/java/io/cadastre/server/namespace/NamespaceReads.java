@@ -183,7 +183,7 @@ public final class NamespaceReads {
   /** A count that skips the sync has no equivalent in the bare store. */
   private CallResponse.Builder response(AppliedView view, ReadNeed need, CountResult count) {
     if (need.path() != null) {
-      counted.subtree(view, need.path());
+      counted.subtree(view, need.path(), count);
     }
     return CallResponse.newBuilder().setCount(count);
   }

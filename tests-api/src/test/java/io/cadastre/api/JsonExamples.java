@@ -5,9 +5,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.api.proto.MountRequests;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.RunningChange;
 import io.cadastre.core.api.proto.SyncSchedule;
@@ -21,8 +23,10 @@ import io.cadastre.core.json.QuorumJson;
 import io.cadastre.core.json.RunningChangeJson;
 import io.cadastre.core.json.StatusJson;
 import io.cadastre.core.json.TopJson;
+import io.cadastre.ufs.spi.RequestCause;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Describes the objects inside HTTP responses from messages in which every field is set. This
@@ -53,7 +57,7 @@ final class JsonExamples {
             "running change", RunningChangeJson.of(full(RunningChange.newBuilder()).build()),
             "schedule", LoadJson.of(full(SyncSchedule.newBuilder()).build()),
             "suspect", LoadJson.suspect(full(MountEntry.newBuilder()).build()),
-            "mount", MountJson.of(full(MountEntry.newBuilder()).build()),
+            "mount", MountJson.of(mount()),
             "quorum", QuorumJson.of(full(QuorumInfo.newBuilder()).build()),
             "top", TopJson.of(full(TopReport.newBuilder()).build()),
             "difference",
@@ -67,6 +71,17 @@ final class JsonExamples {
         (name, json) ->
             SCHEMAS.get(name).forEach(schema -> schemas.checkPart(schema, json.toString())));
     addStatusWithAcl(api, schemas);
+    String gateway = MountJson.of(full(GatewayInfo.newBuilder()).build()).toString();
+    api.addFields("object gateway", "has ", gateway);
+    schemas.checkPart("Gateway", gateway);
+  }
+
+  private static MountEntry mount() {
+    MountEntry.Builder mount = full(MountEntry.newBuilder());
+    MountRequests.Builder requests =
+        mount.getStateBuilder().getBalanceBuilder().getTotalBuilder().clearSent();
+    Stream.of(RequestCause.values()).forEach(cause -> requests.putSent(cause.label(), 1));
+    return mount.build();
   }
 
   /** A status has either an ACL or the reason why it has none, so this is a second example. */

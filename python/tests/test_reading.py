@@ -100,9 +100,9 @@ def test_an_overwrite_through_the_cluster_does_not_fail_a_concurrent_open(
     fs.pipe_file(name, b"old")
     status = Namespace.status
 
-    def overwrite_afterwards(namespace: Namespace, path: str) -> Entry:
+    def overwrite_afterwards(namespace: Namespace, path: str, effect: dict[str, str]) -> Entry:
         monkeypatch.setattr(Namespace, "status", status)
-        entry = status(namespace, path)
+        entry = status(namespace, path, effect)
         fs.pipe_file(name, DIGITS)
         return entry
 

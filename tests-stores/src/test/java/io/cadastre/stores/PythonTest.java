@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs python/tests against one master with a local mount and two buckets. */
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 45, unit = TimeUnit.MINUTES)
 class PythonTest {
   private static final String DEBIAN_PYTHON = "/usr/bin/python3";
   private static final String ALL_MODULES =

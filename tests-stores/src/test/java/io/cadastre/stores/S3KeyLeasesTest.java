@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -197,6 +198,7 @@ class S3KeyLeasesTest extends AbstractKeysTest {
   }
 
   @Test
+  @Timeout(600) // 4,000 commits in a row
   void theBackgroundSyncLeavesWrittenKeysToTheirReaders() {
     master.with("cadastre.master.metadata.sync.invalidated.rate", "1000");
     startWith("t/old", "z/old");

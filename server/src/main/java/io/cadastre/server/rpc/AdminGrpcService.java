@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The admin service on the wire. What takes time, or changes something, runs on a small pool and
@@ -95,9 +96,11 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     }
     long wait = Math.min(LONGEST_WAIT_MILLIS, Integer.toUnsignedLong(request.getWaitMillis()));
     boolean authenticated = callers.isAuthenticated(AuthInterceptor.current());
-    CompletableFuture<NodeInfo> info =
-        wait == 0 ? CompletableFuture.completedFuture(status.info()) : status.nextInfo(wait);
-    tell(info.thenApply(authenticated ? this::detailed : AdminGrpcService::forDiscovery), observer);
+    tell(
+        () ->
+            (wait == 0 ? CompletableFuture.completedFuture(status.info()) : status.nextInfo(wait))
+                .thenApply(authenticated ? this::detailed : AdminGrpcService::forDiscovery),
+        observer);
   }
 
   private NodeInfo detailed(NodeInfo info) {
@@ -126,14 +129,22 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
   @Override
   public void getQuorum(QuorumRequest request, StreamObserver<QuorumInfo> observer) {
-    CompletableFuture<QuorumInfo> quorum =
-        request.getAskMembers()
-            ? status.askedQuorum()
-            : CompletableFuture.completedFuture(status.quorum());
-    tell(quorum, observer);
+    tell(
+        () ->
+            request.getAskMembers()
+                ? status.askedQuorum()
+                : CompletableFuture.completedFuture(status.quorum()),
+        observer);
   }
 
-  static <T> void tell(CompletableFuture<T> answer, StreamObserver<T> observer) {
+  /** Sends the result of a call, or its error as a status, whether it fails at once or later. */
+  static <T> void tell(Supplier<CompletableFuture<T>> call, StreamObserver<T> observer) {
+    CompletableFuture<T> answer;
+    try {
+      answer = call.get();
+    } catch (MetadataException e) {
+      answer = CompletableFuture.failedFuture(e);
+    }
     answer.whenComplete(
         (info, failure) -> {
           if (failure == null) {
@@ -147,14 +158,12 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
   @Override
   public void getReport(ReportRequest request, StreamObserver<Report> observer) {
-    observer.onNext(status.report());
-    observer.onCompleted();
+    tell(() -> CompletableFuture.completedFuture(status.report()), observer);
   }
 
   @Override
   public void getStateHash(StateHashRequest request, StreamObserver<StateHashResult> observer) {
-    observer.onNext(checks.result(request.getIndex()));
-    observer.onCompleted();
+    tell(() -> CompletableFuture.completedFuture(checks.result(request.getIndex())), observer);
   }
 
   @Override
@@ -216,8 +225,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
   @Override
   public void getBackup(GetBackupRequest request, StreamObserver<BackupStatus> observer) {
-    observer.onNext(backup.status());
-    observer.onCompleted();
+    tell(() -> CompletableFuture.completedFuture(backup.status()), observer);
   }
 
   @Override

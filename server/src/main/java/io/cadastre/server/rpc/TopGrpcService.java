@@ -23,16 +23,16 @@ public final class TopGrpcService extends TopServiceGrpc.TopServiceImplBase {
 
   @Override
   public void getTop(TopRequest request, StreamObserver<TopReport> observer) {
-    AdminGrpcService.tell(top.report(request), observer);
+    AdminGrpcService.tell(() -> top.report(request), observer);
   }
 
   @Override
   public void cancelCall(CancelCallRequest request, StreamObserver<CancelCallResult> observer) {
-    AdminGrpcService.tell(top.cancel(request, AuthInterceptor.current()), observer);
+    AdminGrpcService.tell(() -> top.cancel(request, AuthInterceptor.current()), observer);
   }
 
   @Override
   public void getCounts(CountsRequest request, StreamObserver<MemberCounts> observer) {
-    AdminGrpcService.tell(top.onPool(counts::report), observer);
+    AdminGrpcService.tell(() -> top.onPool(counts::report), observer);
   }
 }

@@ -29,6 +29,9 @@ final class Inode {
    */
   long stamp;
 
+  /** Like {@link #stamp}, but another writer's chmod does not change it. */
+  long contentStamp;
+
   /** UTC milliseconds; -1: the master's clock said so. */
   long mtimeMillis = -1;
 
@@ -53,6 +56,7 @@ final class Inode {
     copy.size = size;
     copy.incomplete = incomplete;
     copy.stamp = stamp;
+    copy.contentStamp = contentStamp;
     copy.mtimeMillis = mtimeMillis;
     copy.changeIndex = changeIndex;
     copy.changeIndexKnown = changeIndexKnown;
@@ -76,11 +80,17 @@ final class Inode {
       return;
     }
     stamp = stored.stamp;
+    contentStamp = stored.contentStamp;
     // A directory's times are not modelled.
     mtimeMillis = directory ? -1 : stored.mtimeMillis;
     if (!directory && !incomplete) {
       size = stored.size;
     }
+  }
+
+  /** Whether the store's entry has other contents than those known; false if none are known. */
+  boolean hasOtherContentsIn(Inode stored) {
+    return stamp != 0 && contentStamp != stored.contentStamp;
   }
 
   /** Whether it is, or has anywhere below, a file that is still being written. */

@@ -379,8 +379,7 @@ final class Namespace {
     boolean refused =
         change.recursive() && node.directory
             ? !there.directory || differs(node, there)
-            : (node.stamp != 0 && node.stamp != there.stamp)
-                || (there.directory && !there.children.isEmpty());
+            : node.hasOtherContentsIn(there) || (there.directory && !there.children.isEmpty());
     if (refused) {
       throw new Refused(Verdict.disagrees());
     }
@@ -406,7 +405,7 @@ final class Namespace {
       Inode child = known.children.get(entry.getKey());
       if (child == null
           || child.directory != entry.getValue().directory
-          || (!child.incomplete && child.stamp != 0 && child.stamp != entry.getValue().stamp)
+          || (!child.incomplete && child.hasOtherContentsIn(entry.getValue()))
           || (child.directory && differs(child, entry.getValue()))) {
         return true;
       }
@@ -484,7 +483,7 @@ final class Namespace {
       StoreModel store, String source, String destination, Inode node, Inode replaced) {
     Inode there = store.find(source);
     Inode atDestination = store.find(destination);
-    boolean changed = there != null && node.stamp != 0 && node.stamp != there.stamp;
+    boolean changed = there != null && node.hasOtherContentsIn(there);
     boolean lost = there == null && !node.incomplete;
     // Where nothing has to be moved in the store, nobody looks how it would get there.
     boolean noWay =
@@ -495,7 +494,7 @@ final class Namespace {
             && (replaced == null
                 || there == null
                 || there.directory != atDestination.directory
-                || (replaced.stamp != 0 && replaced.stamp != atDestination.stamp)
+                || replaced.hasOtherContentsIn(atDestination)
                 || (atDestination.directory && !atDestination.children.isEmpty()));
     if (changed || lost || noWay || inTheWay) {
       throw new Refused(Verdict.disagrees());

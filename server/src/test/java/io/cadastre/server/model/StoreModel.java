@@ -62,6 +62,7 @@ final class StoreModel {
   private Inode newNode(boolean directory) {
     Inode node = new Inode(directory, "store", "store", directory ? 0755 : 0644);
     node.stamp = ++lastStamp;
+    node.contentStamp = node.stamp;
     node.mtimeMillis = nowMillis;
     return node;
   }
@@ -125,7 +126,9 @@ final class StoreModel {
     } else if (change instanceof OutsideChange.Chmod chmod) {
       Inode node = find(chmod.path());
       node.mode = chmod.mode();
-      touch(node);
+      if (!node.directory) {
+        node.stamp = ++lastStamp;
+      }
     }
   }
 
@@ -133,6 +136,7 @@ final class StoreModel {
   private void touch(Inode node) {
     if (!node.directory) {
       node.stamp = ++lastStamp;
+      node.contentStamp = node.stamp;
     }
   }
 

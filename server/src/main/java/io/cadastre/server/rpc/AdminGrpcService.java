@@ -137,7 +137,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         observer);
   }
 
-  /** Sends the result of a call, or its error as a status, whether it fails at once or later. */
+  /** Sends the result of a call, or its error as a status, whether it throws or fails later. */
   static <T> void tell(Supplier<CompletableFuture<T>> call, StreamObserver<T> observer) {
     CompletableFuture<T> answer;
     try {

@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -216,20 +218,50 @@ public final class HttpFaultProxy implements AutoCloseable {
     thread.start();
   }
 
+  /**
+   * The connection to the server for one client. A server closes idle connections, which the client
+   * cannot see through the proxy, so the proxy connects again.
+   */
+  private final class Upstream implements AutoCloseable {
+    private SocketChannel channel;
+    private InputStream responses;
+
+    /** Returns the stream from which to read the response. */
+    InputStream send(byte[] request) throws IOException {
+      if (channel == null || isClosedByServer()) {
+        close();
+        channel = SocketChannel.open(server);
+        sockets.add(channel.socket());
+        channel.socket().setTcpNoDelay(true);
+        responses = new BufferedInputStream(channel.socket().getInputStream());
+      }
+      channel.socket().getOutputStream().write(request);
+      return responses;
+    }
+
+    private boolean isClosedByServer() throws IOException {
+      channel.configureBlocking(false);
+      int read = channel.read(ByteBuffer.allocate(1));
+      channel.configureBlocking(true);
+      return read != 0;
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (channel != null) {
+        sockets.remove(channel.socket());
+        channel.close();
+      }
+    }
+  }
+
   private void serve(Socket client) {
     try (client;
-        Socket upstream = new Socket(server.getAddress(), server.getPort())) {
-      sockets.add(upstream);
+        Upstream upstream = new Upstream()) {
       client.setTcpNoDelay(true);
-      upstream.setTcpNoDelay(true);
-      try {
-        InputStream fromClient = new BufferedInputStream(client.getInputStream());
-        InputStream fromServer = new BufferedInputStream(upstream.getInputStream());
-        while (exchange(fromClient, client, fromServer, upstream.getOutputStream())) {
-          requests.incrementAndGet();
-        }
-      } finally {
-        sockets.remove(upstream);
+      InputStream fromClient = new BufferedInputStream(client.getInputStream());
+      while (exchange(fromClient, client, upstream)) {
+        requests.incrementAndGet();
       }
     } catch (IOException e) {
       // Either side has gone; the other learns it by the connection being closed.
@@ -242,8 +274,7 @@ public final class HttpFaultProxy implements AutoCloseable {
   }
 
   /** Passes one request and its answer; false if the connection is at its end. */
-  private boolean exchange(
-      InputStream fromClient, Socket client, InputStream fromServer, OutputStream toServer)
+  private boolean exchange(InputStream fromClient, Socket client, Upstream upstream)
       throws IOException, InterruptedException {
     String head = head(fromClient);
     if (head == null) {
@@ -271,8 +302,7 @@ public final class HttpFaultProxy implements AutoCloseable {
       answer(request, effect, toClient);
       return true;
     }
-    toServer.write(whole.toByteArray());
-    toServer.flush();
+    InputStream fromServer = upstream.send(whole.toByteArray());
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     String answered = head(fromServer);
     if (answered == null) {

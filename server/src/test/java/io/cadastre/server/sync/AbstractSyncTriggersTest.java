@@ -141,7 +141,12 @@ public abstract class AbstractSyncTriggersTest {
   @BeforeAll
   void start(@TempDir Path directory) {
     store = open(directory.resolve("store"));
-    master = TestMaster.in(directory.resolve("master")).withClusterTime(time).start();
+    // The tests' directories are neighbors, so read-ahead would sync more than their triggers do.
+    master =
+        TestMaster.in(directory.resolve("master"))
+            .with("cadastre.master.metadata.sync.read.ahead", "0")
+            .withClusterTime(time)
+            .start();
     client = master.client();
     client.mount(
         "/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(store.options()));

@@ -181,15 +181,28 @@ final class Namespace {
   /** Does a change, or says why not. */
   Verdict apply(Change change) {
     Verdict verdict = applyOnce(change);
-    if (verdict.storeDisagrees() && makesParents(change) && hasLostAncestor(change)) {
+    List<String> synced = syncedAfter(change, verdict);
+    for (String path : synced) {
+      SyncModel.run(this, path, SyncModel.Depth.SELF, true, Step.Trouble.NONE, "");
+    }
+    return synced.isEmpty() ? verdict : applyOnce(change);
+  }
+
+  /** The directories that a change would sync before its second attempt, if it needs one. */
+  List<String> syncedBy(Change change) {
+    return syncedAfter(change, copy().applyOnce(change));
+  }
+
+  private List<String> syncedAfter(Change change, Verdict first) {
+    List<String> above = new ArrayList<>();
+    if (first.storeDisagrees() && makesParents(change) && hasLostAncestor(change)) {
       String at = "/";
       for (String name : Paths.components(Paths.parent(change.path()))) {
         at = Paths.child(at, name);
-        SyncModel.run(this, at, SyncModel.Depth.SELF, true, Step.Trouble.NONE, "");
+        above.add(at);
       }
-      return applyOnce(change);
     }
-    return verdict;
+    return above;
   }
 
   /** Whether the store lacks the known directory in which the change would create a directory. */

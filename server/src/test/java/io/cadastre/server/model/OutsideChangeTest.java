@@ -1,12 +1,13 @@
 package io.cadastre.server.model;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which changes of another writer make the model expect that a delete or a rename is refused. */
+/** What the model expects of a change after another writer has changed the store. */
 class OutsideChangeTest {
   private static final String FILE = "/rw/d/f";
   private static final List<Change> CHANGES =
@@ -16,7 +17,7 @@ class OutsideChangeTest {
           new Change.Move(FILE, "/rw/d/new", false),
           new Change.Move("/rw/d/other", FILE, true));
 
-  private static Verdict after(OutsideChange outside, Change change) {
+  private static Namespace after(OutsideChange outside) {
     Namespace namespace = new Namespace();
     StoreModel store = new StoreModel("/rw", true);
     namespace.mount(store);
@@ -24,14 +25,14 @@ class OutsideChangeTest {
     store.apply(new OutsideChange.Write("/rw/d/other", 1));
     namespace.find("/rw").children.put("d", store.find("/rw/d").copy());
     store.apply(outside);
-    return namespace.apply(change);
+    return namespace;
   }
 
   @Test
   void aRewrittenFileIsNotDeletedMovedOrReplaced() {
     for (Change change : CHANGES) {
       assertTrue(
-          after(new OutsideChange.Write(FILE, 1), change).storeDisagrees(), change::toString);
+          after(new OutsideChange.Write(FILE, 1)).apply(change).storeDisagrees(), change::toString);
     }
   }
 
@@ -39,7 +40,19 @@ class OutsideChangeTest {
   void aChangedModeDoesNotPreventTheChange() {
     for (Change change : CHANGES) {
       assertFalse(
-          after(new OutsideChange.Chmod(FILE, 0600), change).storeDisagrees(), change::toString);
+          after(new OutsideChange.Chmod(FILE, 0600)).apply(change).storeDisagrees(),
+          change::toString);
     }
+  }
+
+  /** Only after such a sync may a change index exceed that of the change. */
+  @Test
+  void onlyACreateWithParentsBelowALostDirectorySyncsItsAncestors() {
+    OutsideChange loss = new OutsideChange.Erase("/rw/d");
+    Change withParents = new Change.MakeFile("/rw/d/a/f", true, false);
+
+    assertEquals(List.of("/rw", "/rw/d", "/rw/d/a"), after(loss).syncedBy(withParents));
+    assertEquals(List.of(), after(loss).syncedBy(new Change.MakeFile("/rw/d/g", false, false)));
+    assertEquals(List.of(), after(new OutsideChange.Write(FILE, 2)).syncedBy(withParents));
   }
 }

@@ -138,6 +138,28 @@ class MountStateTest {
   }
 
   @Test
+  void aPathSelectsItsOwnMountAndThoseBelow() {
+    start("1h");
+    client.mount("/lake/inner", MemoryStore.named(name + "-inner").uri(), MountOptions.DEFAULT);
+
+    assertThat(mountsOf("/")).containsExactly("/lake", "/lake/inner");
+    assertThat(mountsOf("/lake/")).containsExactly("/lake", "/lake/inner");
+    assertThat(mountsOf("/lake/d1/f")).containsExactly("/lake");
+    assertThat(mountsOf("/lake/inner/a")).containsExactly("/lake/inner");
+    shell.run("fs", "mounts", "/lak").refuses(4, "No mount contains", "/lak");
+  }
+
+  private List<String> mountsOf(String path) {
+    return shell
+        .run("fs", "mounts", path)
+        .succeeds()
+        .out()
+        .lines()
+        .map(line -> line.split(" ", -1)[2])
+        .toList();
+  }
+
+  @Test
   void eachRequestHasItsCause() {
     start("1h");
     client.createDirectory("/lake/new");

@@ -63,6 +63,15 @@ public final class LocalCounts {
     return time.wallMillis();
   }
 
+  long nanoTime() {
+    return time.nanoTime();
+  }
+
+  /** Whether this master has run for a whole window. Until then, no sum can raise a warning. */
+  boolean coversWindow() {
+    return nowMillis() - startedMillis >= window.length().toMillis();
+  }
+
   public MountCounts of(MountPoint mount) {
     MountCounts known = mounts.get(mount.mountId());
     return known != null

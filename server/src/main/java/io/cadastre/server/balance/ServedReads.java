@@ -47,7 +47,7 @@ public final class ServedReads {
 
   public void lookup(MountPoint mount, BalanceEffect effect) {
     counts.of(mount).lookup(effect == BalanceEffect.SAVES_REQUESTS ? 1 : 0);
-    if (effect == BalanceEffect.COSTS_A_REQUEST && isBucket(mount)) {
+    if (effect == BalanceEffect.COSTS_A_REQUEST && mount.isBucket()) {
       counts.of(mount).sent(RequestCause.OPEN);
     }
   }
@@ -90,7 +90,7 @@ public final class ServedReads {
             counts
                 .of(mount)
                 .listing(
-                    isBucket(mount)
+                    mount.isBucket()
                         ? pages(size.files())
                         : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES)));
   }
@@ -116,15 +116,11 @@ public final class ServedReads {
     if (intervalMillis > 0) {
       period = Math.min(period, TimeUnit.MILLISECONDS.toNanos(intervalMillis));
     }
-    long now = System.nanoTime();
+    long now = counts.nanoTime();
     Long last = polled.asMap().putIfAbsent(top, now);
     if (last == null || (now - last >= period && polled.asMap().replace(top, last, now))) {
       subtree(view, top);
     }
-  }
-
-  private static boolean isBucket(MountPoint mount) {
-    return mount.storeUri().startsWith("s3");
   }
 
   private static long pages(long entries) {

@@ -37,22 +37,23 @@ public final class WasteWatch implements LeaderTask {
     try (AppliedView view = leadership.view()) {
       mounts = view.mounts().all();
     }
-    LocalCounts own = counts.own();
-    // The other members are not called unless this one has a deficit by itself.
-    Balances local = new Balances(List.of(own.report()), List.of(), own.window(), own.nowMillis());
-    if (mounts.stream()
-        .allMatch(mount -> local.of(mount.mountId(), mount.path()).getWarning().isEmpty())) {
+    check(mounts);
+    return counts.own().window().periodMillis();
+  }
+
+  /** Asks all members, because followers count costs too. */
+  void check(List<MountPoint> mounts) throws InterruptedException {
+    if (mounts.isEmpty() || !counts.own().coversWindow()) {
       warnings = List.of();
-    } else {
-      Balances all = collect();
-      warnings =
-          mounts.stream()
-              .map(mount -> all.of(mount.mountId(), mount.path()).getWarning())
-              .filter(text -> !text.isEmpty())
-              .limit(MAX_WARNINGS)
-              .toList();
+      return;
     }
-    return own.window().periodMillis();
+    Balances all = collect();
+    warnings =
+        mounts.stream()
+            .map(mount -> all.of(mount.mountId(), mount.path()).getWarning())
+            .filter(text -> !text.isEmpty())
+            .limit(MAX_WARNINGS)
+            .toList();
   }
 
   private Balances collect() throws InterruptedException {

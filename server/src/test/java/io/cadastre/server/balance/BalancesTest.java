@@ -182,4 +182,21 @@ class BalancesTest {
     pass(6);
     assertThat(cluster.collect().join().gateways()).isEmpty();
   }
+
+  @Test
+  void healthWarnsOfACostThatOnlyAFollowerHasCounted() throws InterruptedException {
+    WasteWatch watch = new WasteWatch(cluster);
+    pass(59);
+    IntStream.range(0, 200).forEach(unused -> follower.of(LAKE).sent(RequestCause.OPEN));
+    watch.check(List.of(LAKE));
+    assertThat(watch.warnings()).isEmpty();
+
+    pass(1);
+    watch.check(List.of(LAKE));
+    assertThat(watch.warnings()).singleElement().asString().contains("has cost 200 requests");
+
+    follower.of(LAKE).listing(200);
+    watch.check(List.of(LAKE));
+    assertThat(watch.warnings()).isEmpty();
+  }
 }

@@ -273,6 +273,11 @@ public final class StateCheckService implements StateChecks, AutoCloseable {
       MetadataException failure = MetadataExceptions.unwrap(e);
       if (failure.code() == ErrorCode.INTERNAL) {
         LOG.error("A state check failed", e);
+      } else if (failure.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        // A second check does no harm, so the client may repeat it at the next leader.
+        failure =
+            new MetadataException(
+                ErrorCode.NOT_LEADER, "This master lost leadership during the check");
       }
       started.completeExceptionally(failure);
       end.completeExceptionally(failure);

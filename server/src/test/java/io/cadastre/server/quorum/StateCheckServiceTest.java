@@ -3,6 +3,7 @@ package io.cadastre.server.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.CheckStateRequest;
 import io.cadastre.core.api.proto.CheckStateResult;
@@ -12,10 +13,13 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.Membership;
+import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -118,6 +122,20 @@ class StateCheckServiceTest {
       assertThat(last.getIndex()).isEqualTo(first.getIndex());
       assertThat(last.getRunning()).isFalse();
       assertThat(last.getVerdict()).isEqualTo("EQUAL");
+    }
+  }
+
+  @Test
+  void theNextLeaderRepeatsACheckThatTheOldOneCouldNotCommit(@TempDir Path directory) {
+    try (MasterCluster cluster = MasterCluster.partitionable(directory, Map.of())) {
+      MetadataClient client = cluster.client();
+      long before = client.createDirectory("/a").served().stateIndex();
+      cluster.network().isolate(cluster.leader());
+
+      CheckStateResult repeated = client.admin().followCheck(0, Duration.ofMillis(1));
+
+      assertThat(repeated.getIndex()).isGreaterThan(before);
+      cluster.network().heal();
     }
   }
 }

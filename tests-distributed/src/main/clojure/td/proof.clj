@@ -78,6 +78,19 @@
 
 (defn verdict [results] (if (true? (:valid? results)) :pass :fail))
 
+(def ^:private max-control-runs 10)
+
+(defn run-control
+  "Repeats a test with a planted bug until it has violations, because one run can miss the race.
+  Returns {:runs :found :results}, with the violations and results of the last run."
+  [options name make-test violations]
+  (loop [i 1]
+    (let [results (core/run-test! (make-test (update options :seed + i) (str name "-" i)))
+          found (into {} (violations results))]
+      (if (or (seq found) (= i max-control-runs))
+        {:runs i :found found :results results}
+        (recur (inc i))))))
+
 (def gentle-rate
   "Operations a second that leave two processors time for an election, and for a master that starts."
   100)
@@ -277,19 +290,23 @@
         "reads that lay in its sockets when it was resumed" (:waiting-at-resume counters)
         "stale by value, by state index" (str (:stale-by-value counters) ", " (:stale-by-index counters))))
 
+(defn- stale-answers [{:keys [counters]}]
+  (filter (comp pos? val) (select-keys counters [:stale-by-value :stale-by-index])))
+
 (defn leader-pauses [{:keys [small] :as options}]
   (let [pauses (if small 3 30)
         control-pauses (if small 2 6)
         results (core/run-test! (pause-test options "leader-pauses" pauses {}))
-        control (core/run-test! (pause-test options "leader-pauses-no-lease" control-pauses
-                                            {"cadastre.master.raft.lease" "false"}))
-        caught (+ (get-in control [:counters :stale-by-value] 0) (get-in control [:counters :stale-by-index] 0))]
-    {:verdict (if (and (= :pass (verdict results)) (pos? caught)) :pass :fail)
-     :results {:pauses results :control control}
+        control (run-control options "leader-pauses-no-lease"
+                             #(pause-test %1 %2 control-pauses {"cadastre.master.raft.lease" "false"})
+                             stale-answers)]
+    {:verdict (if (and (= :pass (verdict results)) (seq (:found control))) :pass :fail)
+     :results {:pauses results :control (:results control)}
      :lines (concat [(str "SIGSTOP of the leader for 6 s or more, " pauses " times; 16 readers at the paused master, 4 writers")]
                     (pause-rows results)
-                    [(str "Control without lease and leadership check, " control-pauses " pauses: must catch a stale answer")]
-                    (pause-rows control))}))
+                    [(str "Control without lease and leadership check, " control-pauses " pauses, run " (:runs control)
+                          ": must catch a stale answer")]
+                    (pause-rows (:results control)))}))
 
 (def proofs {"leader-kills" leader-kills
              "power-cut" power-cut

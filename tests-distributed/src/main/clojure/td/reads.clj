@@ -52,8 +52,6 @@
 
 ;; ---- controls: what must be found
 
-(def ^:private most-control-runs 10)
-
 (def ^:private controls
   [{:name "no-barrier"
     :what "followers answer without asking the leader"
@@ -68,15 +66,9 @@
     :faults [(gen/sleep 8)]
     :properties {"cadastre.test.failpoints" "commit-cap=skip,applied-by-leader=sleep:50"}}])
 
-(defn- control
-  "Runs until something is found: {:runs :found}."
-  [options {:keys [name] :as chosen}]
-  (loop [i 1]
-    (let [options (update options :seed + i)
-          found (violations (core/run-test! (test-map options (str "linearizable-reads-" name "-" i) chosen)))]
-      (if (or (seq found) (= i most-control-runs))
-        {:runs i :found (into {} found)}
-        (recur (inc i))))))
+(defn- control [options {:keys [name] :as chosen}]
+  (-> (proof/run-control options (str "linearizable-reads-" name) #(test-map %1 %2 chosen) violations)
+      (dissoc :results)))
 
 ;; ---- the proof
 

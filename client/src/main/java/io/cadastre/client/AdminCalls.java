@@ -46,24 +46,30 @@ final class AdminCalls {
   }
 
   /**
-   * To the leader, and to the next one if that is not it any more. All calls of the admin service
-   * may be sent twice.
+   * Sends an idempotent request to the leader, and again after a failover.
    *
-   * @param check throws what an answer says that went wrong
+   * @param check throws the error that a response contains
    */
   <Q, T> T atLeader(MethodDescriptor<Q, T> method, Q request, Consumer<T> check) {
+    return atLeader(method, request, request, check);
+  }
+
+  /** The same, but sends {@code retry} once a master may have received {@code request}. */
+  <Q, T> T atLeader(MethodDescriptor<Q, T> method, Q request, Q retry, Consumer<T> check) {
     if (settings.pin() != null) {
       T answer = at(settings.pin(), method, request);
       check.accept(answer);
       return answer;
     }
     long end = System.nanoTime() + settings.timeout().toNanos();
+    AtomicBoolean sent = new AtomicBoolean();
     AtomicBoolean answered = new AtomicBoolean();
     try (LeaderStream<Q, T> stream = new LeaderStream<>(engine, settings, method)) {
       return stream.withRetries(
           remaining -> {
             answered.set(false);
-            stream.open(request, 1, remaining);
+            stream.open(sent.get() ? retry : request, 1, remaining);
+            sent.set(true);
             T answer = stream.take(remaining(end)).orElseThrow(AdminCalls::noAnswer);
             answered.set(true);
             check.accept(answer);

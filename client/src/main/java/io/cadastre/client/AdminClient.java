@@ -216,9 +216,11 @@ public final class AdminClient {
    * steps are not repeated.
    */
   public ChangeMembersResult changeMembers(ChangeMembersRequest request) {
+    ChangeMembersRequest first = request.toBuilder().setTimeoutMillis(timeoutMillis()).build();
     return calls.atLeader(
         AdminServiceGrpc.getChangeMembersMethod(),
-        request.toBuilder().setTimeoutMillis(timeoutMillis()).build(),
+        first,
+        first.getPreview() ? first : first.toBuilder().setIdempotent(true).build(),
         result -> throwIf(result.hasError(), result.getError()));
   }
 
@@ -227,7 +229,8 @@ public final class AdminClient {
    * them.
    */
   public ClusterReport clusters(ManageRequest request) {
-    return calls.atLeader(ClusterServiceGrpc.getManageMethod(), request, answer -> {});
+    ManageRequest retry = request.toBuilder().setIdempotent(true).build();
+    return calls.atLeader(ClusterServiceGrpc.getManageMethod(), request, retry, answer -> {});
   }
 
   /**

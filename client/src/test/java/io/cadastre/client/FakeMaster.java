@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.ClusterReport;
+import io.cadastre.core.api.proto.ClusterServiceGrpc;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.ErrorInfo;
 import io.cadastre.core.api.proto.FileStatus;
@@ -11,6 +13,7 @@ import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadMetadataRequest;
+import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
@@ -67,6 +70,7 @@ final class FakeMaster implements AutoCloseable {
 
   volatile BiConsumer<ListRequest, ServerCallStreamObserver<ListPage>> lister;
   volatile BiConsumer<LoadMetadataRequest, StreamObserver<LoadMetadataProgress>> loader;
+  volatile BiConsumer<ManageRequest, StreamObserver<ClusterReport>> manager;
   volatile NodeInfo info;
   volatile boolean frozen;
   volatile Duration infoDelay = Duration.ZERO;
@@ -81,6 +85,7 @@ final class FakeMaster implements AutoCloseable {
               .permitKeepAliveTime(1, TimeUnit.SECONDS)
               .addService(new Metadata())
               .addService(new Admin())
+              .addService(new Clusters())
               .build()
               .start();
     } catch (IOException e) {
@@ -253,6 +258,13 @@ final class FakeMaster implements AutoCloseable {
     public void loadMetadata(
         LoadMetadataRequest request, StreamObserver<LoadMetadataProgress> progress) {
       loader.accept(request, progress);
+    }
+  }
+
+  private final class Clusters extends ClusterServiceGrpc.ClusterServiceImplBase {
+    @Override
+    public void manage(ManageRequest request, StreamObserver<ClusterReport> out) {
+      manager.accept(request, out);
     }
   }
 

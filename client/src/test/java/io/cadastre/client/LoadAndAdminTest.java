@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.ClusterReport;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,25 @@ final class LoadAndAdminTest {
 
   private static LoadMetadataProgress progress(long files, boolean finished) {
     return LoadMetadataProgress.newBuilder().setFiles(files).setFinished(finished).build();
+  }
+
+  @Test
+  void aChangeOfPeersIsRetriedAsIdempotentAfterALostResponse() {
+    List<Boolean> retries = new CopyOnWriteArrayList<>();
+    one.manager =
+        (request, out) -> {
+          retries.add(request.getIdempotent());
+          if (retries.size() == 1) {
+            out.onError(Status.UNAVAILABLE.asException());
+          } else {
+            out.onNext(ClusterReport.getDefaultInstance());
+            out.onCompleted();
+          }
+        };
+    try (MetadataClient client = Clients.of(one).build()) {
+      client.admin().clusters(ManageRequest.newBuilder().setForget("paris").build());
+    }
+    assertThat(retries).containsExactly(false, true);
   }
 
   @Test

@@ -68,7 +68,8 @@ abstract class MemberChangeCommand extends ClusterCommand {
     long changedNanos = System.nanoTime();
     long notedNanos = changedNanos;
     while (true) {
-      String reason = ask(client, change().build()).getWaitsFor();
+      // The preview has validated the name, and `ask` may repeat a request that took effect.
+      String reason = ask(client, change().setIdempotent(true).build()).getWaitsFor();
       if (reason.isEmpty()) {
         return;
       }

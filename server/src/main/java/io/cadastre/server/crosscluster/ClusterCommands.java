@@ -96,8 +96,8 @@ public final class ClusterCommands {
     String notice =
         switch (request.getChangeCase()) {
           case JOIN -> join(leadership, request.getJoin());
-          case LEAVE -> leave(leadership);
-          case FORGET -> forget(leadership, request.getForget());
+          case LEAVE -> leave(leadership, request.getIdempotent());
+          case FORGET -> forget(leadership, request.getForget(), request.getIdempotent());
           case RESYNC_CLUSTER -> resyncCluster(leadership, request.getResyncCluster());
           case RESYNC_PATH -> resyncPath(leadership, request.getResyncPath());
           case CHANGE_NOT_SET -> "";
@@ -259,9 +259,15 @@ public final class ClusterCommands {
         : "These clusters could not be reached and have not been notified yet: " + missed;
   }
 
-  private String leave(Leadership leadership) throws InterruptedException {
-    String name = requireJoined(ClusterRegistryUpdater.registry(leadership)).getName();
-    registryUpdater.update(leadership, current -> left(requireJoined(current)));
+  private String leave(Leadership leadership, boolean idempotent) throws InterruptedException {
+    registryUpdater.update(
+        leadership,
+        current ->
+            idempotent && current.hasLeft(current.ownId())
+                ? List.of()
+                : left(requireJoined(current)));
+    ClusterRegistry registry = ClusterRegistryUpdater.registry(leadership);
+    String name = registry.entry(registry.ownId()).orElseThrow().getName();
     String missed = toldNow(leadership);
     return missed.isEmpty()
         ? ""
@@ -277,8 +283,18 @@ public final class ClusterCommands {
                     "cluster", "has not joined cross-cluster sync, so it cannot leave"));
   }
 
-  private String forget(Leadership leadership, String name) throws InterruptedException {
-    PutPeer peer = ClusterRegistryUpdater.registry(leadership).named(name);
+  private String forget(Leadership leadership, String name, boolean idempotent)
+      throws InterruptedException {
+    registryUpdater.update(
+        leadership,
+        current ->
+            idempotent && current.hasLeft(name)
+                ? List.of()
+                : left(requireSilent(leadership, current.named(name))));
+    return toldNow(leadership);
+  }
+
+  private PutPeer requireSilent(Leadership leadership, PutPeer peer) {
     if (following
         .state(leadership, peer.getClusterId())
         .filter(state -> state.isHeard(following.silenceNanos()))
@@ -287,8 +303,7 @@ public final class ClusterCommands {
           "cluster",
           peer.getName() + " is connected; run `cadastre cross-cluster leave` there instead");
     }
-    registryUpdater.update(leadership, current -> left(current.named(name)));
-    return toldNow(leadership);
+    return peer;
   }
 
   private static List<JournalRecord> left(PutPeer entry) {

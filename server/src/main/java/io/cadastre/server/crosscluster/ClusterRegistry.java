@@ -61,6 +61,17 @@ record ClusterRegistry(String ownId, List<Peer> peers) {
         .toList();
   }
 
+  /** Whether a cluster with this name or id has left, and no current cluster has taken its name. */
+  boolean hasLeft(String nameOrId) {
+    List<PutPeer> matches =
+        peers.stream().map(Peer::getEntry).filter(entry -> isNamed(entry, nameOrId)).toList();
+    return !matches.isEmpty() && matches.stream().allMatch(PutPeer::getLeft);
+  }
+
+  private static boolean isNamed(PutPeer entry, String nameOrId) {
+    return entry.getName().equals(nameOrId) || entry.getClusterId().equals(nameOrId);
+  }
+
   /**
    * Finds a peer cluster.
    *
@@ -80,7 +91,7 @@ record ClusterRegistry(String ownId, List<Peer> peers) {
     List<String> names = others().stream().map(peer -> peer.getEntry().getName()).toList();
     return others().stream()
         .map(Peer::getEntry)
-        .filter(entry -> entry.getName().equals(nameOrId) || entry.getClusterId().equals(nameOrId))
+        .filter(entry -> isNamed(entry, nameOrId))
         .findFirst()
         .orElseThrow(
             () ->

@@ -130,7 +130,10 @@ public final class MemberChanges {
         Membership.Member leaving = member(now, "replace", request.getReplace());
         yield add(now, without(now, leaving), leaving.place(), leaving.voter());
       }
-      case REMOVE -> new Plan(without(now, member(now, "remove", request.getRemove())));
+      case REMOVE ->
+          request.getIdempotent() && now.byName(request.getRemove()).isEmpty()
+              ? new Plan(now.all())
+              : new Plan(without(now, member(now, "remove", request.getRemove())));
       case PROMOTE -> promote(now, member(now, "promote", request.getPromote()));
       case DEMOTE -> new Plan(with(now, member(now, "demote", request.getDemote()), false));
       case CHANGE_NOT_SET ->

@@ -1,5 +1,6 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ReadOnlyRow;
@@ -151,7 +152,11 @@ public final class Leadership implements AutoCloseable {
 
             @Override
             public void unknown() {
-              applied.completeExceptionally(InFlightOperations.unknown("Leadership was lost"));
+              applied.completeExceptionally(
+                  new MetadataException(
+                      ErrorCode.OUTCOME_UNKNOWN,
+                      "Leadership was lost, and the change may still take effect; check before you"
+                          + " retry"));
             }
           });
     } catch (MetadataException e) {

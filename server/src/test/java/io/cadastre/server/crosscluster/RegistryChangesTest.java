@@ -1,6 +1,7 @@
 package io.cadastre.server.crosscluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.api.proto.ChangeBatch;
 import io.cadastre.core.api.proto.ClusterEntry;
@@ -114,6 +115,37 @@ class RegistryChangesTest {
   /** Empty after {@code leave}. */
   private String name() {
     return manage(ManageRequest.newBuilder()).getName();
+  }
+
+  @Test
+  void aRetriedLeaveSucceedsAndNotifiesThePeers() {
+    ManageRequest.Builder retry =
+        ManageRequest.newBuilder().setLeave(LeaveClusters.getDefaultInstance()).setIdempotent(true);
+    assertThatThrownBy(() -> manage(retry)).hasMessageContaining("cannot leave");
+    join("london", PEER_ADDRESS);
+    peer.duringNextExchange =
+        () -> {
+          throw new IllegalStateException("the leader dies");
+        };
+    assertThatThrownBy(this::leave).hasMessage("the leader dies");
+
+    ClusterReport report = manage(retry);
+
+    assertThat(peer.registry.get(report.getClusterId()).getLeft()).isTrue();
+    assertThatThrownBy(this::leave).hasMessageContaining("cannot leave");
+  }
+
+  @Test
+  void aRetriedForgetSucceeds() {
+    join("london", PEER_ADDRESS);
+    ManageRequest.Builder forget = ManageRequest.newBuilder().setForget(PEER);
+    manage(forget);
+    assertThatThrownBy(() -> manage(forget)).hasMessageContaining("not a known cluster");
+
+    assertThat(manage(forget.setIdempotent(true)).getClustersList()).isEmpty();
+
+    assertThatThrownBy(() -> manage(forget.setForget("other")))
+        .hasMessageContaining("not a known cluster");
   }
 
   @Test

@@ -156,6 +156,8 @@ class MemberChangesTest {
           .doesNotContain(name);
       assertThat(members(client)).as("a preview changes nothing").contains(name);
       client.admin().changeMembers(request().setRemove(name).build());
+      ChangeMembersRequest retry = request().setRemove(name).setIdempotent(true).build();
+      assertThat(client.admin().changeMembers(retry).getChanges()).isFalse();
       assertThat(members(client)).hasSize(MasterCluster.SIZE - 1).doesNotContain(name);
       write(client, "two-are-left");
       awaitSeriesOf(cluster, members(client));

@@ -43,7 +43,8 @@ final class TrinoCluster implements AutoCloseable {
 
   private ServerProcess start(boolean coordinator) throws IOException {
     String name = coordinator ? "coordinator" : "worker";
-    Path directory = Files.createDirectories(Path.of("trino", name).toAbsolutePath());
+    // Trino stores its catalogs here, and must not find those of an earlier engine.
+    Path directory = Files.createTempDirectory(Path.of("").toAbsolutePath(), "trino-" + name);
     Files.writeString(
         directory.resolve("config.properties"),
         """

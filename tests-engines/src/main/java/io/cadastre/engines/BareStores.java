@@ -19,6 +19,12 @@ final class BareStores {
   /** s3a uploads a larger file in parts. S3 allows no smaller part. */
   static final int PART_BYTES = 5 << 20;
 
+  /** Version 1 of the AWS SDK expects MD5 digests as ETags, which the demanding buckets lack. */
+  static final List<String> SDK_1_OPTIONS =
+      List.of(
+          "-Dcom.amazonaws.services.s3.disablePutObjectMD5Validation=true",
+          "-Dcom.amazonaws.services.s3.disableGetObjectMD5Validation=true");
+
   /** Differs from the bucket's default key, so that a rename can lose it. */
   private static final String KMS_KEY = "arn:aws:kms:us-east-1:111122223333:key/engines";
 

@@ -47,6 +47,14 @@ final class HiveServer implements AutoCloseable {
             "mapreduce.framework.name", "local")
         .forEach(site::set);
     BareStores.writeSite(site, directory.resolve("hive-site.xml"));
+    // Only the log has the cause of a failed task.
+    Files.writeString(
+        directory.resolve("log4j.properties"),
+        """
+        log4j.rootLogger=WARN, console
+        log4j.appender.console=org.apache.log4j.ConsoleAppender
+        log4j.appender.console.layout=org.apache.log4j.SimpleLayout
+        """);
     ProcessBuilder java =
         new ProcessBuilder(
             jdk + "/bin/java",
@@ -59,6 +67,7 @@ final class HiveServer implements AutoCloseable {
             "HiveServers",
             String.valueOf(port),
             String.valueOf(port + 1));
+    java.command().addAll(1, BareStores.SDK_1_OPTIONS);
     server = ServerProcess.start(java.directory(directory.toFile()), home.resolve("hive.log"));
   }
 

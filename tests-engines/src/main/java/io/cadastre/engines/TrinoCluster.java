@@ -13,9 +13,6 @@ import java.util.List;
 final class TrinoCluster implements AutoCloseable {
   private static final String JVM_OPTIONS =
       "-Xmx1500m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m"
-          // The demanding buckets' ETags are not MD5 digests, whatever the encryption is.
-          + " -Dcom.amazonaws.services.s3.disablePutObjectMD5Validation=true"
-          + " -Dcom.amazonaws.services.s3.disableGetObjectMD5Validation=true"
           + " --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED"
           + " --sun-misc-unsafe-memory-access=allow -Dconfig=config.properties";
 
@@ -62,6 +59,7 @@ final class TrinoCluster implements AutoCloseable {
     List<String> command =
         new ArrayList<>(List.of(jdk + "/bin/java", "-Djava.io.tmpdir=" + directory));
     command.addAll(List.of(JVM_OPTIONS.split(" ")));
+    command.addAll(BareStores.SDK_1_OPTIONS);
     command.addAll(List.of("-cp", home + "/main:" + home + "/lib/*", "TrinoMain"));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     if (S3Endpoint.isGatewayRunning()) {

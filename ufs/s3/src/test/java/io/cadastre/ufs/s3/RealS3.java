@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * that {@code scripts/test --stores} has installed. Without a program, the test is skipped.
  */
 public enum RealS3 {
-  MINIO("bin/minio", Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS) {
+  MINIO("bin/minio", Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS, Limit.CLOSES_AFTER_412) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
         throws IOException {
@@ -114,6 +114,8 @@ public enum RealS3 {
     ONLY_PATHS_AS_KEYS,
     /** A backslash in a key is stored as a slash. */
     BACKSLASH_IS_SLASH,
+    /** After a 412 to a PUT, it closes the connection unannounced, which fails the next request. */
+    CLOSES_AFTER_412,
     /** CopyObject refuses a directory marker. */
     NO_MARKER_COPIES,
     /** A listing has {@code a/x} before {@code a-b}, so Cadastre lists directory by directory. */

@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.ufs.s3.RealS3.Limit;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import io.cadastre.ufs.spi.UnderFileSystems;
@@ -66,6 +67,18 @@ class RealUnderFileSystemTest extends AbstractUnderFileSystemTest {
   @Override
   protected boolean keepsBackslashes() {
     return !kind.has(Limit.BACKSLASH_IS_SLASH);
+  }
+
+  @Override
+  protected boolean repeatsRequests() {
+    return kind.has(Limit.CLOSES_AFTER_412);
+  }
+
+  /** Without a race, no PUT is sent, so an unknown outcome is wrong on every server. */
+  @Test
+  void repeatedCreatesOfAnExistingFileAreAllRefused() throws Exception {
+    file("same");
+    assertThat(atOnce(8, i -> file("same"))).containsOnly(UfsException.Kind.EXISTS);
   }
 
   @Override

@@ -64,6 +64,7 @@
             <!-- Not API. The Javadoc tool of JDK 17 crashes on a type nested in an excluded record of these packages. -->
             <include>io/cadastre/core/config/EffectiveSetting.java</include>
             <include>io/cadastre/core/config/MetadataReadLevel.java</include>
+            <include>io/cadastre/core/token/GatewayKey.java</include>
           </sourceFileIncludes>
         </configuration>
       </plugin>

@@ -10,7 +10,7 @@ public record MountOption(String name, String value) {
    */
   public static final String INHERIT = "permissions.inherit";
 
-  /** The names that the mount leaves out; see {@link Exclusions}. */
+  /** The names that the mount leaves out; see {@code Exclusions}. */
   public static final String EXCLUDE = "exclude";
 
   /** The secrets that authorize notifications to the mount's webhook, separated by white space. */

@@ -42,12 +42,7 @@ class WebhookTest {
   @BeforeEach
   void start() throws Exception {
     bucket = new S3StoreFixture(directory.resolve("keys"));
-    // A background sync would race with the reads whose requests are counted.
-    master =
-        TestMaster.in(directory.resolve("master"))
-            .with("cadastre.master.metadata.sync.invalidated.rate", "0")
-            .withHttp()
-            .start();
+    master = TestMaster.in(directory.resolve("master")).withHttp().start();
     client = master.client();
     secrets = Files.writeString(directory.resolve("secret"), SECRET + "\r\n");
     bucket.write("d/old", 1);

@@ -89,9 +89,6 @@ final class AccessSync {
     Optional<CompletableFuture<?>> batch = Optional.empty();
     try (AppliedView view = leadership.view()) {
       verdict = freshness.check(view, query, wait.sinceMillis(), synced);
-      if (!verdict.isFresh() && parts.memory().of(leadership).buffer().isAheadOf(view)) {
-        return next();
-      }
       if (checksAncestors) {
         checksAncestors = false;
         above =

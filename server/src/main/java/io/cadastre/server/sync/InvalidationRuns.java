@@ -1,8 +1,6 @@
 package io.cadastre.server.sync;
 
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.RequestBudget;
@@ -10,7 +8,6 @@ import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -26,25 +23,6 @@ public final class InvalidationRuns {
 
   public Backlog backlog(Leadership leadership) {
     return new Backlog(memory.rules(), memory.freshness(leadership).marks(), leadership.keys());
-  }
-
-  /** Inspects a directory, as {@link Backlog#inspect} does. */
-  public Optional<Backlog.Finding> inspect(
-      Leadership leadership,
-      MountPoint mount,
-      NamespacePath path,
-      long handledIndex,
-      boolean parentComplete) {
-    while (true) {
-      try (AppliedView view = leadership.view()) {
-        Optional<Backlog.Finding> found =
-            backlog(leadership).inspect(view, mount, path, handledIndex, parentComplete);
-        // A mark that is journaled during an inspection is in neither its view nor the buffer.
-        if (!memory.of(leadership).buffer().isAheadOf(view)) {
-          return found;
-        }
-      }
-    }
   }
 
   /** A run, and the requests for which it has not paid yet. */

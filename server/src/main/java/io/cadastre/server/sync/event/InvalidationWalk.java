@@ -94,7 +94,10 @@ final class InvalidationWalk {
 
   private Optional<Finding> enter(NamespacePath path, boolean parentComplete) {
     rowsRead += ROWS_PER_INSPECTION;
-    Optional<Finding> found = runs.inspect(leadership, mount, path, handledIndex, parentComplete);
+    Optional<Finding> found;
+    try (AppliedView view = leadership.view()) {
+      found = runs.backlog(leadership).inspect(view, mount, path, handledIndex, parentComplete);
+    }
     found.filter(finding -> finding.need() == Need.NOTHING).ifPresent(this::descend);
     return found.filter(finding -> finding.need() != Need.NOTHING);
   }

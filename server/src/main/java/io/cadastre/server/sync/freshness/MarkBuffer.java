@@ -11,9 +11,13 @@ import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.transaction.Leadership;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * Collects marks and journals them together, at the latest after {@code
  * cadastre.master.metadata.sync.mark.delay}. A mark that is lost in a failover only causes an extra
  * sync. Thread-safe; belongs to one leadership.
+ *
+ * <p>A view lacks the marks that were applied after it was taken. The buffer keeps the last ones
+ * for such views, so that a flush does not make a path due again.
  */
 public final class MarkBuffer {
   private static final Logger LOG = LoggerFactory.getLogger(MarkBuffer.class);
@@ -30,12 +37,21 @@ public final class MarkBuffer {
   private final Leadership leadership;
   private final Counter journaled;
   // Changed under this object's lock. Every read of a mount looks marks up, and takes no lock: a
-  // mark enters `underWay` before it leaves `waiting`, and lookups check in the opposite order.
+  // mark enters the next collection before it leaves one, and lookups check them in this order.
   private final Map<Key, Mark> waiting = new ConcurrentHashMap<>();
   // Removed without the lock, by the thread that completes the append.
   private final Map<Key, Mark> underWay = new ConcurrentHashMap<>();
-  // The state index of the last applied marks, set before they leave `underWay`.
+  // Newest first. Changed under its own lock, as are the next two fields.
+  private final Deque<Applied> applied = new ConcurrentLinkedDeque<>();
+  private int appliedMarks;
   private volatile long appliedIndex;
+
+  /**
+   * The marks of one journal entry.
+   *
+   * @param index no view at or after this state index lacks them
+   */
+  private record Applied(long index, Map<Key, Mark> marks) {}
 
   /**
    * Identifies a buffered mark.
@@ -76,10 +92,6 @@ public final class MarkBuffer {
     return waiting.size() + underWay.size();
   }
 
-  Leadership leadership() {
-    return leadership;
-  }
-
   public synchronized void self(long parentId, String name, long inodeId, long millis, long index) {
     put(new Key(inodeId, PutSyncMark.Depth.SELF), new Mark(millis, index, 0, parentId, name));
   }
@@ -106,12 +118,9 @@ public final class MarkBuffer {
   }
 
   private KeyMark keyMark(long directoryId) {
-    Mark buffered = find(directoryId, PutSyncMark.Depth.KEYS);
-    if (buffered != null) {
-      return buffered.keys();
-    }
     try (AppliedView view = leadership.view()) {
-      return KeyRows.of(view, directoryId).getMark();
+      Mark buffered = find(view, directoryId, PutSyncMark.Depth.KEYS);
+      return buffered != null ? buffered.keys() : KeyRows.of(view, directoryId).getMark();
     }
   }
 
@@ -122,9 +131,9 @@ public final class MarkBuffer {
         new Mark(0, index, 0, directoryId, name));
   }
 
-  /** Whether an unapplied mark shows that an entry was compared at or after this index. */
-  boolean isCompared(long directoryId, String name, long since) {
-    Mark mark = find(new Key(directoryId, PutSyncMark.Depth.ENTRY, name));
+  /** Whether a buffered mark shows that an entry was compared at or after this index. */
+  boolean isCompared(AppliedView view, long directoryId, String name, long since) {
+    Mark mark = find(view, new Key(directoryId, PutSyncMark.Depth.ENTRY, name));
     return mark != null && mark.index() >= since;
   }
 
@@ -138,21 +147,23 @@ public final class MarkBuffer {
     }
   }
 
-  /** The mark of exactly this depth that is not applied yet, or null. */
-  Mark find(long inodeId, PutSyncMark.Depth depth) {
-    return find(new Key(inodeId, depth));
+  /** The mark of exactly this depth that the view may lack, or null. */
+  Mark find(AppliedView view, long inodeId, PutSyncMark.Depth depth) {
+    return find(view, new Key(inodeId, depth));
   }
 
-  private Mark find(Key key) {
+  private Mark find(AppliedView view, Key key) {
     Mark mark = waiting.get(key);
-    return mark != null ? mark : underWay.get(key);
-  }
-
-  /**
-   * Whether marks were applied after a view was taken, and so are in neither it nor this buffer.
-   */
-  public boolean isAheadOf(AppliedView view) {
-    return appliedIndex > view.stateIndex();
+    mark = mark != null ? mark : underWay.get(key);
+    if (mark != null || appliedIndex <= view.stateIndex()) {
+      return mark;
+    }
+    return applied.stream()
+        .takeWhile(entry -> entry.index() > view.stateIndex())
+        .map(entry -> entry.marks().get(key))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Journals the buffered marks. */
@@ -168,28 +179,36 @@ public final class MarkBuffer {
     }
   }
 
-  private void journal(List<Map.Entry<Key, Mark>> marks) {
+  private void journal(List<Map.Entry<Key, Mark>> entries) {
+    Map<Key, Mark> marks =
+        entries.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     List<JournalRecord> records = new ArrayList<>();
-    marks.forEach(mark -> records.add(record(mark.getKey(), mark.getValue())));
+    entries.forEach(mark -> records.add(record(mark.getKey(), mark.getValue())));
     leadership
         .append(records)
         .whenComplete(
             (index, failure) -> {
               if (failure == null) {
-                appliedIndex = index;
-              }
-              arrived(marks);
-              if (failure == null) {
+                retain(index, marks);
                 journaled.inc(marks.size());
               } else if (failure instanceof MetadataException) {
                 LOG.debug("Sync marks were lost: {}", failure.getMessage());
               }
+              // Keeps the newer mark of a directory that was marked again meanwhile.
+              marks.forEach(underWay::remove);
             });
   }
 
-  /** Keeps the newer mark of a directory that was marked again meanwhile. */
-  private void arrived(List<Map.Entry<Key, Mark>> marks) {
-    marks.forEach(mark -> underWay.remove(mark.getKey(), mark.getValue()));
+  private void retain(long index, Map<Key, Mark> marks) {
+    synchronized (applied) {
+      // Callbacks can run out of order.
+      appliedIndex = Math.max(appliedIndex, index);
+      applied.addFirst(new Applied(appliedIndex, marks));
+      appliedMarks += marks.size();
+      while (appliedMarks > MAX_MARKS) {
+        appliedMarks -= applied.removeLast().marks().size();
+      }
+    }
   }
 
   private static JournalRecord record(Key key, Mark mark) {

@@ -413,29 +413,19 @@ public final class Marks {
     return has(view, directoryId, PutSyncMark.Depth.CHILDREN);
   }
 
-  /** Whether a directory has a mark of this depth, even one that was applied after the view. */
+  /** Whether a directory has a mark of this depth, valid or not. */
   public boolean has(AppliedView view, long directoryId, PutSyncMark.Depth depth) {
-    if ((marks != null && marks.find(directoryId, depth) != null)
-        || isJournaled(view, directoryId, depth)) {
+    if (marks != null && marks.find(view, directoryId, depth) != null) {
       return true;
     }
-    if (marks == null || !marks.isAheadOf(view)) {
-      return false;
-    }
-    try (AppliedView newest = marks.leadership().view()) {
-      return isJournaled(newest, directoryId, depth);
-    }
-  }
-
-  private static boolean isJournaled(AppliedView view, long directoryId, PutSyncMark.Depth depth) {
     SyncRow row = SyncRow.of(view, directoryId);
     return (depth == PutSyncMark.Depth.ALL ? row.allIndex() : row.childrenIndex()) > 0;
   }
 
   /** A directory's newest key mark. */
-  public KeyMark keys(long directoryId, DirectoryKeys row) {
+  public KeyMark keys(AppliedView view, long directoryId, DirectoryKeys row) {
     MarkBuffer.Mark buffered =
-        marks == null ? null : marks.find(directoryId, PutSyncMark.Depth.KEYS);
+        marks == null ? null : marks.find(view, directoryId, PutSyncMark.Depth.KEYS);
     return buffered != null && buffered.index() >= row.getMark().getStateIndex()
         ? buffered.keys()
         : row.getMark();
@@ -449,8 +439,10 @@ public final class Marks {
     }
     MarkBuffer marks = entries.marks();
     MarkBuffer.Mark listed =
-        marks == null ? null : marks.find(entries.directoryId(), PutSyncMark.Depth.CHILDREN);
-    return (marks != null && marks.isCompared(entries.directoryId(), name, since))
+        marks == null
+            ? null
+            : marks.find(entries.view(), entries.directoryId(), PutSyncMark.Depth.CHILDREN);
+    return (marks != null && marks.isCompared(entries.view(), entries.directoryId(), name, since))
         || (listed != null && listed.millis() > LOADED_MILLIS && listed.index() >= since);
   }
 
@@ -480,7 +472,7 @@ public final class Marks {
     boolean listed = true;
     NamespacePath path = target.path();
     if (target.exists()) {
-      Covering self = self(target);
+      Covering self = self(view, target);
       found.ofEntry(self);
       found.direct(self);
       if (depth == SyncDepth.SELF) {
@@ -488,7 +480,7 @@ public final class Marks {
       }
       if (target.isDirectory()) {
         DirectoryState state = facts.state(view, target.id());
-        ofDirectory(found, state, target, depth);
+        ofDirectory(view, found, state, target, depth);
         listed = found.listing.exists() || depth == SyncDepth.SELF;
         reparented = state.reparentIndex();
       }
@@ -500,7 +492,7 @@ public final class Marks {
       found.all = Math.max(found.all, state.invalidatedIndex());
       found.outdated = Math.max(found.outdated, state.outdatedSubtreeIndex());
       if (i == last) {
-        Covering children = children(state, id, i);
+        Covering children = children(view, state, id, i);
         found.ofEntry(children);
         found.direct(children);
         found.entry =
@@ -511,7 +503,7 @@ public final class Marks {
           found.add(children);
         }
       }
-      Covering all = all(state, id, i);
+      Covering all = all(view, state, id, i);
       if (all.index() >= reparented) {
         found.ofEntry(all);
         if (listed) {
@@ -523,13 +515,14 @@ public final class Marks {
     return found;
   }
 
-  private void ofDirectory(Found found, DirectoryState state, Resolution target, SyncDepth depth) {
-    found.listing = children(state, target.id(), target.path().depth());
+  private void ofDirectory(
+      AppliedView view, Found found, DirectoryState state, Resolution target, SyncDepth depth) {
+    found.listing = children(view, state, target.id(), target.path().depth());
     if (depth != SyncDepth.ALL) {
       found.add(found.listing);
     }
     found.direct(found.listing);
-    found.subtree = all(state, target.id(), target.path().depth());
+    found.subtree = all(view, state, target.id(), target.path().depth());
     found.add(found.subtree);
     found.all = state.invalidatedIndex();
     if (depth == SyncDepth.CHILDREN) {
@@ -576,7 +569,7 @@ public final class Marks {
     return best;
   }
 
-  private Covering self(Resolution target) {
+  private Covering self(AppliedView view, Resolution target) {
     Covering own =
         new Covering(
             InodeRow.syncedMillis(target.row()),
@@ -584,26 +577,28 @@ public final class Marks {
             0,
             SyncDepth.SELF,
             target.path().depth());
-    return newer(own, target.id(), PutSyncMark.Depth.SELF);
+    return newer(view, own, target.id(), PutSyncMark.Depth.SELF);
   }
 
-  private Covering children(DirectoryState state, long id, int level) {
+  private Covering children(AppliedView view, DirectoryState state, long id, int level) {
     return newer(
+        view,
         new Covering(state.childrenMillis(), state.childrenIndex(), 0, SyncDepth.CHILDREN, level),
         id,
         PutSyncMark.Depth.CHILDREN);
   }
 
-  private Covering all(DirectoryState state, long id, int level) {
+  private Covering all(AppliedView view, DirectoryState state, long id, int level) {
     return newer(
+        view,
         new Covering(
             state.allMillis(), state.allIndex(), state.completeIndex(), SyncDepth.ALL, level),
         id,
         PutSyncMark.Depth.ALL);
   }
 
-  private Covering newer(Covering journaled, long id, PutSyncMark.Depth depth) {
-    MarkBuffer.Mark waiting = marks == null ? null : marks.find(id, depth);
+  private Covering newer(AppliedView view, Covering journaled, long id, PutSyncMark.Depth depth) {
+    MarkBuffer.Mark waiting = marks == null ? null : marks.find(view, id, depth);
 
     return waiting == null || waiting.index() < journaled.index()
         ? journaled

@@ -63,7 +63,7 @@ public record KeyFreshness(
     Read read = verdict.state().read();
     Resolution directory = read.target();
     DirectoryKeys row = KeyRows.of(view, directory.id());
-    KeyMark mark = freshness.marks().keys(directory.id(), row);
+    KeyMark mark = freshness.marks().keys(view, directory.id(), row);
     if (view.mounts().holdsMountBelow(path)) {
       return new State(KeyPage.Outcome.INEXACT, mark, null);
     }
@@ -165,7 +165,7 @@ public record KeyFreshness(
 
   /** Whether a page can have shown this file, and no change of it has been announced since. */
   public boolean mayHaveServed(MountPoint mount, Resolution file) {
-    KeyMark mark = freshness.marks().keys(file.parentId(), KeyRows.of(view, file.parentId()));
+    KeyMark mark = freshness.marks().keys(view, file.parentId(), KeyRows.of(view, file.parentId()));
     return mark.getStateIndex() > 0
         && !mark.getInexact()
         && !isAlwaysDue(

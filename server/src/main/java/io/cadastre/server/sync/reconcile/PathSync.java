@@ -61,7 +61,23 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
 
   /** For an invalid entry of a directory whose listing is otherwise fresh. */
   public void runInvalid(SyncTarget target) throws InterruptedException {
-    run(target, Pending.Source.LOOKUP, true, true);
+    if (!isValid(target)) {
+      run(target, Pending.Source.LOOKUP, true, true);
+    }
+  }
+
+  /** Whether another run has compared the entry since this one was planned. */
+  private boolean isValid(SyncTarget target) {
+    try (AppliedView view = context.leadership().view()) {
+      return context
+          .resolve(view, target.path())
+          .filter(found -> found.parentExists() && target.isOn(view.mounts()))
+          .filter(
+              found ->
+                  context.marks().stale(view, found.parentId()).since(target.path().name()) == 0)
+          .filter(found -> !context.marks().isInvalid(view, found, target.mount().path()))
+          .isPresent();
+    }
   }
 
   /** Decides what a listing could not, so a difference outdates nothing. */

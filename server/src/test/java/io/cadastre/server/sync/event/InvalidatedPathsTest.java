@@ -3,6 +3,7 @@ package io.cadastre.server.sync.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.codahale.metrics.Counter;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
@@ -14,8 +15,12 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.sync.freshness.MarkBuffer;
+import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -168,6 +173,61 @@ class InvalidatedPathsTest {
       paths.forEach(path -> store.events().changed(path, Scope.ENTRY));
     }
     await().until(() -> paths.stream().allMatch(this::isKnown));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFlushDoesNotInvalidateAnEntryInAnOlderView(boolean listed) {
+    master.with(RATE, "0");
+    startLoaded();
+    long id = client.getStatus("/m/y").value().getId();
+    write("y/new");
+    MarkBuffer buffer = new MarkBuffer(master.leadership(), new Counter());
+    try (AppliedView view = master.view()) {
+      StaleEntries invalid = new StaleEntries(view, buffer, id, DirectoryState.read(view, id));
+      assertThat(invalid.names()).containsExactly("new");
+      if (listed) {
+        buffer.directory(
+            id, PutSyncMark.Depth.CHILDREN, view.clusterMillis(), view.stateIndex(), 0);
+      } else {
+        buffer.entry(id, "new", view.stateIndex());
+      }
+      buffer.flush();
+      await().until(() -> buffer.waiting() == 0);
+      assertThat(invalid.names()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEntryThatAnotherRunHasComparedIsNotLookedUpAgain(boolean recursive) {
+    master.with(RATE, "0");
+    startLoaded();
+    write("y/first");
+    write("y/second/file");
+    duringLookup("y/first", () -> client.getStatus("/m/y/second"));
+    assertThat(list("/m/y", recursive)).hasSize(recursive ? 4 : 3);
+    assertThat(asked).containsOnlyOnce("STATUS y/second");
+  }
+
+  @Test
+  void anEntryIsStillLookedUpIfItsDirectoryIsInvalidatedMeanwhile() {
+    master.with(RATE, "0");
+    startLoaded();
+    write("y/first");
+    write("y/second");
+    duringLookup(
+        "y/first",
+        () -> {
+          int before = store.events().taken();
+          store.events().changed("y", Scope.SUBTREE);
+          await().until(() -> store.events().taken() > before);
+        });
+    assertThat(list("/m/y", false)).hasSize(3);
+  }
+
+  private void duringLookup(String path, Runnable action) {
+    store.faults().on(StoreOperation.STATUS).matching(path::equals).run(action);
   }
 
   @Test

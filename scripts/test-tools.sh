@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The programs that scripts/test uses beyond a JDK and Maven. Sourced by scripts/test, scripts/test-stores and .ci/run.
+# The programs that scripts/test uses beyond a JDK and Maven.
 
 # Debian package -> what is not checked without it. helm, jdk-17, minio and python-env (see python/tests/environment.yml) are not packages.
 declare -A TEST_TOOLS=(

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Builds and runs the programs of tests-engines. Source it after scripts/harness.sh.
+source "$ROOT/scripts/test-tools.sh"
 
 # Compiles the module for a Maven profile, spark-4 or spark-3, and sets $ENGINES_CLASS_PATH. The first run downloads the engines.
 build_engines() { # profile

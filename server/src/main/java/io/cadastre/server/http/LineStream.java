@@ -68,7 +68,7 @@ final class LineStream implements AutoCloseable {
   }
 
   /** Takes whole lines. */
-  OutputStream lines() {
+  ByteArrayOutputStream lines() {
     return lines;
   }
 
@@ -126,8 +126,8 @@ final class LineStream implements AutoCloseable {
       return lines.take();
     }
     try {
-      lines.writeTo(gzip);
-      lines.reset();
+      ByteBuffer plain = lines.take();
+      gzip.write(plain.array(), 0, plain.limit());
       if (last) {
         gzip.finish();
       } else {
@@ -148,9 +148,10 @@ final class LineStream implements AutoCloseable {
   }
 
   private static final class Buffer extends ByteArrayOutputStream {
-    /** Empties it. The result is valid until the next write. */
+    /** Gives up its array, which no memory limit would count while the client does not read. */
     synchronized ByteBuffer take() {
       ByteBuffer content = ByteBuffer.wrap(buf, 0, count);
+      buf = new byte[0];
       reset();
       return content;
     }

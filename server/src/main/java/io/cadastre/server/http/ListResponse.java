@@ -10,14 +10,12 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.EntryFields;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
-import io.cadastre.core.json.StatusLines;
 import io.cadastre.server.activity.RunningCalls;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.http.transport.Exchange;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.MetadataExceptions;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,7 +54,7 @@ final class ListResponse implements RunningCalls.Cancellable {
   private final LineStream out;
   private final FrameWriter frames;
   private final long startNanos = System.nanoTime();
-  private final AtomicReference<Open> parked = new AtomicReference<>();
+  private final AtomicReference<Listing> parked = new AtomicReference<>();
   private final RunningCalls.Registration running;
   private volatile CompletableFuture<Listing> opening;
   private volatile MetadataException cancellation;
@@ -67,9 +65,6 @@ final class ListResponse implements RunningCalls.Cancellable {
 
   private ByteString position = ByteString.EMPTY;
   private boolean resumed;
-
-  /** A listing with the buffer for its lines, which is released with it; null for frames. */
-  private record Open(Listing listing, StatusLines lines) {}
 
   ListResponse(Calls calls, ApiExchange api, ListRequest request, Caller caller, Options options) {
     this.calls = calls;
@@ -126,10 +121,7 @@ final class ListResponse implements RunningCalls.Cancellable {
             fail(failure);
             return;
           }
-          String directory = listing.directory().toString();
-          parked.set(
-              new Open(
-                  listing, frames == null ? new StatusLines(directory, options.fields()) : null));
+          parked.set(listing);
           schedule(true);
         });
   }
@@ -147,44 +139,44 @@ final class ListResponse implements RunningCalls.Cancellable {
   }
 
   private void step(boolean newView) {
-    Open open = parked.getAndSet(null);
+    Listing listing = parked.getAndSet(null);
     try {
       if (!http.isOpen()) {
-        close(open);
+        close(listing);
         disconnected();
       } else if (cancellation != null) {
         throw cancellation;
-      } else if (open == null || (!newView && !open.listing().isLive())) {
-        expired(open);
-      } else if (served != null || !answerIfUnchanged(open)) {
-        sendPage(open, newView);
+      } else if (listing == null || (!newView && !listing.isLive())) {
+        expired(listing);
+      } else if (served != null || !answerIfUnchanged(listing)) {
+        sendPage(listing, newView);
       }
-    } catch (IOException | RuntimeException e) {
-      close(open);
+    } catch (RuntimeException e) {
+      close(listing);
       report(MetadataExceptions.unwrap(e));
     }
   }
 
-  private void expired(Open open) {
+  private void expired(Listing listing) {
     if (!options.allowNewerView()) {
-      if (open != null) {
-        open.listing().checkLive();
+      if (listing != null) {
+        listing.checkLive();
       }
       throw new MetadataException(
           ErrorCode.VIEW_EXPIRED,
           "The listing's view has expired; resume it with the parameter `after`");
     }
-    close(open);
+    close(listing);
     resumed = true;
     open(request.toBuilder().setAllowNewerView(true).setResumeToken(position).build());
   }
 
-  private boolean answerIfUnchanged(Open open) {
+  private boolean answerIfUnchanged(Listing listing) {
     Optional<String> unchanged =
         api.header(Etags.IF_NONE_MATCH)
-            .flatMap(tags -> Etags.unchanged(tags, open.listing(), options.variant()));
+            .flatMap(tags -> Etags.unchanged(tags, listing, options.variant()));
     if (unchanged.isPresent()) {
-      close(open);
+      close(listing);
       describe(unchanged.get());
       finish("OK");
       api.answerUnchanged();
@@ -197,11 +189,10 @@ final class ListResponse implements RunningCalls.Cancellable {
     api.setHeader("Vary", "Accept, Accept-Encoding, " + ListResource.FIELDS_HEADER);
   }
 
-  private void sendPage(Open open, boolean newView) throws IOException {
-    Listing listing = open.listing();
+  private void sendPage(Listing listing, boolean newView) {
     // Before the response begins, so that a failure of the first page has its own status.
     if (frames == null) {
-      open.lines().write(listing.nextPage(), out.lines());
+      listing.nextPage(options.fields(), out.lines());
     } else {
       listing.nextPage(frames);
     }
@@ -214,17 +205,17 @@ final class ListResponse implements RunningCalls.Cancellable {
       if (complete) {
         out.add(lastLine(listing));
       }
-      close(open);
+      close(listing);
       finish("OK");
       out.end(complete);
       return;
     }
     position = listing.position();
     if (newView) {
-      listing.onOverdue(() -> overdue(open));
+      listing.onOverdue(() -> overdue(listing));
     }
     sent = listing.sent();
-    parked.set(open);
+    parked.set(listing);
     stopIfCancelled();
     out.flush()
         .whenComplete(
@@ -248,9 +239,9 @@ final class ListResponse implements RunningCalls.Cancellable {
   }
 
   /** A client that has stopped reading cannot keep its view. */
-  private void overdue(Open open) {
-    if (parked.compareAndSet(open, null)) {
-      release(open);
+  private void overdue(Listing listing) {
+    if (parked.compareAndSet(listing, null)) {
+      release(listing);
       if (!options.allowNewerView()) {
         http.abortIfStalled();
       }
@@ -258,15 +249,15 @@ final class ListResponse implements RunningCalls.Cancellable {
   }
 
   /** For threads that must not call the inode store. */
-  private void release(Open open) {
-    if (open != null) {
-      api.workers().background(() -> close(open));
+  private void release(Listing listing) {
+    if (listing != null) {
+      api.workers().background(() -> close(listing));
     }
   }
 
-  private static void close(Open open) {
-    if (open != null) {
-      open.listing().discard();
+  private static void close(Listing listing) {
+    if (listing != null) {
+      listing.discard();
     }
   }
 

@@ -224,6 +224,26 @@ class ListingsAndLoadTest {
   }
 
   @Test
+  void aPageIsLimitedByTheSizeOfItsLines() throws Exception {
+    String directory = DEEP.replace('d', '"');
+    List<String> expected = new ArrayList<>();
+    for (int name = 100; name < 200; name++) {
+      String path = directory + "/" + name;
+      master.client().createDirectory(path, DirectoryOptions.DEFAULT.withParents(true));
+      expected.add("{\"path\":\"" + path.replace("\"", "\\\"") + "\"}");
+    }
+    for (String options : List.of("", "&recursive")) {
+      String target = "/v1/list?fields=path&path=" + directory.replace("\"", "%22") + options;
+      try (RawClient client = connect()) {
+        assertThat(client.get(target).head().status()).isEqualTo(200);
+        assertThat(Integer.parseInt(client.line(), 16)).as("first chunk").isLessThan(640 << 10);
+      }
+      List<String> lines = lines(target);
+      assertThat(lines.subList(0, lines.size() - 1)).isEqualTo(expected);
+    }
+  }
+
+  @Test
   @Order(Integer.MAX_VALUE)
   void aStalledListingLosesItsViewAndContinuesOnlyIfItAllowsANewerOne() throws Exception {
     master.with("cadastre.master.list.view.idle", "1s").with("cadastre.master.list.view.ttl", "1s");

@@ -15,11 +15,14 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.json.EntryFields;
+import io.cadastre.core.json.StatusLines;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.TotalsRow;
 import io.cadastre.server.balance.ServedReads;
+import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -48,7 +51,6 @@ public final class Listing implements AutoCloseable {
   private final long limit;
   private final boolean anyMounts;
   private final boolean withTotals;
-  private PageWriter writer;
   private boolean started;
   private boolean complete;
   private boolean exhausted;
@@ -153,8 +155,17 @@ public final class Listing implements AutoCloseable {
 
   /** Like {@link #nextPage}, but writes the entries as frames. */
   public void nextPage(FrameWriter frames) {
+    nextPage(new BlockSink(frames, true));
+  }
+
+  /** Like {@link #nextPage}, but writes the entries as JSON lines to an empty buffer. */
+  public void nextPage(EntryFields fields, ByteArrayOutputStream out) {
+    nextPage(new LineSink(new StatusLines(path.toString(), fields), request.getRecursive(), out));
+  }
+
+  private void nextPage(Sink sink) {
     listed.access().caller().checkAgain();
-    deliver(lease.read(() -> fill(new BlockSink(frames, true), PAGE_BYTES)));
+    deliver(lease.read(() -> fill(sink, PAGE_BYTES)));
   }
 
   /** The whole listing as its first page; empty if it does not fit. */
@@ -205,7 +216,7 @@ public final class Listing implements AutoCloseable {
 
   private byte[] page(int maxBytes) {
     if (request.getBlockVersion() == 0) {
-      writer = writer == null ? new PageWriter(request.getRecursive()) : writer;
+      PageWriter writer = new PageWriter(request.getRecursive());
       fill(writer, maxBytes);
       return writer.finish(otherFields().build());
     }
@@ -342,11 +353,6 @@ public final class Listing implements AutoCloseable {
       entries.take(slice.size());
     }
     return false;
-  }
-
-  /** What the entries without a path of their own lie in. */
-  public NamespacePath directory() {
-    return path;
   }
 
   /** Where and when it is read. */

@@ -78,7 +78,7 @@ public final class RawClient implements AutoCloseable {
     return body.toString(ISO_8859_1);
   }
 
-  private String line() throws IOException {
+  public String line() throws IOException {
     StringBuilder line = new StringBuilder();
     for (int c = in.read(); c != '\n'; c = in.read()) {
       if (c < 0) {

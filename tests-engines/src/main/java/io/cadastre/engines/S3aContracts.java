@@ -1,6 +1,9 @@
 package io.cadastre.engines;
 
+import java.io.IOException;
+import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.contract.AbstractContractBulkDeleteTest;
 import org.apache.hadoop.fs.contract.AbstractContractContentSummaryTest;
 import org.apache.hadoop.fs.contract.AbstractContractCopyFromLocalTest;
@@ -15,6 +18,7 @@ import org.apache.hadoop.fs.contract.AbstractContractSeekTest;
 import org.apache.hadoop.fs.contract.AbstractContractUnbufferTest;
 import org.apache.hadoop.fs.contract.AbstractContractVectoredReadTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
+import org.apache.hadoop.fs.contract.ContractTestUtils;
 
 /** Binds Hadoop's contract tests to {@link S3aEngine}. JUnit needs public classes. */
 public final class S3aContracts {
@@ -98,6 +102,15 @@ public final class S3aContracts {
   }
 
   public static final class Unbuffer extends AbstractContractUnbufferTest {
+    /** Hadoop's version requires one read to fill the buffer, which no stream promises. */
+    @Override
+    protected void validateFileContents(FSDataInputStream stream, int length, int start)
+        throws IOException {
+      byte[] written = ContractTestUtils.dataset(TEST_FILE_LEN, 0, 255);
+      assertArrayEquals(
+          Arrays.copyOfRange(written, start, start + length), stream.readNBytes(length));
+    }
+
     @Override
     protected AbstractFSContract createContract(Configuration unused) {
       return S3aEngine.contract();

@@ -49,7 +49,7 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def __init__(self, masters: Union[str, list[str]] = "", token: str = "", tls_ca: str = "", user: str = "",
                  sync_interval: Union[str, int, None] = "", store_options: Optional[dict[str, dict[str, Any]]] = None,
-                 timeout: Union[float, str] = 30, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
+                 timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
                  groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False, **kwargs: Any) -> None:
         super().__init__(**kwargs)

@@ -6,6 +6,7 @@ import socket
 import threading
 from email.message import Message
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from types import SimpleNamespace
 from typing import Any, Callable, Iterator, Optional
 
 import pytest
@@ -110,6 +111,14 @@ def test_a_change_outlasts_the_timeout_while_it_advances(serve: Serve) -> None:
     CadastreFileSystem(server.address, timeout=0).rm_file("/t")
     assert len({change["Operation-Id"] for change in server.changes}) == 1
     assert server.changes[0]["Cadastre-Progress"] == "1000ms"
+
+
+def test_the_default_timeout_outlasts_the_lock_of_an_interrupted_change(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
+    server = serve(*[error(503, "LOCK_TIMEOUT", retry="later", outcome="attempt_failed")] * 5, OK + b"{}")
+    # Each attempt waits 10 s for the lock.
+    monkeypatch.setattr(masters, "time", SimpleNamespace(monotonic=lambda: 10 * len(server.changes), sleep=lambda _: None))
+    CadastreFileSystem(server.address).rm_file("/t")
+    assert len(server.changes) > 4
 
 
 def test_a_change_that_does_not_advance_has_an_unknown_outcome(serve: Serve) -> None:

@@ -34,7 +34,8 @@ final class Settings {
   static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
 
   private static final long COMMIT_WAIT_MILLIS = 3_000;
-  private static final long TIMEOUT_MILLIS = 30_000;
+  // After a failover, an interrupted change can lock its path for over 30 s.
+  private static final long TIMEOUT_MILLIS = 60_000;
   private static final long LONGEST_MILLIS = 86_400_000;
   private static final String FILE = "file:";
   private static final String ENVIRONMENT = "env:";

@@ -13,6 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class SettingsTest {
   @Test
+  void theDefaultTimeoutOutlastsTheLockOfAChangeThatAFailoverInterrupted() {
+    assertThat(Settings.timeoutMillis(new Configuration(false))).isGreaterThanOrEqualTo(60_000);
+  }
+
+  @Test
   void aUrlWithoutAPortHasThePortOfItsScheme() throws IOException {
     assertThat(
             Settings.masters(SocketServer.configuration("https://proxy/staging/", "http://proxy")))

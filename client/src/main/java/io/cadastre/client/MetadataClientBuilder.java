@@ -26,7 +26,8 @@ public final class MetadataClientBuilder {
   private String user;
   private Supplier<List<String>> groups = List::of;
   private String clusterId = "";
-  private Duration callTimeout = Duration.ofSeconds(30);
+  // After a failover, an interrupted change can lock its path for over 30 s.
+  private Duration callTimeout = Duration.ofSeconds(60);
   private TimeSource time = TimeSource.system();
   private Duration probeTimeout = Duration.ofSeconds(1);
   private Duration probePause = DEFAULT_PROBE_PAUSE;
@@ -85,7 +86,7 @@ public final class MetadataClientBuilder {
     return this;
   }
 
-  /** Sets the total time that a call may take, including retries. The default is 30 seconds. */
+  /** Sets the total time that a call may take, including retries. The default is 60 seconds. */
   public MetadataClientBuilder callTimeout(Duration timeout) {
     callTimeout = timeout;
     return this;

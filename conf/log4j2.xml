@@ -49,7 +49,10 @@
     <Logger name="org.apache.ratis.grpc.server" level="WARN">
       <BurstFilter level="WARN" rate="0.1" maxBurst="20"/>
     </Logger>
-    <Logger name="io.grpc" level="WARN"/>
+    <!-- Rate-limited: each stream that is reset with unsent data logs a stack trace. -->
+    <Logger name="io.grpc" level="WARN">
+      <BurstFilter level="WARN" rate="0.1" maxBurst="20"/>
+    </Logger>
     <!-- Hadoop logs every retry. The final failure appears in the error of the request. -->
     <Logger name="org.apache.hadoop" level="ERROR"/>
     <Root level="WARN">

@@ -63,6 +63,18 @@ final class FailoverTest {
   }
 
   @Test
+  void theDefaultTimeoutOutlastsTheLockOfAnInterruptedChange() {
+    FakeMaster leader = leader("m1", 1);
+    MetadataClient client = client(MetadataClient.builder().masters(leader.address()));
+    client.exists("/connected");
+    leader.received.clear();
+
+    client.createDirectory("/d");
+
+    assertThat(leader.received.remove().call().getTimeoutMillis()).isGreaterThan(45_000);
+  }
+
+  @Test
   void theLeaderIsFoundAmongDeadFrozenAndFollowing() {
     FrozenPort frozen = opened(new FrozenPort());
     FakeMaster dead = FakeMaster.leader("m0", 9);

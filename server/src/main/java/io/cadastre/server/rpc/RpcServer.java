@@ -35,6 +35,9 @@ public final class RpcServer implements AutoCloseable {
   /** The largest token file (64 KiB) plus gRPC's default for all other headers (8 KiB). */
   private static final int MAX_HEADER_BYTES = 72 << 10;
 
+  /** gRPC buffers in direct memory, which the JVM limits to the heap's size by default. */
+  private static final long MAX_UNREAD_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
   /**
    * @param calls the limit of calls in progress; one client's stream is held back at half of it
    * @param defaultTimeoutMillis for calls that set no timeout
@@ -131,7 +134,9 @@ public final class RpcServer implements AutoCloseable {
     builder.intercept(streams);
     services.guards().forEach(builder::intercept);
     // The interceptor that is added last runs first.
-    this.server = builder.intercept(interceptor).build();
+    builder.intercept(interceptor);
+    UnreadResponses.limit(builder, MAX_UNREAD_BYTES);
+    this.server = builder.build();
     Rights.requireAll(server);
   }
 

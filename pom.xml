@@ -25,10 +25,10 @@
     <module>server</module>
     <module>dist</module>
     <module>bench</module>
-    <module>tests-stores</module>
+    <module>tests/stores</module>
     <module>tests-distributed</module>
-    <module>tests-hadoop</module>
-    <module>tests-api</module>
+    <module>tests/hadoop</module>
+    <module>tests/api</module>
   </modules>
 
   <!-- Every version of the build, in this one place. -->

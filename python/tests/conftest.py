@@ -1,4 +1,4 @@
-"""Fixtures for a running cluster. PythonTest in the module tests-stores starts it, and sets these variables:
+"""Fixtures for a running cluster. PythonTest in the module tests/stores starts it, and sets these variables:
 
 CADASTRE_HTTP_MASTERS   the masters; /local and /bucket are writable mounts
 CADASTRE_MASTERS        their client ports, for the command line, which JAVA runs from CADASTRE_CLASS_PATH

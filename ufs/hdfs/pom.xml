@@ -37,7 +37,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Its tests' classes, for tests-stores. -->
+      <!-- Its tests' classes, for tests/stores. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -5,6 +5,6 @@ The second (mistakes.py) has calls on which bare drivers lose files, so audit.py
 No contents may be lost, no partial or temporary file may be left, and nobody may gain access. The kernel decides about access
 to local files, so that check needs root.
 
-PythonDifferentialTest in the module tests-stores starts the master, mounts the store twice, and runs this package. CI runs
+PythonDifferentialTest in the module tests/stores starts the master, mounts the store twice, and runs this package. CI runs
 5 seeds on a disk, and 5 on a bucket in all demanding modes. `scripts/check python-differential` adds HDFS, over WebHDFS.
 """

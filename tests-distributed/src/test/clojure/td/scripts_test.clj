@@ -58,7 +58,7 @@
         (is (str/includes? out (str "Did you mean `" meant "`?")) out)))))
 
 (deftest concurrent-checks-get-different-ports
-  (with-scripts (checks "a" "source \"${0%/*}/../../scripts/lib.sh\"; reserve_ports; echo $PORT; [ $# = 1 ] || \"$0\" inner")
+  (with-scripts (checks "a" "source \"${0%/*}/../../scripts/lib/common.sh\"; reserve_ports; echo $PORT; [ $# = 1 ] || \"$0\" inner")
     (fn [root]
       (is (= 2 (count (set (str/split-lines (sh! (str root "/tests-distributed/checks/a"))))))))))
 

@@ -68,7 +68,7 @@ record SeedResult(
             scheduler, Scenario.draw(job.seed(), job.operations()), directory, job.bug());
   }
 
-  /** That run is in the module tests-stores, which keeps the S3 store out of the server's tests. */
+  /** That run is in the module tests/stores, which keeps the S3 store out of the server's tests. */
   private static Run startConservation(
       Scheduler scheduler, SimulationProcess.Job job, Path directory) {
     try {
@@ -77,7 +77,7 @@ record SeedResult(
           .getDeclaredConstructor(Scheduler.class, long.class, int.class, Path.class)
           .newInstance(scheduler, job.seed(), job.operations(), directory);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Cannot start the conservation run of tests-stores", e);
+      throw new IllegalStateException("Cannot start the conservation run of tests/stores", e);
     }
   }
 }

@@ -25,7 +25,7 @@
  * whose leader was lost is found by retrying it under the same id.
  *
  * <p>Two other kinds of run use the same cluster and faults, with a bucket as the oracle: {@code
- * BucketRun}, and {@code ConservationRun}, which the module tests-stores adds to this package.
+ * BucketRun}, and {@code ConservationRun}, which the module tests/stores adds to this package.
  *
  * <p>Other programs change the in-memory stores directly. If a store is not as the namespace shows
  * it, a later leader may give up a change that it found half done. That depends on timing, so

@@ -23,7 +23,7 @@ public final class Agent implements ClassFileTransformer {
           "com/google/common/",
           "software/amazon/awssdk/");
 
-  /** In the module tests-stores, so it is not on every class path. */
+  /** In the module tests/stores, so it is not on every class path. */
   private static final String SDK_CALLS = "io.cadastre.server.simulation.s3.SdkCalls";
 
   /** Their monitors stay real: the JDK does not block while it holds one. */

@@ -1,0 +1,18 @@
+# The Python engines, the S3 tools and the MinIO server of scripts/test --engines:
+#   micromamba create -y -p tests/engines/target/python -f tests/engines/environment.yml
+channels:
+  - conda-forge
+dependencies:
+  - python=3.12
+  - awscli>=2
+  - boto3
+  - minio-client
+  - minio-server
+  - nodejs
+  - pandas
+  - polars
+  - pyarrow
+  - python-duckdb
+  - rclone
+  - requests
+  - s3fs>=2025

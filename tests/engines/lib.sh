@@ -1,0 +1,75 @@
+# shellcheck shell=bash
+# Builds and runs the programs of tests/engines. Source it after scripts/lib/harness.sh.
+source "$ROOT/scripts/lib/test-tools.sh"
+
+# Compiles the module for a Maven profile, spark-4 or spark-3, and sets $ENGINES_CLASS_PATH. The first run downloads the engines.
+build_engines() { # profile
+  local target=$ROOT/tests/engines/target/$1
+  maven -q -B -f tests/engines/pom.xml -P "$1" compile dependency:build-classpath -Dmdep.outputFile="$target/class-path"
+  ENGINES_CLASS_PATH=$target/classes:$(cat "$target/class-path")
+}
+
+# Runs Java with the engines on the class path, and with the packages open that spark-submit opens.
+java_with_engines() { # the Hadoop client's jar or classes, arguments of java...
+  local client=$1 package opens=()
+  shift
+  for package in java.lang java.lang.invoke java.lang.reflect java.io java.net java.nio java.util java.util.concurrent \
+      java.util.concurrent.atomic sun.nio.ch sun.nio.cs sun.security.action sun.util.calendar; do
+    opens+=("--add-opens=java.base/$package=ALL-UNNAMED")
+  done
+  SPARK_LOCAL_IP=127.0.0.1 AWS_EC2_METADATA_DISABLED=true java -Xmx2g "${opens[@]}" -cp "$client:$ENGINES_CLASS_PATH" "$@"
+}
+
+TRINO_HOME=$ROOT/tests/engines/target/trino
+TRINO_POM=$ROOT/tests/engines/trino/pom.xml
+
+copy_trino_module() { # module, directory in $TRINO_HOME
+  maven -q -B -f "$TRINO_POM" -Dmodule="$1" dependency:copy-dependencies -DoutputDirectory="$TRINO_HOME/$2"
+}
+
+# Lays out a Trino server with its Hive and Iceberg plugins from the jars in Maven Central, which have no main class and no service files.
+download_trino() { # JDK
+  local name services
+  rm -rf "$TRINO_HOME"
+  mkdir -p "$TRINO_HOME"/{main,s3a}
+  copy_trino_module trino-main lib
+  copy_trino_module trino-hdfs hdfs
+  for name in hive iceberg; do
+    copy_trino_module "trino-$name" "plugin/$name"
+    cp -Rl "$TRINO_HOME/hdfs" "$TRINO_HOME/plugin/$name"
+    services=$TRINO_HOME/plugin/$name/services/META-INF/services
+    mkdir -p "$services"
+    echo "io.trino.plugin.$name.${name^}Plugin" >"$services/io.trino.spi.Plugin"
+  done
+  echo 'class TrinoMain { void main() { new io.trino.server.Server().start("test"); } }' >"$TRINO_HOME/main/TrinoMain.java"
+  "$1/bin/javac" -proc:none -cp "$TRINO_HOME/lib/*" "$TRINO_HOME/main/TrinoMain.java"
+}
+
+# Installs Trino in $TRINO_HOME, with the two jars that docs/clients/trino.md adds to its plugins.
+install_trino() { # JDK, the Hadoop client's jar
+  local plugin s3a=$TRINO_HOME/s3a/target/trino-s3a.jar
+  [ "$TRINO_HOME/main/TrinoMain.class" -nt "$TRINO_POM" ] || download_trino "$1"
+  if [ "$ROOT/examples/trino/pom.xml" -nt "$s3a" ]; then
+    rm -rf "$TRINO_HOME/s3a/target"
+    cp "$ROOT/examples/trino/pom.xml" "$TRINO_HOME/s3a"
+    maven -q -B -f "$TRINO_HOME/s3a/pom.xml" package || { rm -f "$s3a"; return 1; }
+  fi
+  for plugin in "$TRINO_HOME"/plugin/*; do cp "$2" "$s3a" "$plugin/hdfs"; done
+}
+
+PRESTO_HOME=$TOOLS_CACHE/presto
+HIVE_HOME=$ROOT/tests/engines/target/hive
+
+# Both run on the JDK 8 that comes with Presto.
+install_presto_and_hive() {
+  local pom=$ROOT/tests/engines/hive/pom.xml
+  if [ ! -d "$PRESTO_HOME/opt/presto-server" ]; then
+    command -v micromamba >/dev/null || die "Presto and Hive need micromamba. Install it, or select other engines with --engine."
+    micromamba create -q -y -p "$PRESTO_HOME" -c conda-forge presto-server=0.284
+  fi
+  if [ "$pom" -nt "$HIVE_HOME/HiveServers.class" ]; then
+    rm -rf "$HIVE_HOME"
+    maven -q -B -f "$pom" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$HIVE_HOME/lib"
+  fi
+  "$PRESTO_HOME/bin/javac" -proc:none -cp "$HIVE_HOME/lib/*" -d "$HIVE_HOME" "$ROOT/tests/engines/hive/HiveServers.java"
+}

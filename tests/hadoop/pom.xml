@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.cadastre</groupId>
+    <artifactId>cadastre</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>cadastre-tests-hadoop</artifactId>
+  <description>cadastre:// with the newest Hadoop, against a real master. Only tests; not shipped.</description>
+  <dependencies>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${hadoop.assertj.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-testing</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-common</artifactId>
+      <version>${hadoop.version}</version>
+      <classifier>tests</classifier>
+      <scope>test</scope>
+      <exclusions>
+        <!-- The two above have what it needs. -->
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

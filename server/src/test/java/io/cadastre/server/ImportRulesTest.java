@@ -54,6 +54,9 @@ class ImportRulesTest {
           List.of("freshness"),
           List.of("pool", "buffer", "table"));
 
+  private static final List<List<String>> HTTP_LAYERS =
+      List.of(List.of("routes"), List.of("request"), List.of("transport"));
+
   private static final List<List<String>> JOURNAL_LAYERS =
       List.of(
           List.of("raft"),
@@ -194,6 +197,16 @@ class ImportRulesTest {
   @ArchTest
   static void serverPackagesSeeOnlyWhatIsBelow(JavaClasses classes) {
     checkLayers(classes, "io.cadastre.server", SERVER_LAYERS);
+  }
+
+  @ArchTest
+  static void httpPackagesSeeOnlyWhatIsBelow(JavaClasses classes) {
+    checkLayers(classes, "io.cadastre.server.http", HTTP_LAYERS);
+    noClasses()
+        .that(resideInAPackage("io.cadastre.server.http.*"))
+        .should()
+        .dependOnClassesThat(resideInAPackage("io.cadastre.server.http"))
+        .check(classes);
   }
 
   @ArchTest

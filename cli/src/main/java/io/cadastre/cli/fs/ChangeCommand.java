@@ -4,6 +4,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.PathsCommand;
 import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
+import io.cadastre.cli.sync.LoadMetadataText;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.TreeChanges;
 import io.cadastre.core.api.proto.LoadMetadataProgress;

@@ -1,5 +1,6 @@
 package io.cadastre.cli.fs;
 
+import io.cadastre.cli.base.Converters;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.TreeChanges;

@@ -1,6 +1,7 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.ClusterCommand;
+import io.cadastre.cli.base.Converters;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MetadataClient;

@@ -1,6 +1,7 @@
 package io.cadastre.cli.fs;
 
 import io.cadastre.cli.base.CliFailure;
+import io.cadastre.cli.base.Converters;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.ReadMixin;

@@ -1,5 +1,6 @@
 package io.cadastre.cli.fs;
 
+import io.cadastre.cli.base.Converters;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.DirectoryOptions;

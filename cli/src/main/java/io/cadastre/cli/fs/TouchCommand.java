@@ -3,6 +3,7 @@ package io.cadastre.cli.fs;
 import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.copy.FileCopy;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MetadataClient;

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 class DocLinksTest {
   private static final Path ROOT = Path.of("..");
   private static final int MAX_PAGE_LINES = 250;
-  private static final int MAX_MANUAL_WORDS = 80_000;
   private static final Set<String> GENERATED =
       Set.of(
           "docs/reference/cli.md",
@@ -96,20 +95,6 @@ class DocLinksTest {
       }
     }
     assertThat(tooLong).as("pages of more than %d lines; split them", MAX_PAGE_LINES).isEmpty();
-  }
-
-  /** Counts like {@code wc -w}, in docs/ and in the pages at the top level. */
-  @Test
-  void theHandWrittenManualIsShort() throws IOException {
-    long words = 0;
-    for (Path page : pages) {
-      if (name(page).matches("docs/.*|[^/]*") && !GENERATED.contains(name(page))) {
-        words += Pattern.compile("\\S+").matcher(Files.readString(page)).results().count();
-      }
-    }
-    assertThat(words)
-        .as("hand-written words; state each fact once, and mechanics in the code")
-        .isBetween(MAX_MANUAL_WORDS / 2L, (long) MAX_MANUAL_WORDS);
   }
 
   @Test

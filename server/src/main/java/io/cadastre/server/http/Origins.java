@@ -1,6 +1,8 @@
 package io.cadastre.server.http;
 
 import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.http.request.Refusal;
 import io.cadastre.server.http.transport.Request;
 import java.util.Collection;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package io.cadastre.server.http;
 
 import io.cadastre.core.metrics.PrometheusText;
+import io.cadastre.server.http.request.Workers;
 import io.cadastre.server.http.transport.Exchange;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.server.http.request.HttpStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

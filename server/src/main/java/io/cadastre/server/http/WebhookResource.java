@@ -10,6 +10,11 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.call.Principal;
+import io.cadastre.server.http.request.ApiCalls;
+import io.cadastre.server.http.request.ApiExchange;
+import io.cadastre.server.http.request.Arguments;
+import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.http.request.Refusal;
 import io.cadastre.server.http.transport.Request;
 import java.util.List;
 

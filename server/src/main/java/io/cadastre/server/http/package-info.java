@@ -1,9 +1,8 @@
 /**
- * A master's HTTP port: the API, the web page, health probes and Prometheus metrics. Open {@link
- * io.cadastre.server.http.HttpEndpoint} first, then {@link io.cadastre.server.http.Routes}. Each
- * route has a resource class that serves it and a {@link io.cadastre.server.http.Schema} of its
- * response; docs/reference/http.md is generated from them. Calls run through {@code server.call},
- * as those of gRPC do. Only {@code server.bootstrap} imports this package. Invariant: probes are
- * answered however busy the API is.
+ * A master's HTTP port: it authenticates and dispatches API requests, and serves the web page,
+ * health probes and Prometheus metrics. Open {@link io.cadastre.server.http.HttpEndpoint} first.
+ * The API's routes are in {@code routes}, and docs/reference/http.md is generated from them. Only
+ * {@code server.bootstrap} imports this package. Invariant: probes are answered however busy the
+ * API is.
  */
 package io.cadastre.server.http;

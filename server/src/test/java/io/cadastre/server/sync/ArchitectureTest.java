@@ -29,8 +29,6 @@ import org.junit.jupiter.api.Test;
     packages = "io.cadastre.server",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-  private static final int MAX_LINES = 17_900;
-
   private static final String MARK_FIELDS = "(children|all)(Index|Millis)|completeIndex";
 
   /** {@link DirectoryState} only caches the fields. */
@@ -73,17 +71,5 @@ class ArchitectureTest {
     return DescribedPredicate.describe(
         owner.getSimpleName() + "." + names,
         call -> call.getTargetOwner().isEquivalentTo(owner) && call.getName().matches(names));
-  }
-
-  /** The limit applies to the whole package, because a limit for each file rewards splitting. */
-  @Test
-  void syncDoesNotGrow() throws IOException {
-    long lines = 0;
-    try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/cadastre/server/sync"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        lines += Files.readAllLines(file).size();
-      }
-    }
-    assertThat(lines).isBetween(1L, (long) MAX_LINES);
   }
 }

@@ -1,0 +1,39 @@
+package io.cadastre.server.http.routes;
+
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.json.Json;
+import io.cadastre.server.http.request.ApiCalls;
+import io.cadastre.server.http.request.ApiExchange;
+import io.cadastre.server.http.request.Arguments;
+import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.http.request.Route;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * A change of the namespace.
+ *
+ * @param request the request, with its operation only
+ * @param told what is told when it is done
+ */
+record ChangeResource(
+    ApiCalls calls,
+    Function<ApiExchange, CallRequest.Builder> request,
+    BiFunction<Arguments, Done, Json> told)
+    implements Route.Resource {
+  @Override
+  public void answer(ApiExchange exchange) {
+    calls.change(exchange, request.apply(exchange), response -> send(exchange, response));
+  }
+
+  private void send(ApiExchange exchange, CallResponse response) {
+    Done done = response.getDone();
+    exchange.answer(
+        HttpStatus.OK,
+        told.apply(exchange.arguments(), done)
+            .put("repeated", done.getRepeated())
+            .put("stateIndex", response.getServed().getStateIndex()));
+  }
+}

@@ -1,0 +1,156 @@
+package io.cadastre.server.http.routes;
+
+import static io.cadastre.server.http.request.Schema.Type.BOOLEAN;
+import static io.cadastre.server.http.request.Schema.Type.INTEGER;
+import static io.cadastre.server.http.request.Schema.Type.STRING;
+
+import io.cadastre.server.http.request.Schema;
+import io.cadastre.server.http.request.Schema.Type;
+
+/** The responses about files and directories. */
+final class FileSchemas {
+  private static final Schema XATTR =
+      Schema.object("Xattr", "An extended attribute.")
+          .has("name", STRING, "The name, such as user.team.")
+          .optional("text", STRING, "The value, if it is valid UTF-8.")
+          .has("base64", STRING, "The value in Base64.");
+
+  static final Schema ENTRY =
+      Schema.object("Entry", "A file, directory or symbolic link.")
+          .has("path", STRING, "The absolute path.")
+          .has("type", STRING, "`file`, `directory` or `symlink`.")
+          .has("id", INTEGER, "The inode id.")
+          .has("size", INTEGER, "The size in bytes.")
+          .nullable(
+              "childCount",
+              INTEGER,
+              "The number of loaded children of a directory; null for other types.")
+          .has("owner", STRING, "The owning user.")
+          .has("group", STRING, "The owning group.")
+          .has("mode", STRING, "The permission bits as four octal digits.")
+          .time("modified", "The modification time; null if it is unknown.")
+          .time("changed", "The time of the last change of the inode (ctime).")
+          .time("created", "The time at which the inode was created.")
+          .has("incomplete", BOOLEAN, "True for a file that was created and is not completed yet.")
+          .optional("linkTarget", STRING, "The target of a symbolic link.")
+          .optional(
+              "storeUri",
+              STRING,
+              "The location in the store. Absent outside mounts and in listings.")
+          .has("mountPoint", BOOLEAN, "True for the root of a mount.")
+          .optional(
+              "fingerprint",
+              STRING,
+              "The store's version identifier of the content, such as an ETag.")
+          .time(
+              "synced",
+              "When the entry was last compared with the store; null if never. In a"
+                  + " listing, only comparisons of this entry alone count.")
+          .time(
+              "childrenSynced",
+              "When the children of a directory were last compared with the store; null if"
+                  + " never, and in listings.")
+          .optional(
+              "syncDue",
+              STRING,
+              "An explanation for people of whether the next access will sync the entry.")
+          .has("changeIndex", INTEGER, "The state index of the last change of the inode.")
+          .has("xattrs", Type.of(XATTR).array(), "The extended attributes.")
+          .optional(
+              "acl",
+              STRING.array(),
+              "If the entry has an ACL: all entries, as getfacl prints them, such as"
+                  + " `user:carol:r-x`. The group bits of `mode` are its mask, if it has one.")
+          .optional(
+              "aclUnreadable",
+              STRING,
+              "Instead of `acl`: why the store's ACL could not be read. Only the owner and"
+                  + " superusers then have access.")
+          .optional(
+              "abandoned",
+              BOOLEAN,
+              "True for a file that expired before its writer completed it, and may be truncated.");
+
+  static final Schema STATUS =
+      Schema.object("Status", "The entry at a path.")
+          .including(ENTRY)
+          .including(CommonSchemas.READ_INFO);
+
+  static final Schema LIST_END =
+      Schema.object("ListEnd", "The last line of a complete listing.")
+          .including(CommonSchemas.READ_INFO)
+          .has("end", BOOLEAN, "Always true.")
+          .has("entries", INTEGER, "The number of entries in the response.")
+          .has("truncated", BOOLEAN, "True if `limit` ended the listing before its last entry.")
+          .has(
+              "resumed",
+              BOOLEAN,
+              "True if the listing continued on a newer state (`allowNewerView`). `stateIndex` is"
+                  + " then that of its start.");
+
+  private static final Schema TOTALS =
+      Schema.object("Totals", "The totals of a file, or of a directory with its subtree.")
+          .has("path", STRING, "The absolute path.")
+          .has("directories", INTEGER, "The number of directories, including the path itself.")
+          .has("files", INTEGER, "The number of files and symbolic links.")
+          .has("bytes", INTEGER, "The total size of the files.")
+          .optional(
+              "unreadable",
+              INTEGER,
+              "With `skipUnreadable`: the number of directories whose contents are left out.");
+
+  private static final Schema ENTRY_TOTALS =
+      Schema.object("EntryTotals", "The totals of one entry of a directory.")
+          .including(TOTALS)
+          .has("type", STRING, "`file`, `directory` or `symlink`.");
+
+  static final Schema COUNT =
+      Schema.object("Count", "The totals of a subtree.")
+          .including(TOTALS)
+          .including(CommonSchemas.READ_INFO)
+          .optional("entries", INTEGER, "With `largest`: the number of the directory's entries.")
+          .optional(
+              "largest",
+              Type.of(ENTRY_TOTALS).array(),
+              "With `largest`: the entries with the most bytes, largest first.");
+
+  static final Schema WRITTEN =
+      Schema.object("Written", "The inode that was created or completed.")
+          .including(CommonSchemas.CHANGE_INFO)
+          .has("path", STRING, "The requested path.")
+          .has("id", INTEGER, "The inode id.")
+          .has(
+              "changed",
+              BOOLEAN,
+              "False if the namespace did not change, for example because the directory"
+                  + " already existed.")
+          .optional("storeUri", STRING, "After `/v1/create` on a mount: where to write the bytes.")
+          .optional(
+              "inheritsAcl",
+              BOOLEAN,
+              "After `/v1/create`: true below a default ACL. Create the file with the mode before"
+                  + " the umask, and do not set its mode afterwards.");
+
+  static final Schema DELETED =
+      Schema.object("Deleted", "The result of a delete.")
+          .including(CommonSchemas.CHANGE_INFO)
+          .has("path", STRING, "The requested path.")
+          .has("deleted", BOOLEAN, "Whether anything was deleted.");
+
+  static final Schema RENAMED =
+      Schema.object("Renamed", "The result of a rename.")
+          .including(CommonSchemas.CHANGE_INFO)
+          .has("source", STRING, "The old path.")
+          .has("destination", STRING, "The new path.")
+          .optional(
+              "notice", STRING, "A warning that objects of another writer remain at the source.");
+
+  static final Schema ATTRIBUTES_SET =
+      Schema.object("AttributesSet", "The result of a change of attributes.")
+          .including(CommonSchemas.CHANGE_INFO)
+          .has("path", STRING, "The requested path.")
+          .has("changed", BOOLEAN, "Always true.")
+          .optional("taskId", INTEGER, "With `recursive`: the id of the background task.");
+
+  private FileSchemas() {}
+}

@@ -1,0 +1,86 @@
+package io.cadastre.server.http.routes;
+
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.GetStatus;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.inode.InodeAcls;
+import io.cadastre.core.json.Json;
+import io.cadastre.core.json.StatusLines;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.call.Calls;
+import io.cadastre.server.http.request.ApiCalls;
+import io.cadastre.server.http.request.ApiExchange;
+import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.http.request.ReadFields;
+import io.cadastre.server.http.request.Route;
+import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.transaction.Permissions;
+
+/** All that is known of a path. */
+final class StatusResource implements Route.Resource {
+  /** One for each event loop. */
+  private static final ThreadLocal<StatusLines> LINES =
+      ThreadLocal.withInitial(() -> new StatusLines("/"));
+
+  private final Calls callers;
+  private final ApiCalls calls;
+
+  StatusResource(Calls callers, ApiCalls calls) {
+    this.callers = callers;
+    this.calls = calls;
+  }
+
+  @Override
+  public void answer(ApiExchange exchange) {
+    String path = exchange.arguments().path("path").toString();
+    GetStatus.Builder status =
+        GetStatus.newBuilder().setPath(path).setSync(ReadFields.sync(exchange));
+    CallRequest.Builder request = CallRequest.newBuilder().setGetStatus(status);
+    if (!exchange.arguments().has("access")) {
+      calls.read(exchange, request, response -> send(exchange, path, response));
+      return;
+    }
+    int wanted = rights(exchange.arguments().text("access"));
+    Caller caller = exchange.resolveCaller(callers, "get_status", path);
+    calls.read(
+        exchange,
+        request,
+        response -> {
+          FileStatus entry = response.getStatus();
+          InodeAccess access =
+              new InodeAccess(
+                  entry.getOwner(),
+                  entry.getGroup(),
+                  entry.getMode(),
+                  InodeAcls.of(entry.getAcl()));
+          Permissions.check(caller, NamespacePath.of(path), access, wanted);
+          send(exchange, path, response);
+        });
+  }
+
+  private static int rights(String letters) {
+    if (!letters.matches("[rwx-]{1,3}")) {
+      throw MetadataException.invalid("access", "expected letters of rwx, such as rw or r-x");
+    }
+    return (letters.contains("r") ? Permissions.READ : 0)
+        | (letters.contains("w") ? Permissions.WRITE : 0)
+        | (letters.contains("x") ? Permissions.EXECUTE : 0);
+  }
+
+  private static void send(ApiExchange exchange, String path, CallResponse response) {
+    String etag = Etags.of(response.getStatus(), exchange.groupId());
+    exchange.setHeader(Etags.ETAG, etag);
+    if (exchange
+        .header(Etags.IF_NONE_MATCH)
+        .filter(tags -> Etags.isAmong(tags, etag))
+        .isPresent()) {
+      exchange.answerUnchanged();
+      return;
+    }
+    Json served = ApiCalls.served(Json.object(), response.getServed());
+    exchange.answer(HttpStatus.OK, LINES.get().line(response.getStatus(), path, served));
+  }
+}

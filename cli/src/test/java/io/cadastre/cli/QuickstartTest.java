@@ -36,7 +36,8 @@ class QuickstartTest {
   @BeforeEach
   void prepare() throws IOException {
     Files.copy(SCRIPT, directory.resolve("quickstart"));
-    Files.writeString(Files.createDirectory(directory.resolve("lib")).resolve("common.sh"), LIBRARY);
+    Files.writeString(
+        Files.createDirectory(directory.resolve("lib")).resolve("common.sh"), LIBRARY);
     own = Files.createDirectories(directory.resolve("home/own"));
     cluster = Files.createDirectories(own.resolve("cluster"));
     Files.writeString(cluster.resolve("kept"), "");

@@ -3,6 +3,7 @@ package io.cadastre.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,9 +28,8 @@ final class AckTrackerTest {
     assertThatThrownBy(() -> acks.settle(third)).isInstanceOf(IllegalStateException.class);
   }
 
-  @Test
-  void agreesWithASetUnderRandomOrder() {
-    long seed = System.nanoTime();
+  @SeededTest
+  void agreesWithASetUnderRandomOrder(long seed) {
     Random random = new Random(seed);
     AckTracker acks = new AckTracker();
     List<AckTracker.Entry> open = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,10 +91,9 @@ final class LeaderChangesTest {
     }
   }
 
-  @Test
+  @SeededTest
   @Timeout(300)
-  void everyCallIsAnsweredAndTakesEffectOnce() throws Exception {
-    long seed = System.nanoTime();
+  void everyCallIsAnsweredAndTakesEffectOnce(long seed) throws Exception {
     Random random = new Random(seed);
     for (int i = 1; i <= 3; i++) {
       masters.add(FakeMaster.follower("m" + i).follows(""));

@@ -3,6 +3,7 @@ package io.cadastre.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.SeededTest;
 import java.io.StringReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -65,9 +66,8 @@ class PropertiesReaderTest {
             PropertiesReader.MalformedLineException.class, e -> assertThat(e.line()).isEqualTo(2));
   }
 
-  @Test
-  void agreesWithTheJdkOnRandomText() throws Exception {
-    long seed = System.nanoTime();
+  @SeededTest
+  void agreesWithTheJdkOnRandomText(long seed) throws Exception {
     Random random = new Random(seed);
     String alphabet = "ab=: \t\f#!\\\n\r";
     for (int round = 0; round < 20_000; round++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.SeededTest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random text for everything that reads what people write: an answer or the declared error, soon,
- * and what is accepted reads the same when it is printed again. The seed is in each failure.
+ * and what is accepted reads the same when it is printed again.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class WrittenValuesFuzzTest {
@@ -104,8 +104,7 @@ class WrittenValuesFuzzTest {
           "cadastre.master.name",
           "cadastre.master.lock.timeout");
 
-  private final long seed = System.nanoTime();
-  private final Random random = new Random(seed);
+  private final Random random = new Random();
 
   private String text() {
     StringBuilder text = new StringBuilder();
@@ -116,12 +115,13 @@ class WrittenValuesFuzzTest {
     return text.toString();
   }
 
-  private String where(String text) {
-    return "seed " + seed + ", text <" + WrittenText.visible(text) + ">";
+  private static String where(String text) {
+    return "text <" + WrittenText.visible(text) + ">";
   }
 
-  @Test
-  void everyKeyReadsAValueOrSaysWhatIsWrongWithIt() {
+  @SeededTest
+  void everyKeyReadsAValueOrSaysWhatIsWrongWithIt(long seed) {
+    random.setSeed(seed);
     int accepted = 0;
     List<ConfigKey<?>> keys = ConfigKeys.all();
     for (int round = 0; round < ROUNDS; round++) {
@@ -144,17 +144,19 @@ class WrittenValuesFuzzTest {
           .as("%s, %s, printed <%s>", key, where(text), again)
           .isEqualTo(value);
     }
-    assertThat(accepted).as("seed " + seed).isGreaterThan(ROUNDS / 50);
+    assertThat(accepted).isGreaterThan(ROUNDS / 50);
   }
 
-  @Test
-  void hostListsAndMembersReadTheSameWhenPrinted() {
+  @SeededTest
+  void hostListsAndMembersReadTheSameWhenPrinted(long seed) {
+    random.setSeed(seed);
     readsTheSame(text -> ClusterMembers.parse(text).toString());
     readsTheSame(text -> HostPort.parse(text).toString());
   }
 
-  @Test
-  void pathsOfTheNamespaceReadTheSameWhenPrinted() {
+  @SeededTest
+  void pathsOfTheNamespaceReadTheSameWhenPrinted(long seed) {
+    random.setSeed(seed);
     readsTheSame(text -> NamespacePath.of(text).toString());
   }
 
@@ -172,8 +174,9 @@ class WrittenValuesFuzzTest {
     }
   }
 
-  @Test
-  void filesAreReadOrRefusedWithTheirName(@TempDir Path directory) throws IOException {
+  @SeededTest
+  void filesAreReadOrRefusedWithTheirName(long seed, @TempDir Path directory) throws IOException {
+    random.setSeed(seed);
     List<Charset> charsets =
         List.of(
             StandardCharsets.UTF_8,

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** The files of this repository, for tests that read the sources of all modules. */
 public final class Checkout {
+  /** The top directory, relative to the module in which the test runs. */
+  public static final Path ROOT = Path.of(Files.exists(Path.of("../mvnw")) ? ".." : "../..");
+
   private Checkout() {}
 
   /**
@@ -21,7 +24,7 @@ public final class Checkout {
   public static Stream<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
     Files.walkFileTree(
-        Path.of(".."),
+        ROOT,
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {

@@ -1,5 +1,7 @@
 package io.cadastre.journal.backup;
 
+import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Needs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -106,10 +108,8 @@ class GoldenRepositoryTest {
   /** Runs the commands of "Verify a backup without Cadastre" as the manual has them. */
   @ParameterizedTest
   @MethodSource("layouts")
+  @Needs({Tool.JQ, Tool.LZ4})
   void theToolsOfTheSystemComputeTheStateHash(String layout) throws Exception {
-    assumeTrue(
-        Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
-        "Missing tool: jq or lz4");
     Path root = RESOURCES.resolve("repository-" + layout);
     Backup backup = new Repository(new DirectoryFiles(root)).find("");
     String manual = Files.readString(Path.of("../docs/operating/backup.md"));

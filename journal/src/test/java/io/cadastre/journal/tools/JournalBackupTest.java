@@ -1,8 +1,9 @@
 package io.cadastre.journal.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.DirectoryFiles;
 import io.cadastre.journal.backup.Progress;
@@ -63,10 +64,8 @@ class JournalBackupTest {
 
   /** Scripts that were written for format 1 keep working on it. */
   @Test
+  @Needs({Tool.JQ, Tool.LZ4})
   void theToolsOfTheSystemComputeTheStateHash() throws Exception {
-    assumeTrue(
-        Files.exists(Path.of("/usr/bin/jq")) && Files.exists(Path.of("/usr/bin/lz4")),
-        "Missing tool: jq or lz4");
     JournalBackup.Made made = backup();
     Process shell =
         new ProcessBuilder(

@@ -2,6 +2,8 @@ package io.cadastre.server.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.Trees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -242,6 +244,7 @@ class BadConfigurationTest {
    */
   @Test
   @Tag("bad-input:config.unreadable")
+  @Needs(Tool.SETPRIV)
   void aFileThatMayNotBeRead(@TempDir Path other) throws Exception {
     MasterProgram nobody = MasterProgram.asNobody(other);
     Path closed = Files.writeString(other.resolve("closed.properties"), "");

@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.StorageLock;
 import io.cadastre.journal.store.Family;
@@ -496,6 +498,7 @@ class BadStorageTest {
    */
   @Test
   @Tag("bad-input:disk.closed")
+  @Needs(Tool.SETPRIV)
   void aStorageThatMayNotBeRead(@TempDir Path other) throws Exception {
     MasterProgram nobody = MasterProgram.asNobody(other);
     Path closed = other.resolve("closed");

@@ -1,8 +1,8 @@
 package io.cadastre.server.badinput;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.Trees;
 import java.io.File;
 import java.io.IOException;
@@ -49,9 +49,6 @@ public final class MasterProgram {
     if (!System.getProperty("user.name").equals("root")) {
       return in(work);
     }
-    assumeTrue(
-        Stream.of("/usr/bin/setpriv", "/bin/setpriv").anyMatch(path -> Files.exists(Path.of(path))),
-        "Missing tool: setpriv, to run as a user other than root");
     Trees.mode(work, "rwxrwxrwx");
     Path logs = Files.copy(Path.of("../conf/log4j2.xml"), work.resolve("log4j2.xml"));
     Trees.mode(logs, "rw-r--r--");
@@ -65,7 +62,11 @@ public final class MasterProgram {
     Trees.modes(classes, "rwxr-xr-x");
     return new MasterProgram(
         work,
-        List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"),
+        List.of(
+            Tool.SETPRIV.path().toString(),
+            "--reuid=" + NOBODY,
+            "--regid=" + NOBODY,
+            "--clear-groups"),
         String.join(File.pathSeparator, copies));
   }
 

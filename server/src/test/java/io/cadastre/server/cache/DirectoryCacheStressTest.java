@@ -3,13 +3,13 @@ package io.cadastre.server.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.junit.jupiter.api.Test;
 
 /**
  * One applier that changes names in an order drawn beforehand, and readers with views old and new.
@@ -21,7 +21,6 @@ class DirectoryCacheStressTest {
   private static final int CHANGES = 200_000;
   private static final int READERS = 3;
 
-  private final long seed = Long.getLong("cadastre.test.seed", System.nanoTime());
   private final int[] nameOfChange = new int[CHANGES + 1];
   private final int[][] changesOfName = new int[NAMES][];
   private final AtomicLong published = new AtomicLong();
@@ -29,18 +28,18 @@ class DirectoryCacheStressTest {
   private final LongAdder wrong = new LongAdder();
   private final LongAdder checked = new LongAdder();
 
-  @Test
-  void noViewIsGivenWhatItsIndexDoesNotHold() throws Exception {
+  @SeededTest
+  void noViewIsGivenWhatItsIndexDoesNotHold(long seed) throws Exception {
     DirectoryCache cache = new DirectoryCache(NAMES / 2);
-    run(cache);
-    assertThat(wrong.sum()).as("seed %s", seed).isZero();
+    run(seed, cache);
+    assertThat(wrong.sum()).isZero();
     assertThat(checked.sum()).as("it was used").isGreaterThan(10_000);
     assertThat(cache.refusals().sum()).as("and insertions raced").isPositive();
   }
 
   /** The same without the check: shows that the test above can fail. */
-  @Test
-  void insertingWithoutTheCheckIsFound() throws Exception {
+  @SeededTest
+  void insertingWithoutTheCheckIsFound(long seed) throws Exception {
     InvalidationTable unchecked =
         new InvalidationTable(64) {
           @Override
@@ -48,13 +47,12 @@ class DirectoryCacheStressTest {
             return true;
           }
         };
-    run(new DirectoryCache(NAMES / 2, unchecked, new DirectoryFacts(0), BlockCache.NONE));
-    assertThat(wrong.sum()).as("seed %s", seed).isPositive();
+    run(seed, new DirectoryCache(NAMES / 2, unchecked, new DirectoryFacts(0), BlockCache.NONE));
+    assertThat(wrong.sum()).isPositive();
   }
 
-  private void run(DirectoryCache cache) throws InterruptedException {
-    System.out.println("DirectoryCacheStressTest: -Dcadastre.test.seed=" + seed);
-    drawChanges();
+  private void run(long seed, DirectoryCache cache) throws InterruptedException {
+    drawChanges(seed);
     List<Thread> threads = new ArrayList<>();
     threads.add(new Thread(() -> apply(cache)));
     for (int i = 0; i < READERS; i++) {
@@ -67,7 +65,7 @@ class DirectoryCacheStressTest {
     }
   }
 
-  private void drawChanges() {
+  private void drawChanges(long seed) {
     Random random = new Random(seed);
     List<List<Integer>> changes = new ArrayList<>();
     for (int name = 0; name < NAMES; name++) {

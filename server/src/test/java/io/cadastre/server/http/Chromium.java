@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,12 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The installed Chromium without a window, driven by its DevTools protocol. It reaches this machine
@@ -38,21 +37,12 @@ final class Chromium implements AutoCloseable {
   private final Map<Long, CompletableFuture<Map<?, ?>>> answers = new ConcurrentHashMap<>();
   private long last;
 
-  /** Where it is installed. */
-  static Optional<Path> program() {
-    return Stream.of(System.getenv("PATH").split(":"))
-        .flatMap(
-            directory -> Stream.of("chromium", "chromium-browser").map(Path.of(directory)::resolve))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
-  Chromium(Path program, String address) throws Exception {
+  Chromium(String address) throws Exception {
     profile = Files.createTempDirectory("chromium");
     List<String> command =
         new ArrayList<>(
             List.of(
-                program.toString(),
+                Tool.CHROMIUM.path().toString(),
                 "--headless",
                 "--disable-gpu",
                 "--remote-debugging-port=0",

@@ -2,10 +2,10 @@ package io.cadastre.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.server.http.request.Route;
-import io.cadastre.server.http.request.Arguments;
-import io.cadastre.server.http.routes.Routes;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.server.http.request.Arguments;
+import io.cadastre.server.http.request.Route;
+import io.cadastre.server.http.routes.Routes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

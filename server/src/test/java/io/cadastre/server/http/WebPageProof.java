@@ -1,5 +1,7 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Run by `scripts/check web-page`: the page must show each event, and the times are printed. */
 @Timeout(1_800)
+@Needs(Tool.CHROMIUM)
 class WebPageProof {
   @Test
   void aLoadAndAKilledLeaderAreShown(@TempDir Path directory) throws Exception {
@@ -26,7 +29,7 @@ class WebPageProof {
             "cadastre.master.raft.election.timeout.min", "500ms",
             "cadastre.master.raft.election.timeout.max", "900ms");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, settings);
-        Chromium browser = new Chromium(Chromium.program().orElseThrow(), "about:blank")) {
+        Chromium browser = new Chromium("about:blank")) {
       Shell shell = new Shell(directory, String.join(",", cluster.addresses()));
       shell
           .run("fs", "mount", "/data", directory + "/store", "--option", "requests.per.second=5")

@@ -2,7 +2,6 @@ package io.cadastre.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
@@ -14,6 +13,8 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.GatewayInfo;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.testing.MasterCluster;
@@ -26,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -251,9 +251,8 @@ class WebPageTest {
   }
 
   @Test
+  @Needs(Tool.CHROMIUM)
   void showsWhoLeadsAndNamesAsTextAndSignsInOnEnter(@TempDir Path directory) throws Exception {
-    Optional<Path> program = Chromium.program();
-    assumeTrue(program.isPresent(), "Missing tool: chromium");
     Map<String, String> http =
         Map.of("cadastre.master.http.enabled", "true", "cadastre.master.ufs.deadline", "10m");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, http)) {
@@ -268,7 +267,7 @@ class WebPageTest {
       }
       // Who leads may change on a busy machine.
       String port = cluster.place(SERVED).replaceFirst(".*:", "");
-      try (Chromium browser = new Chromium(program.get(), "http://127.0.0.1:" + port + "/")) {
+      try (Chromium browser = new Chromium("http://127.0.0.1:" + port + "/")) {
         browser.waitFor("document.querySelector('h1')?.textContent === 'No store is mounted'");
         browser.click("header a", "Cluster");
         browser.waitFor(

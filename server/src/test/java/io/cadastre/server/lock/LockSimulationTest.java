@@ -3,6 +3,7 @@ package io.cadastre.server.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.SeededTest;
 import io.cadastre.server.lock.LockModel.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,9 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random operations on one thread and in fake time, compared after each step with {@link
@@ -26,19 +24,12 @@ class LockSimulationTest {
   private final LockModel model = new LockModel(LockFixture.PATIENCE.toNanos());
   private int operations;
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @SeededTest({1, 2, 3, 4, 5, 6, 7, 8, 9})
   void agreesWithTheModel(long seed) {
     run(seed, 3_000);
   }
 
-  @Test
-  void agreesWithTheModelForASeedOfItsOwn() {
-    run(Long.getLong("cadastre.test.seed", System.nanoTime()), 3_000);
-  }
-
   private void run(long seed, int steps) {
-    System.out.println("LockSimulationTest: -Dcadastre.test.seed=" + seed);
     Random random = new Random(seed);
     try (locks) {
       for (int step = 0; step < steps; step++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.SeededTest;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.lock.LockModel.Operation;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** Real threads. Locks are taken on one thread and released on another. */
 class LockStressTest {
@@ -47,25 +47,23 @@ class LockStressTest {
     timer.shutdownNow();
   }
 
-  @Test
-  void nobodyMeetsWhomItExcludesAndEverythingIsGranted() throws Exception {
-    LockSnapshot end = run(Duration.ofMinutes(1));
+  @SeededTest
+  void nobodyMeetsWhomItExcludesAndEverythingIsGranted(long seed) throws Exception {
+    LockSnapshot end = run(seed, Duration.ofMinutes(1));
     assertThat(granted.get()).isEqualTo(SUBMITTERS * OPERATIONS_EACH);
     assertThat(end.waited()).as("it was crowded").isGreaterThan(1_000);
   }
 
-  @Test
-  void deadlinesThatRaceWithGrantsLoseNoLock() throws Exception {
-    LockSnapshot end = run(Duration.ofNanos(300_000));
+  @SeededTest
+  void deadlinesThatRaceWithGrantsLoseNoLock(long seed) throws Exception {
+    LockSnapshot end = run(seed, Duration.ofNanos(300_000));
     assertThat(granted.get() + timedOut.get()).isEqualTo(SUBMITTERS * OPERATIONS_EACH);
     assertThat(granted.get()).isPositive();
     assertThat(timedOut.get()).isPositive();
     assertThat(end.timedOut()).isEqualTo(timedOut.get());
   }
 
-  private LockSnapshot run(Duration within) throws Exception {
-    long seed = Long.getLong("cadastre.test.seed", System.nanoTime());
-    System.out.println("LockStressTest: -Dcadastre.test.seed=" + seed);
+  private LockSnapshot run(long seed, Duration within) throws Exception {
     LockSettings settings = new LockSettings(Duration.ofMillis(1), 1_000);
     try (LockTable table = new LockTable(1, settings, TimeSource.system(), timer, resumer)) {
       List<Thread> submitters = new ArrayList<>();

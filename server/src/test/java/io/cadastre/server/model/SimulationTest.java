@@ -1,14 +1,15 @@
 package io.cadastre.server.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.SeededTest;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.model.SimulationProcess.Job;
 import io.cadastre.server.model.SimulationProcess.Kind;
 import io.cadastre.server.model.SimulationProcess.Report;
-import io.cadastre.server.simulation.agent.SimulationJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,13 +20,14 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fixed seeds of the simulation. {@code scripts/simulate} runs any number of others. */
+@Needs(Tool.JDK_17)
 class SimulationTest {
   private static final int SEEDS = 12;
-  private static final int FRESHNESS_SEEDS = 3;
 
   /** The search stops at the first seed that finds the bug. */
   private static final int MAX_SEEDS_PER_BUG = 500;
@@ -60,7 +62,6 @@ class SimulationTest {
 
   @BeforeAll
   static void start() throws IOException {
-    assumeTrue(Runtime.version().feature() == SimulationJvm.JDK, "the simulation needs JDK 17");
     simulation = new SimulationProcess(HISTORIES, "OFF");
   }
 
@@ -97,24 +98,32 @@ class SimulationTest {
         .containsAll(faults);
   }
 
-  @Test
-  void noReadBesideOtherWritersIsStale() throws IOException {
-    for (long seed = 1; seed <= FRESHNESS_SEEDS; seed++) {
-      Job job =
-          new Job(
-              seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, Kind.FRESHNESS, false);
-      assertThat(simulation.run(job).failure()).as("Repeat with: %s", job.command()).isEmpty();
-    }
+  /** The test above has the fixed seeds. */
+  @SeededTest({})
+  void theClusterAgreesWithTheModel(long seed) throws IOException {
+    assertPasses(seed, Kind.MODEL);
+  }
+
+  @SeededTest({1, 2, 3})
+  void noReadBesideOtherWritersIsStale(long seed) throws IOException {
+    assertPasses(seed, Kind.FRESHNESS);
+  }
+
+  @SeededTest
+  void theConsumersOfFeedsEqualTheNamespace(long seed) throws IOException {
+    assertPasses(seed, Kind.FEED);
+  }
+
+  private static void assertPasses(long seed, Kind kind) throws IOException {
+    Job job = new Job(seed, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.NONE, kind, false);
+    assertThat(simulation.run(job).failure()).as("Repeat with: %s", job.command()).isEmpty();
   }
 
   @Test
-  void theConsumersOfFeedsEqualTheNamespaceUnlessAGapIsPlanted() throws IOException {
-    int operations = SimulationProcess.DEFAULT_OPERATIONS;
-    Job job = new Job(1, operations, PlantedBug.NONE, Kind.FEED, false);
-    assertThat(simulation.run(job).failure()).as("Repeat with: %s", job.command()).isEmpty();
-    assertThat(
-            simulation.run(new Job(1, operations, PlantedBug.FEED_GAP, Kind.FEED, false)).failure())
-        .startsWith("FEED:");
+  void aPlantedGapInAFeedIsFound() throws IOException {
+    Job job =
+        new Job(1, SimulationProcess.DEFAULT_OPERATIONS, PlantedBug.FEED_GAP, Kind.FEED, false);
+    assertThat(simulation.run(job).failure()).startsWith("FEED:");
   }
 
   @Test
@@ -128,6 +137,10 @@ class SimulationTest {
   }
 
   /** The bugs in sync take many seeds to find, so the check {@code freshness} plants them. */
+  @EnabledIfSystemProperty(
+      named = "cadastre.planted.bugs",
+      matches = "true",
+      disabledReason = "Tests the simulation itself; scripts/check planted-bugs runs it")
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
@@ -146,7 +159,7 @@ class SimulationTest {
       job = job(job.seed() + 1, bug);
       report = simulation.run(job);
     }
-    System.out.println(job.command() + ": " + report.failure().split(":", 2)[0]);
+    System.out.println("FIGURE " + job.command() + ": " + report.failure().split(":", 2)[0]);
     assertThat(report.failure().split(":", 2)[0])
         .as(report.failure())
         .isIn(FINDERS.get(bug).stream().map(Enum::name).toList());

@@ -34,7 +34,9 @@ import java.util.function.Function;
  * of a run share. Used by the run's thread.
  */
 final class World implements AutoCloseable {
-  /** These runs begin at the last release's format level, and each restart upgrades a master. */
+  /**
+   * These runs begin at the format level of an early release, and each restart upgrades a master.
+   */
   static final int UPGRADE_EVERY_SEEDS = 4;
 
   private static final int RELEASED_LEVEL = 4;

@@ -2,7 +2,6 @@ package io.cadastre.server.sync;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -18,11 +17,6 @@ import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.pool.SyncPool;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
 /** Each decision of sync has one owner. */
 @AnalyzeClasses(

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.testing.SeededTest;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -39,13 +39,13 @@ class FlatEqualsDescentTest {
         .with("cadastre.master.metadata.sync.delete.guard.share", "1");
   }
 
-  @Test
-  void theyAgree() {
+  @SeededTest
+  void theyAgree(long run) {
     try (SyncFixture flat = bound(new SyncFixture(directory.resolve("flat")));
         SyncFixture deep = bound(new SyncFixture(directory.resolve("deep")))) {
       flat.start();
       deep.start();
-      long first = Long.getLong("cadastre.flat.seed", System.nanoTime());
+      long first = Long.getLong("cadastre.flat.seed", run * SEEDS);
       for (int i = 0; i < SEEDS; i++) {
         long seed = first + i;
         try {

@@ -13,6 +13,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.testing.SeededTest;
 import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
@@ -178,12 +179,12 @@ class FlatResumeTest {
     return millis == 0 ? "none" : millis == SyncRow.LOADED_MILLIS ? "loaded" : "compared";
   }
 
-  @Test
-  void aResumedLoadEndsAsAnUndisturbedOne() {
+  @SeededTest
+  void aResumedLoadEndsAsAnUndisturbedOne(long run) {
     sync.with("cadastre.master.metadata.sync.delete.guard.share", "1").start();
     try (SyncFixture calm = fixture("calm")) {
       calm.with("cadastre.master.metadata.sync.delete.guard.share", "1").start();
-      long first = Long.getLong("cadastre.flat.seed", System.nanoTime());
+      long first = Long.getLong("cadastre.flat.seed", run * SEEDS);
       for (int i = 0; i < SEEDS; i++) {
         try {
           oneTree(calm, first + i, "/t" + i);

@@ -9,8 +9,9 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.error.RetryAdvice.Outcome;
 import io.cadastre.core.error.RetryAdvice.Retry;
-import io.cadastre.server.http.ScriptedMaster;
-import io.cadastre.server.http.ScriptedMaster.Script;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
+import io.cadastre.hadoop.ScriptedMaster.Script;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,6 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -192,6 +192,7 @@ class EveryErrorCodeTest {
   }
 
   @Test
+  @Needs(Tool.FSSPEC)
   void thePythonClientObeysTheMaster() throws Exception {
     String program =
         """
@@ -205,7 +206,8 @@ class EveryErrorCodeTest {
             except Exception as error:
                 print(path, "unknown" if "It is not known whether" in str(error) else "failed")
         """;
-    List<String> command = new ArrayList<>(List.of(python(), "-B", "-c", program, httpMasters()));
+    List<String> command =
+        new ArrayList<>(List.of(Tool.FSSPEC.path().toString(), "-B", "-c", program, httpMasters()));
     command.addAll(scripts.keySet());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("PYTHONPATH", "../../python");
@@ -220,20 +222,5 @@ class EveryErrorCodeTest {
             .map(line -> line.split(" ", 2))
             .collect(Collectors.toMap(words -> words[0], words -> words[1]));
     check(results::get);
-  }
-
-  /** An interpreter that has fsspec; without one the test is skipped. */
-  private static String python() throws InterruptedException {
-    String preferred = System.getenv().getOrDefault("CADASTRE_TEST_PYTHON", "python3");
-    for (String candidate : List.of(preferred, "/usr/bin/python3")) {
-      try {
-        if (new ProcessBuilder(candidate, "-c", "import fsspec").start().waitFor() == 0) {
-          return candidate;
-        }
-      } catch (IOException e) {
-        // Not installed: try the next one.
-      }
-    }
-    return Assumptions.abort("Missing tool: a Python with fsspec");
   }
 }

@@ -1,6 +1,5 @@
 package io.cadastre.hadoop;
 
-import io.cadastre.server.http.request.HttpStatus;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.cadastre.core.api.ErrorInfos;
@@ -18,6 +17,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.ErrorJson;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.server.http.request.HttpStatus;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.inode.InodeAcls;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.Setfacl;
 import io.cadastre.ufs.testing.StoreDirectory;
@@ -61,10 +63,11 @@ class NfsClientsTest {
   }
 
   @Test
+  @Needs(Tool.FSSPEC)
   void pythonKeepsAclsAndGrantsNobodyMore() throws Exception {
     List<String> command =
         List.of(
-            PythonProcess.interpreterWith("fsspec pytest"),
+            Tool.FSSPEC.path().toString(),
             "-m",
             "pytest",
             "-q",

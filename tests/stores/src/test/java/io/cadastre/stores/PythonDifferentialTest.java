@@ -1,6 +1,8 @@
 package io.cadastre.stores;
 
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.MemoryBucket;
@@ -18,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs python/tests/differential on each store. The check python-differential runs more seeds. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Needs(Tool.PYTHON_ENV)
 class PythonDifferentialTest {
   @TempDir Path directory;
 
   @Test
   void local() throws Exception {
-    compare(
-        "s3fs", "file://" + Files.createDirectory(directory.resolve("store")), Map.of(), Map.of());
+    compare("file://" + Files.createDirectory(directory.resolve("store")), Map.of(), Map.of());
   }
 
   @Test
@@ -39,7 +41,6 @@ class PythonDifferentialTest {
             secret, "file:" + Files.writeString(directory.resolve(secret), options.get(secret)));
       }
       compare(
-          "s3fs",
           "s3://bucket/root",
           options,
           Map.of("FSSPEC_S3_ENDPOINT_URL", server.endpoint().toString()));
@@ -55,20 +56,15 @@ class PythonDifferentialTest {
   void hdfs() throws Exception {
     try (HdfsStoreFixture hdfs = new HdfsStoreFixture(directory.resolve("hdfs"))) {
       int port = hdfs.cluster().cluster().getNameNode().getHttpAddress().getPort();
-      compare(
-          "fsspec requests",
-          hdfs.uri(),
-          hdfs.options(),
-          Map.of("WEBHDFS_PORT", Integer.toString(port)));
+      compare(hdfs.uri(), hdfs.options(), Map.of("WEBHDFS_PORT", Integer.toString(port)));
     }
   }
 
-  private void compare(
-      String modules, String uri, Map<String, String> options, Map<String, String> variables)
+  private void compare(String uri, Map<String, String> options, Map<String, String> variables)
       throws Exception {
     List<String> command =
         List.of(
-            PythonProcess.interpreterWith(modules),
+            Tool.PYTHON_ENV.path().toString(),
             "-m",
             "differential",
             "/first",

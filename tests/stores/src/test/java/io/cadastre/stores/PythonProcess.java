@@ -1,46 +1,21 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Checkout;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.S3Server;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Runs a Python program of python/tests against a master. */
 public final class PythonProcess {
-  private static final Path PROJECT = Path.of("../../python").toAbsolutePath().normalize();
+  private static final Path PROJECT = Checkout.ROOT.resolve("python").toAbsolutePath().normalize();
 
   private PythonProcess() {}
-
-  /** scripts/lib/test-tools.sh looks for the same interpreter. */
-  public static String interpreterWith(String modules) throws InterruptedException {
-    String python = Optional.ofNullable(System.getenv("CADASTRE_TEST_PYTHON")).orElse("python3");
-    assumeTrue(
-        has(python, modules),
-        "Missing tool: set CADASTRE_TEST_PYTHON to a Python that has these modules: " + modules);
-    return python;
-  }
-
-  static boolean has(String python, String modules) throws InterruptedException {
-    String check =
-        "import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1].split())))";
-    try {
-      return new ProcessBuilder(python, "-c", check, modules)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException e) {
-      return false;
-    }
-  }
 
   /** Returns the program's output, and fails with it unless the exit code is 0. */
   public static String run(

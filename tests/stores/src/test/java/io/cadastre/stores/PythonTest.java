@@ -1,9 +1,10 @@
 package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;
@@ -26,10 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs python/tests against one master with a local mount and two buckets. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 class PythonTest {
-  private static final String DEBIAN_PYTHON = "/usr/bin/python3";
-  private static final String ALL_MODULES =
-      "duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools";
-
   @TempDir static Path directory;
   private static S3StoreFixture bucket;
   private static MemoryS3 memory;
@@ -74,20 +71,19 @@ class PythonTest {
   }
 
   @Test
+  @Needs(Tool.PYTHON_ENV)
   void allTestsPassWithACurrentFsspec() throws Exception {
-    String output = pytest(currentPython(), "-rp");
+    String output = pytest(Tool.PYTHON_ENV.path(), "-rp");
     assertThat(output.lines().filter(line -> line.startsWith("PASSED tests/test_abstract_suite")))
         .hasSizeGreaterThanOrEqualTo(137);
   }
 
   /** Debian 12 has the oldest fsspec that pyproject.toml allows, and no s3fs. */
   @Test
+  @Needs(Tool.DEBIAN_FSSPEC)
   void localFilesWorkWithTheFsspecOfDebian() throws Exception {
-    assumeTrue(
-        PythonProcess.has(DEBIAN_PYTHON, "fsspec pytest"),
-        "Missing tool: Debian's python3-fsspec or python3-pytest");
     pytest(
-        DEBIAN_PYTHON,
+        Tool.DEBIAN_FSSPEC.path(),
         "-m",
         "not s3 and not engines",
         "tests/test_acls.py",
@@ -106,8 +102,9 @@ class PythonTest {
       named = "cadastre.python.engines",
       matches = "true",
       disabledReason = "Needs pandas and PyArrow; -Dcadastre.python.engines=true runs it")
+  @Needs(Tool.PYTHON_ENV)
   void pandasAndTheLongRacesPass() throws Exception {
-    System.out.println(pytest(currentPython(), "-m", "engines", "-rP"));
+    System.out.println(pytest(Tool.PYTHON_ENV.path(), "-m", "engines", "-rP"));
   }
 
   @Test
@@ -116,15 +113,13 @@ class PythonTest {
       matches = ".+",
       disabledReason = "Needs PySpark; scripts/check spark-stream runs it")
   void theStreamingSourceWorksInSpark() throws Exception {
-    pytest(System.getProperty("cadastre.python.spark"), "-m", "spark", "tests/test_spark.py");
+    pytest(
+        Path.of(System.getProperty("cadastre.python.spark")), "-m", "spark", "tests/test_spark.py");
   }
 
-  private static String currentPython() throws InterruptedException {
-    return PythonProcess.interpreterWith(ALL_MODULES);
-  }
-
-  private static String pytest(String python, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(python, "-m", "pytest", "-q", "--tb=short"));
+  private static String pytest(Path python, String... arguments) throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of(python.toString(), "-m", "pytest", "-q", "--tb=short"));
     command.add("--basetemp=" + directory.resolve("pytest"));
     command.addAll(List.of(arguments));
     Map<String, String> endpoints =

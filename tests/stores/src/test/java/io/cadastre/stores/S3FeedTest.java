@@ -13,6 +13,8 @@ import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.FeedChange;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.FeedJson;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.RealS3;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /** Content versions in a real bucket, where a copy can have another ETag than its original. */
+@Needs(Tool.MINIO)
 class S3FeedTest {
   private RealStoreFixture bucket;
   private TestMaster master;

@@ -1,13 +1,14 @@
 package io.cadastre.server.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.SeededTest;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.model.SimulationProcess.Job;
 import io.cadastre.server.model.SimulationProcess.Kind;
 import io.cadastre.server.model.SimulationProcess.Report;
-import io.cadastre.server.simulation.agent.SimulationJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +16,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of {@code scripts/simulate --conservation}. */
+@Needs(Tool.JDK_17)
 class ConservationTest {
   private static final int SEEDS = 6;
+  private static final Path HISTORIES = Path.of("target", "simulation");
 
   @Test
   void noContentsAreLostAndASeedRepeatsExactly() throws IOException {
-    assumeTrue(Runtime.version().feature() == SimulationJvm.JDK, "the simulation needs JDK 17");
     List<Report> reports = new ArrayList<>();
-    try (SimulationProcess simulation =
-        new SimulationProcess(Path.of("target", "simulation"), "OFF")) {
+    try (SimulationProcess simulation = new SimulationProcess(HISTORIES, "OFF")) {
       for (long seed = 1; seed <= SEEDS; seed++) {
         Report report = simulation.run(job(seed));
         assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
@@ -33,6 +34,15 @@ class ConservationTest {
     }
     assertThat(reports.stream().flatMap(report -> report.covered().stream()))
         .containsAll(Invariants.OF_CONSERVATION.stream().map(Enum::name).toList());
+  }
+
+  /** The test above has the fixed seeds. */
+  @SeededTest({})
+  void noContentsAreLost(long seed) throws IOException {
+    try (SimulationProcess simulation = new SimulationProcess(HISTORIES, "OFF")) {
+      Report report = simulation.run(job(seed));
+      assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
+    }
   }
 
   private static Job job(long seed) {

@@ -1,8 +1,9 @@
 package io.cadastre.stores.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.testing.StoreDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,15 +37,13 @@ class CommandsDifferentialTest {
   @ParameterizedTest
   @MethodSource("stores")
   @Timeout(7200)
+  @Needs(Tool.GNU_COREUTILS)
   void commandsObeyTheRules(
       String store,
       @TempDir Path temporary,
       @TempDir(factory = StoreDirectory.class) Path storeDirectory)
       throws Exception {
     Path directory = temporary.toRealPath();
-    assumeTrue(
-        Programs.run(directory, List.of("cp", "--version")).output().contains("GNU coreutils"),
-        "Missing tool: GNU coreutils");
     List<String> failures = new ArrayList<>();
     Map<String, Integer> tally = new TreeMap<>();
     try (Testbed testbed = new Testbed(directory)) {

@@ -1,5 +1,6 @@
 package io.cadastre.stores.commands;
 
+import io.cadastre.core.testing.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -38,8 +39,7 @@ record Snapshot(
 
   /** Only root can give files away and act as other users. */
   static final boolean CHECKS_RIGHTS =
-      System.getProperty("user.name").equals("root")
-          && Stream.of("/usr/bin/setpriv", "/bin/setpriv").map(Path::of).anyMatch(Files::exists);
+      System.getProperty("user.name").equals("root") && Tool.SETPRIV.isInstalled();
 
   static Snapshot of(Path root) throws IOException {
     SortedMap<String, String> entries = new TreeMap<>();

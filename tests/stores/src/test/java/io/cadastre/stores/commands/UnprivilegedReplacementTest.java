@@ -7,6 +7,8 @@ import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
 import io.cadastre.core.file.PendingFile;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.testing.Setfacl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user who may not give a file its old owner or group replaces it. The kernel is the oracle. */
+@Needs(Tool.SETPRIV)
 class UnprivilegedReplacementTest {
   private static final int WRITER = 70009;
   private static final int FILES = 400;
@@ -34,7 +37,7 @@ class UnprivilegedReplacementTest {
 
   @BeforeEach
   void openDirectory() throws Exception {
-    assumeTrue(Snapshot.CHECKS_RIGHTS, "needs root and setpriv");
+    assumeTrue(Snapshot.CHECKS_RIGHTS, "needs root");
     Files.setAttribute(root, "unix:mode", 0777);
     // The writer may be unable to read the class path, or to unpack JNA.
     replace(Files.createFile(root.resolve("first")));

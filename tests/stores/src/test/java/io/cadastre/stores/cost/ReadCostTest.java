@@ -2,7 +2,8 @@ package io.cadastre.stores.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.stores.PythonProcess;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.stores.cost.Lake.State;
 import io.cadastre.stores.cost.Read.Freshness;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
@@ -99,8 +100,8 @@ class ReadCostTest {
   }
 
   @Test
+  @Needs(Tool.FSSPEC)
   void readsInPythonCostLittleMoreThanTheBareBucket() throws Exception {
-    PythonProcess.interpreterWith("fsspec");
     run(seeds().filter(seed -> seed % SEEDS_PER_PYTHON_LAKE == 1).boxed().toList(), Read.IN_PYTHON);
   }
 

@@ -9,6 +9,7 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.gateway.Gateway;
 import io.cadastre.server.badinput.Shell;
@@ -177,7 +178,7 @@ final class Testbed implements AutoCloseable {
             + "os.environ['CADASTRE_HTTP_MASTERS'], user='admin', timeout=180)\n"
             + "path = sys.argv[1]\n"
             + ("for item in " + expression + ": print(item)");
-    List<String> command = List.of(PythonProcess.interpreterWith("fsspec"), "-c", program, path);
+    List<String> command = List.of(Tool.FSSPEC.path().toString(), "-c", program, path);
     String output = PythonProcess.run(command, master, Map.of(), directory.resolve("python.log"));
     return output.lines().toList();
   }

@@ -1,5 +1,7 @@
 package io.cadastre.stores.differential;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.RealS3;
 import java.io.IOException;
@@ -25,8 +27,11 @@ enum Setup {
   S3_NO_PART_COPY,
   S3_SLOW_COMPLETION,
   S3_ERRORS,
+  @Needs(Tool.MINIO)
   MINIO,
+  @Needs(Tool.SEAWEEDFS)
   SEAWEEDFS,
+  @Needs(Tool.CEPH)
   CEPH;
 
   /** All but the real S3 servers that {@link RealS3#selected} omits. */

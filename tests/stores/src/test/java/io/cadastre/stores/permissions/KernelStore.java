@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.AclEntry;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.server.testing.Trees;
-import io.cadastre.stores.PythonProcess;
 import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class KernelStore implements Store {
     Files.setPosixFilePermissions(this.directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     errors = directory.resolve("kernel_calls.err");
     process =
-        new ProcessBuilder(PythonProcess.interpreterWith("pwd"), "src/test/python/kernel_calls.py")
+        new ProcessBuilder(Tool.PYTHON.path().toString(), "src/test/python/kernel_calls.py")
             .redirectError(errors.toFile())
             .start();
     requests = process.outputWriter(UTF_8);

@@ -1,5 +1,7 @@
 package io.cadastre.stores.permissions;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Locale;
@@ -8,6 +10,7 @@ import java.util.Map;
 /** A store with permissions, accessed without Cadastre. Only {@link #run} acts as a user. */
 interface Store extends AutoCloseable {
   enum Kind {
+    @Needs(Tool.PYTHON)
     LOCAL,
     HDFS;
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsCaller;
@@ -99,9 +101,9 @@ class CallersTest {
           2777 | 077 | user::rwx,group::r-x,group:70006:rwx,mask::rwx,other::r-x
           0777 | 000 | user::rwx,group::r-x,other::r-x
           """)
+  @Needs(Tool.SETPRIV)
   void aNewEntryIsAsIfTheCallerHadCreatedIt(String parentMode, String umask, String defaults)
       throws Exception {
-    assumeTrue(Files.exists(Path.of("/usr/bin/setpriv")), "Missing tool: setpriv");
     Files.setAttribute(root, "unix:gid", OTHER_ID);
     Files.setAttribute(root, "unix:mode", Integer.parseInt(parentMode, 8));
     if (!defaults.isEmpty()) {
@@ -109,7 +111,7 @@ class CallersTest {
     }
     Process mkdir =
         new ProcessBuilder(
-                "setpriv",
+                Tool.SETPRIV.path().toString(),
                 "--reuid=" + USER,
                 "--regid=" + GROUP,
                 "--clear-groups",

@@ -1,10 +1,11 @@
 package io.cadastre.ufs.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.jna.Native;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.io.File;
 import java.io.IOException;
@@ -57,15 +58,16 @@ class ChildProcessTest {
   }
 
   @Test
+  @Needs(Tool.SETPRIV)
   void permissionsOfAnUnprivilegedUser() throws Exception {
     List<String> command = new ArrayList<>();
     if (System.getProperty("user.name").equals("root")) {
-      assumeTrue(
-          Stream.of("/usr/bin/setpriv", "/bin/setpriv")
-              .anyMatch(path -> Files.exists(Path.of(path))),
-          "Missing tool: setpriv, to run as a user other than root");
       command.addAll(
-          List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
+          List.of(
+              Tool.SETPRIV.path().toString(),
+              "--reuid=" + NOBODY,
+              "--regid=" + NOBODY,
+              "--clear-groups"));
       Files.createDirectory(root.resolve("mine"));
       Files.createFile(root.resolve("mine/of-another"));
       setMode(root.resolve("mine/of-another"), "rw-r--r--");

@@ -1,14 +1,12 @@
 package io.cadastre.ufs.s3;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import io.cadastre.core.net.FreePorts;
-import java.io.File;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,12 +20,12 @@ import java.util.stream.Stream;
  * The S3 servers of other projects on which tests run. Each listens on loopback only, with update
  * checks and telemetry off, and accepts the key of {@link S3Server}.
  *
- * <p>A parameterized test uses {@code @MethodSource(RealS3.SELECTED)}. The program of a server is
- * the first of: the variable {@code CADASTRE_TEST_NAME}, the program in {@code PATH}, and the one
- * that {@code scripts/test --stores} has installed. Without a program, the test is skipped.
+ * <p>A parameterized test uses {@code @MethodSource(RealS3.SELECTED)}. {@link Tool} finds the
+ * program of each server.
  */
 public enum RealS3 {
-  MINIO("bin/minio", Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS, Limit.CLOSES_AFTER_412) {
+  @Needs(Tool.MINIO)
+  MINIO(Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS, Limit.CLOSES_AFTER_412) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
         throws IOException {
@@ -43,8 +41,8 @@ public enum RealS3 {
     }
   },
 
+  @Needs(Tool.SEAWEEDFS)
   SEAWEEDFS(
-      "bin/weed",
       Limit.ONE_ENTRY_PER_NAME,
       Limit.ONLY_PATHS_AS_KEYS,
       Limit.BACKSLASH_IS_SLASH,
@@ -98,7 +96,8 @@ public enum RealS3 {
     }
   },
 
-  CEPH("usr/bin/radosgw", Limit.NO_CONDITIONAL_COPIES, Limit.NO_EMPTY_CHUNKED_UPLOADS) {
+  @Needs(Tool.CEPH)
+  CEPH(Limit.NO_CONDITIONAL_COPIES, Limit.NO_EMPTY_CHUNKED_UPLOADS) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
         throws IOException {
@@ -129,14 +128,10 @@ public enum RealS3 {
   /** The name of {@link #selected} for JUnit's {@code MethodSource}. */
   public static final String SELECTED = "io.cadastre.ufs.s3.RealS3#selected";
 
-  /** Where the program is below its installation directory. */
-  private final Path installed;
-
   @SuppressWarnings("ImmutableEnumChecker")
   private final List<Limit> limits;
 
-  RealS3(String installed, Limit... limits) {
-    this.installed = Path.of(installed);
+  RealS3(Limit... limits) {
     this.limits = List.of(limits);
   }
 
@@ -173,7 +168,7 @@ public enum RealS3 {
    * @param variables additional environment variables of the server
    */
   public RealS3Server start(Path directory, Map<String, String> variables) {
-    Path program = program();
+    Path program = Tool.valueOf(name()).path();
     int port = FreePorts.find(1).get(0);
     int adminPort = FreePorts.find(1).get(0);
     ServerProcesses processes = new ServerProcesses(directory);
@@ -199,27 +194,6 @@ public enum RealS3 {
 
   /** Applies the settings that the manual requires of a new bucket. */
   void configureBucket(String bucket, int adminPort) throws IOException {}
-
-  private Path program() {
-    String named = System.getenv("CADASTRE_TEST_" + name());
-    if (named != null) {
-      return Path.of(named).toAbsolutePath();
-    }
-    Path cache =
-        Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache"));
-    return Stream.concat(
-            Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .map(directory -> Path.of(directory).resolve(installed.getFileName())),
-            Stream.of(cache.resolve("cadastre/" + this).resolve(installed)))
-        .filter(Files::isExecutable)
-        .findFirst()
-        .map(Path::toAbsolutePath)
-        .orElseGet(
-            () ->
-                abort(
-                    "Missing tool: %s; scripts/test --stores --store %s installs it"
-                        .formatted(installed.getFileName(), this)));
-  }
 
   @Override
   public String toString() {

@@ -3,6 +3,8 @@ package io.cadastre.ufs.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -77,6 +79,7 @@ class RevokedPermissionsTest {
 
   @Nested
   @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  @Needs(Tool.MINIO)
   class OnMinio {
     private RealS3Server server;
 

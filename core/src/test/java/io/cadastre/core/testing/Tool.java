@@ -1,0 +1,145 @@
+package io.cadastre.core.testing;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The programs that tests use beyond a JDK. A test declares each with {@link Needs}, and gets it
+ * from {@link #path}. scripts/lib/test-tools.sh searches the same places.
+ */
+public enum Tool {
+  CEPH("radosgw; scripts/test --stores --store ceph installs it"),
+  CHROMIUM("chromium"),
+  DEBIAN_FSSPEC("Debian's python3-fsspec and python3-pytest"),
+  FSSPEC("a Python with fsspec and pytest"),
+  GNU_COREUTILS("GNU coreutils"),
+  JDK_17("JDK 17; the simulation runs on no other"),
+  JQ("jq"),
+  LZ4("lz4"),
+  MINIO("minio; scripts/test --stores --store minio installs it"),
+  PYTHON("python3"),
+  PYTHON_ENV("the Python of python/tests/environment.yml, in CADASTRE_TEST_PYTHON"),
+  SEAWEEDFS("weed; scripts/test --stores --store seaweedfs installs it"),
+  SETPRIV("setpriv, to run as another user");
+
+  /** Whether this run acts as if no tool were installed; see {@link ToolCondition}. */
+  static final boolean HIDDEN = Boolean.getBoolean("cadastre.test.hide.tools");
+
+  private static final Path DEBIAN_PYTHON = Path.of("/usr/bin/python3");
+  private static final Map<Tool, Optional<Path>> FOUND = new ConcurrentHashMap<>();
+
+  private final String description;
+
+  Tool(String description) {
+    this.description = description;
+  }
+
+  /** For a test that checks less without the tool. Any other test uses {@link Needs}. */
+  public boolean isInstalled() {
+    return find().isPresent();
+  }
+
+  /**
+   * @throws IllegalStateException if the tool is missing, or the running test has not declared it
+   */
+  public Path path() {
+    ToolCondition.checkDeclared(this);
+    return find().orElseThrow(() -> new IllegalStateException(missingMessage()));
+  }
+
+  /** {@code scripts/test --strict} searches the reports for the first two words. */
+  String missingMessage() {
+    return "Missing tool: " + description;
+  }
+
+  private Optional<Path> find() {
+    return HIDDEN ? Optional.empty() : FOUND.computeIfAbsent(this, Tool::search);
+  }
+
+  private Optional<Path> search() {
+    Stream<Path> candidates =
+        switch (this) {
+          case CEPH -> server("usr/bin/radosgw");
+          case CHROMIUM -> inPath("chromium", "chromium-browser");
+          case DEBIAN_FSSPEC -> Stream.of(DEBIAN_PYTHON).filter(hasModules("fsspec pytest"));
+          case FSSPEC ->
+              Stream.concat(python(), Stream.of(DEBIAN_PYTHON)).filter(hasModules("fsspec pytest"));
+          case GNU_COREUTILS ->
+              inPath("cp").limit(1).filter(cp -> prints("GNU coreutils", cp, "--version"));
+          case JDK_17 ->
+              Stream.of(Path.of(System.getProperty("java.home"), "bin", "java"))
+                  .filter(java -> Runtime.version().feature() == 17);
+          case JQ -> inPath("jq");
+          case LZ4 -> inPath("lz4");
+          case MINIO -> server("bin/minio");
+          case PYTHON -> python().filter(hasModules("pwd"));
+          case PYTHON_ENV ->
+              python()
+                  .filter(
+                      hasModules(
+                          "duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools"));
+          case SEAWEEDFS -> server("bin/weed");
+          case SETPRIV -> inPath("setpriv");
+        };
+    return candidates.findFirst().map(Path::toAbsolutePath);
+  }
+
+  /** The first of {@code CADASTRE_TEST_NAME}, the program in PATH, and the installed one. */
+  private Stream<Path> server(String installed) {
+    String named = System.getenv("CADASTRE_TEST_" + name());
+    if (named != null) {
+      return inPath(named);
+    }
+    Path program = cache().resolve(name().toLowerCase(Locale.ROOT)).resolve(installed);
+    return Stream.concat(
+        inPath(program.getFileName().toString()), Stream.of(program).filter(Files::isExecutable));
+  }
+
+  /** Where .ci/run and scripts/test --stores install programs. */
+  private static Path cache() {
+    String home = System.getenv("HOME");
+    return Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", home + "/.cache"), "cadastre");
+  }
+
+  private static Stream<Path> python() {
+    return inPath(System.getenv().getOrDefault("CADASTRE_TEST_PYTHON", "python3")).limit(1);
+  }
+
+  /** As in a shell, a name that contains a slash is a path. */
+  private static Stream<Path> inPath(String... names) {
+    List<String> directories = List.of(System.getenv("PATH").split(File.pathSeparator));
+    return Stream.of(names)
+        .flatMap(
+            name ->
+                name.contains("/")
+                    ? Stream.of(Path.of(name))
+                    : directories.stream().map(directory -> Path.of(directory, name)))
+        .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+  }
+
+  private static Predicate<Path> hasModules(String modules) {
+    String program =
+        "import importlib.util, sys; print(all(map(importlib.util.find_spec, sys.argv[1].split())))";
+    return python -> prints("True", python, "-c", program, modules);
+  }
+
+  private static boolean prints(String text, Path program, String... arguments) {
+    ProcessBuilder builder =
+        new ProcessBuilder(program.toString()).redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.command().addAll(List.of(arguments));
+    try (var output = builder.start().inputReader()) {
+      return output.lines().anyMatch(line -> line.contains(text));
+    } catch (IOException cannotStart) {
+      return false;
+    }
+  }
+}

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class ListingLimitTest {
   private static final int ENTRIES = 3_000;
-  private static final int LIMIT = 2_000;
+  private static final int LIMIT = 2_600;
   private static final int AT_ONCE = 500;
 
-  /** So large that what is left does not fit into the transport: a break is a break. */
+  /** gRPC's window grows to 8 MiB, so a stream can hold about 1,000 such entries when it breaks. */
   private static final FileOptions LARGE =
       FileOptions.DEFAULT
           .withComplete(true)
@@ -81,7 +81,6 @@ class ListingLimitTest {
   @Test
   void isKeptByAListingThatBreaks() {
     fill(ENTRIES, LARGE);
-    Deque<Integer> breaks = new ArrayDeque<>(List.of(700, 1_500));
     List<String> names = new ArrayList<>();
     Set<Long> terms = new HashSet<>();
     try (ListStream pages =
@@ -91,9 +90,7 @@ class ListingLimitTest {
       while (pages.hasNext()) {
         Page page = pages.next();
         page.entries().forEach(entry -> names.add(entry.getName()));
-        terms.add(page.served().term());
-        if (!breaks.isEmpty() && names.size() >= breaks.peek()) {
-          breaks.remove();
+        if (terms.add(page.served().term()) && terms.size() < 3) {
           master.kill();
           master.start();
         }

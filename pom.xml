@@ -106,8 +106,11 @@
 
     <!-- Each test JVM loads and compiles the libraries again. Only modules whose tests mostly wait set more than one. -->
     <surefire.forks>1</surefire.forks>
-    <!-- The slower of the two compilers costs a test more than its code gains. -->
-    <surefire.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm>
+    <!--
+      The slower of the two compilers costs a test more than its code gains. Without it, the code cache defaults to 48 MB, which one
+      test class with Hadoop and the AWS SDK fills. scripts/test uses these options too.
+    -->
+    <surefire.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</surefire.jvm>
   </properties>
 
   <dependencyManagement>
@@ -178,6 +181,7 @@
   <!-- What every module's tests use. -->
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-reporting</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -15,6 +15,15 @@
     <!-- Provided: the engine has its own. -->
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><version>${hadoop.oldest.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><version>${hadoop.oldest.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.cadastre</groupId>
+      <artifactId>cadastre-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

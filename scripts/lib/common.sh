@@ -66,8 +66,13 @@ maven_with_progress() {
   echo "Built in $((SECONDS - start)) s"
 }
 
-# With the test JVMs of each module (surefire.forks), this keeps two processors busy.
-CONCURRENT_MODULES=3
+# The modules of the main build that have tests.
+test_modules() { # directory of a parent module, with a slash
+  local name
+  sed -n 's:.*<module>\(.*\)</module>.*:\1:p' "$ROOT/${1:-}pom.xml" | while read -r name; do
+    if [ -d "$ROOT/${1:-}$name/src/test" ]; then echo "${1:-}$name"; else test_modules "${1:-}$name/"; fi
+  done
+}
 
 remove_test_reports() { rm -rf "$ROOT"/{.,ufs,tests}/*/target/surefire-reports; }
 
@@ -100,10 +105,13 @@ build_checks() {
     say "Building (the first build takes a few minutes)"
     rm -rf "$ROOT/bench/target/lib"
     maven -q -DskipTests -pl dist,tests-distributed -am package
-    touch "$INSTALLATION/bin/cadastre" "$BENCH_JAR" "$CHECKS_JAR"
+    mark_built
   fi
   build_if_needed
 }
+
+# Maven leaves the time of a file that it need not change.
+mark_built() { touch "$INSTALLATION/bin/cadastre" "$BENCH_JAR" "$CHECKS_JAR"; }
 
 # Sets $PORT to the first of 100 ports that no other check on this machine uses. The lock ends with the last process that inherits
 # it. The ports lie below those that Linux gives to outgoing connections.

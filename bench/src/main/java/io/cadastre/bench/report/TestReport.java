@@ -19,8 +19,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Summarizes Surefire's reports: the slowest test classes, and the skipped tests by reason. It uses
- * only the JDK, so that {@code scripts/test} can run it as a source file after a failed build too.
+ * Summarizes the XML reports of tests: the slowest test classes, and the skipped tests by reason.
+ * It uses only the JDK, so that scripts can run it as a source file after a failed build too.
  */
 public final class TestReport {
   private static final int SLOWEST_CLASSES = 20;
@@ -67,7 +67,7 @@ public final class TestReport {
     }
     classes.add(
         new TestClass(
-            suite.getAttribute("name"),
+            file.getFileName().toString().replaceFirst("^TEST-([\\w.]+).*\\.xml$", "$1"),
             Double.parseDouble(suite.getAttribute("time").replace(",", ""))));
     NodeList skips = suite.getElementsByTagName("skipped");
     for (int i = 0; i < skips.getLength(); i++) {

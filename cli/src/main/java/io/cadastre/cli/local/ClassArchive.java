@@ -164,6 +164,10 @@ public final class ClassArchive {
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
       command.addAll(List.of("-Xmx256m", "-XX:+UseParallelGC"));
+      if (!aot) {
+        // A class data archive has no profiles, so the optimizing compiler would only take time.
+        command.add("-XX:TieredStopAtLevel=1");
+      }
       command.addAll(MasterJvm.accessOptions(Runtime.version().feature()));
       command.add((aot ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + made);
       command.add("-Djava.io.tmpdir=" + work);

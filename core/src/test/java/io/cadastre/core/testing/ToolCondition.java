@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeClassTemplateInvocationCallback;
@@ -46,9 +47,11 @@ public final class ToolCondition
     declared = needs(context);
   }
 
+  /** JUnit evaluates no condition for an invocation of a parameterized class. */
   @Override
   public void beforeClassTemplateInvocation(ExtensionContext context) {
     declared = needs(context);
+    firstMissing(context).ifPresent(tool -> Assumptions.abort(tool.missingMessage()));
   }
 
   @Override
@@ -58,13 +61,17 @@ public final class ToolCondition
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    Optional<Tool> missing = needs(context).stream().filter(t -> !t.isInstalled()).findFirst();
+    Optional<Tool> missing = firstMissing(context);
     if (missing.isPresent()) {
       return disabled(missing.get().missingMessage());
     }
     return Tool.HIDDEN && !containsTestsWithNeeds(context)
         ? disabled("Needs no tool")
         : enabled("No tool is missing");
+  }
+
+  private static Optional<Tool> firstMissing(ExtensionContext context) {
+    return needs(context).stream().filter(tool -> !tool.isInstalled()).findFirst();
   }
 
   private static List<Tool> needs(ExtensionContext context) {

@@ -1,10 +1,9 @@
 package io.cadastre.journal.backup;
 
-import io.cadastre.core.testing.Tool;
-import io.cadastre.core.testing.Needs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.store.Family;
@@ -45,11 +44,14 @@ class GoldenRepositoryTest {
 
   @TempDir Path directory;
 
-  /** Each layout, and a backup that release 0.2.0 made of {@code format-10}. */
+  /**
+   * Each layout, and the backups that 0.2.0 and 0.3.0 made of {@code format-10} and {@code
+   * format-12-kept}.
+   */
   static Stream<String> layouts() {
     return Stream.concat(
         IntStream.rangeClosed(1, Manifest.FORMAT).mapToObj(Integer::toString),
-        Stream.of("2-level-10"));
+        Stream.of("2-level-10", "2-level-12"));
   }
 
   private static StateHash recorded(String layout) throws Exception {

@@ -13,6 +13,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.FeedRows;
+import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.apply.SkippedRows;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.NodeIdentity;
@@ -120,7 +121,8 @@ class GoldenFormatTest {
         "9",
         "10",
         "11",
-        "12");
+        "12",
+        "12-kept");
   }
 
   private static int level(String format) {
@@ -355,6 +357,7 @@ class GoldenFormatTest {
     history.add(feed());
     history.add(skipped());
     history.add(contents());
+    history.add(keptDirectory());
     return history;
   }
 
@@ -411,6 +414,39 @@ class GoldenFormatTest {
       assertThat(store.get(Family.STALE, key))
           .hasSize(Long.BYTES + 1)
           .endsWith(StoreChanged.File.REMOVED_VALUE);
+    }
+  }
+
+  /** A directory of the bucket that has no keys, and stays for the mode that a user has chosen. */
+  private static PlannedOperation keptDirectory() {
+    InodeBody.Builder body =
+        InodeRow.body(RandomJournal.row(95_000, true, 1, "alice")).toBuilder()
+            .setMode(0700)
+            .setOwnershipSet(true);
+    KeyMark.Builder mark =
+        KeyMark.newBuilder()
+            .setMillis(6_000)
+            .setStateIndex(208)
+            .setAppliedIndex(209)
+            .setInexact(true)
+            .setKeepsDirectory(true);
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.create(92_000, "private", InodeRow.encode(1, 1, body.build()), 0))
+        .addRecords(Records.keyMark(92_000, mark.build()))
+        .build();
+  }
+
+  @Test
+  void aStoredKeptDirectoryKeepsItsMeaning() throws Exception {
+    copy("12-kept");
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS)) {
+      InodeBody body =
+          InodeRow.body(store.get(Family.CHILDREN, KeyLayout.child(92_000, "private")));
+      assertThat(body.getOwnershipSet()).isTrue();
+      assertThat(body.getMode()).isEqualTo(0700);
+      KeyMark mark = KeyRows.of(store, 92_000).getMark();
+      assertThat(mark.getInexact()).isTrue();
+      assertThat(mark.getKeepsDirectory()).isTrue();
     }
   }
 

@@ -35,6 +35,14 @@
           <execution><id>default-compile</id><configuration><release>8</release></configuration></execution>
         </executions>
       </plugin>
+      <!-- Only the API; see docs/reference/compatibility.md. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes><include>io/cadastre/hadoop/*.java</include></sourceFileIncludes>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -1,5 +1,26 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.config.NamedClusters;
+import io.cadastre.hadoop.config.Settings;
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.Acls;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.namespace.ListedEntry;
+import io.cadastre.hadoop.namespace.Listing;
+import io.cadastre.hadoop.namespace.Statuses;
+import io.cadastre.hadoop.read.Reads;
+import io.cadastre.hadoop.stack.Routine;
+import io.cadastre.hadoop.store.BucketSettings;
+import io.cadastre.hadoop.store.StoreTokens;
+import io.cadastre.hadoop.store.Stores;
+import io.cadastre.hadoop.write.ClusterSide;
+import io.cadastre.hadoop.write.Copies;
+import io.cadastre.hadoop.write.DiskSide;
+import io.cadastre.hadoop.write.LocalFiles;
+import io.cadastre.hadoop.write.NewFile;
+import io.cadastre.hadoop.write.Side;
+import io.cadastre.hadoop.write.Writes;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

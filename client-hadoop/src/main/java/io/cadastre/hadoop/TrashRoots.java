@@ -1,5 +1,10 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.store.Mounts;
+import io.cadastre.hadoop.store.Stores;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;

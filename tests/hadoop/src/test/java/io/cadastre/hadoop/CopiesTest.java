@@ -3,6 +3,7 @@ package io.cadastre.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.hadoop.config.Settings;
 import io.cadastre.ufs.testing.Setfacl;
 import java.io.IOException;
 import java.io.InputStream;

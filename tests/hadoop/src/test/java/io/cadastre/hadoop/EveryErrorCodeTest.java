@@ -12,6 +12,7 @@ import io.cadastre.core.error.RetryAdvice.Retry;
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
 import io.cadastre.hadoop.ScriptedMaster.Script;
+import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

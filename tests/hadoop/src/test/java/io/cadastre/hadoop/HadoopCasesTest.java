@@ -2,6 +2,7 @@ package io.cadastre.hadoop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.hadoop.config.Settings;
 import io.cadastre.server.testing.ClientCases;
 import io.cadastre.server.testing.TestMaster;
 import java.net.CookieHandler;

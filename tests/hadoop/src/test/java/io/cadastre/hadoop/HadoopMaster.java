@@ -1,6 +1,7 @@
 package io.cadastre.hadoop;
 
 import io.cadastre.client.MountOptions;
+import io.cadastre.hadoop.config.Settings;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.testing.Trees;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.cadastre.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.hadoop.config.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

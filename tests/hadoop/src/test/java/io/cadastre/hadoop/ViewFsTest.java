@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountOptions;
+import io.cadastre.hadoop.config.NamedClusters;
+import io.cadastre.hadoop.config.Settings;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.io.InputStream;

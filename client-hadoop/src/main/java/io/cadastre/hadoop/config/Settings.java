@@ -1,0 +1,232 @@
+package io.cadastre.hadoop.config;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import org.apache.hadoop.conf.Configuration;
+
+/** Reads the cluster's settings from an engine's Hadoop configuration. */
+public final class Settings {
+  public static final String MASTERS = "fs.cadastre.masters";
+  public static final String TOKEN = "fs.cadastre.token";
+  static final String IMPERSONATE = "fs.cadastre.impersonate";
+  public static final String TLS_CA = "fs.cadastre.tls.ca";
+  public static final String SYNC_INTERVAL = "fs.cadastre.sync.interval";
+  public static final String SYNC_TABLES = "fs.cadastre.sync.tables";
+  public static final String TIMEOUT = "fs.cadastre.timeout";
+  static final String COMMIT_WAIT = "fs.cadastre.commit.wait";
+  static final String LIST_GZIP = "fs.cadastre.list.gzip";
+  public static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
+  public static final String LENGTH_CHECK = "fs.cadastre.length.check";
+  static final String LAZY_OPEN = "fs.cadastre.open.lazy";
+  public static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
+
+  private static final long COMMIT_WAIT_MILLIS = 3_000;
+  // After a failover, an interrupted change can lock its path for over 30 s.
+  private static final long TIMEOUT_MILLIS = 60_000;
+  private static final long LONGEST_MILLIS = 86_400_000;
+  private static final String FILE = "file:";
+  private static final String ENVIRONMENT = "env:";
+  private static final Pattern ENCODING_BYTES = Pattern.compile("^[\\x80-\\xff]+|\\x00");
+  private static final Pattern PRINTABLE = Pattern.compile("[!-~]+");
+
+  /** Set by distcp's own defaults, which it loads before it opens a file system. */
+  private static final String DISTCP_DEFAULT = "distcp.static.strategy.impl";
+
+  /** Set in the job of {@code distcp -delete}, however distcp was started. */
+  private static final String DISTCP_DELETE = "distcp.delete.missing.source";
+
+  private static final Logger LOG = Logger.getLogger(Settings.class.getName());
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
+  private Settings() {}
+
+  /**
+   * The sync interval of every request; empty if the policies of the path decide. Distcp gets 0,
+   * because it deletes or skips files in the target according to its listing of the source.
+   */
+  public static String syncInterval(Configuration configuration) {
+    boolean distcp =
+        configuration.get(DISTCP_DEFAULT) != null || configuration.getBoolean(DISTCP_DELETE, false);
+    String configured = configuration.getTrimmed(SYNC_INTERVAL, "");
+    return configured.isEmpty() && distcp ? "0" : configured;
+  }
+
+  /** The headers that say how fresh reads and changes must be. */
+  public static Map<String, String> syncHeaders(Configuration configuration) throws IOException {
+    String tables = flag(configuration, SYNC_TABLES, "true");
+    Map<String, String> headers = new HashMap<>();
+    headers.put("Cadastre-Sync-Tables", tables);
+    String interval = syncInterval(configuration);
+    if (!interval.isEmpty()) {
+      headers.put("Cadastre-Sync-Interval", interval);
+    }
+    return headers;
+  }
+
+  /** Whether the user has agreed that {@link BucketSettings} takes endpoints from the cluster. */
+  public static boolean takesS3FromMount(Configuration configuration) throws IOException {
+    return Boolean.parseBoolean(flag(configuration, S3_FROM_MOUNT, "false"));
+  }
+
+  /** Hadoop's own parser takes a mistyped value for the default. */
+  private static String flag(Configuration configuration, String key, String otherwise)
+      throws IOException {
+    String value = configuration.getTrimmed(key, otherwise);
+    if (!value.matches("(?i)true|false")) {
+      throw new IOException(key + ": expected true or false, got '" + value + "'");
+    }
+    return value;
+  }
+
+  /** The HTTP ports of the masters, as {@code http://host:port} or {@code https://host:port}. */
+  public static List<String> masters(Configuration configuration) throws IOException {
+    boolean encrypted = !configuration.getTrimmed(TLS_CA, "").isEmpty();
+    boolean hasToken = !configuration.getTrimmed(TOKEN, "").isEmpty();
+    List<String> masters = new ArrayList<>();
+    for (String master : configuration.getTrimmedStrings(MASTERS)) {
+      if (master.isEmpty()) {
+        continue;
+      }
+      Address address = address(master, encrypted ? "https://" : "http://");
+      if (address.isEncrypted() && address.host().contains("_") && !hasCustomVerifier()) {
+        throw new IOException(
+            MASTERS
+                + ": Java cannot verify a TLS certificate for a host name with an underscore ("
+                + master
+                + "); use another name or address that the certificate lists");
+      }
+      if (hasToken && !address.isEncrypted() && !Address.isLoopback(address.host())) {
+        throw new IOException(
+            TOKEN + " is not sent unencrypted to another host (" + master + "); set " + TLS_CA);
+      }
+      masters.add(address.url());
+    }
+    if (masters.isEmpty()) {
+      throw new IOException(
+          MASTERS + " is not set: expected the HTTP ports of the masters, as host:port,host:port");
+    }
+    return masters;
+  }
+
+  /** The JDK also recognizes its own host name verifier by the name of the class. */
+  public static boolean hasCustomVerifier() {
+    String name = HttpsURLConnection.getDefaultHostnameVerifier().getClass().getName();
+    return !name.equals("javax.net.ssl.HttpsURLConnection$DefaultHostnameVerifier");
+  }
+
+  private static Address address(String master, String defaultScheme) throws IOException {
+    try {
+      if (!master.contains(":")) {
+        throw new IllegalArgumentException("The port is missing");
+      }
+      return Address.parse(master.contains("://") ? master : defaultScheme + master);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          MASTERS + ": expected host:port of a master's HTTP port, got '" + master + "'", e);
+    }
+  }
+
+  /** Logs each duration that has no unit and may have been meant as seconds, once in a process. */
+  public static void warnOfBareNumbers(Configuration configuration) {
+    for (String key : Arrays.asList(SYNC_INTERVAL, TIMEOUT, COMMIT_WAIT)) {
+      bareNumberWarning(key, configuration.getTrimmed(key, ""))
+          .filter(WARNED::add)
+          .ifPresent(warning -> LOG.warning(warning));
+    }
+  }
+
+  /**
+   * The rule of the masters' BareNumbers: only whole seconds, such as 5000, are evidently meant.
+   */
+  private static Optional<String> bareNumberWarning(String key, String text) {
+    if (!text.matches("0*[1-9][0-9]*") || text.endsWith("000")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        key
+            + ": '"
+            + text
+            + "' has no unit and is read as milliseconds; add a unit, such as "
+            + text
+            + "s or "
+            + text
+            + "ms");
+  }
+
+  /** How long a request is retried before it fails. */
+  public static int timeoutMillis(Configuration configuration) {
+    long millis = configuration.getTimeDuration(TIMEOUT, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    return (int) Math.max(1, Math.min(LONGEST_MILLIS, millis));
+  }
+
+  /** Whether listings of JSON lines are requested with gzip. Blocks are never compressed. */
+  public static boolean compressesListings(Configuration configuration) {
+    return configuration.getBoolean(LIST_GZIP, true);
+  }
+
+  /** Whether {@link IcebergCheck} is on. */
+  public static boolean checksIceberg(Configuration configuration) {
+    return configuration.getBoolean(ICEBERG_CHECK, true);
+  }
+
+  public static boolean checksLength(Configuration configuration) {
+    return configuration.getBoolean(LENGTH_CHECK, true);
+  }
+
+  /** Whether a plain {@code open} may leave the check of an object to the first read. */
+  public static boolean opensLazily(Configuration configuration) {
+    return configuration.getBoolean(LAZY_OPEN, false);
+  }
+
+  /** How long a reader waits for the commit of an object that is newer than its entry. */
+  public static long commitWaitMillis(Configuration configuration) {
+    long millis =
+        configuration.getTimeDuration(COMMIT_WAIT, COMMIT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    return Math.min(LONGEST_MILLIS, millis);
+  }
+
+  /**
+   * Returns the access token, or null if none is set. It is read again for each request, because
+   * its file may change.
+   *
+   * @param reference the token's location: {@code file:PATH} or {@code env:NAME}
+   */
+  public static String token(String reference) throws IOException {
+    if (reference.isEmpty()) {
+      return null;
+    }
+    String token;
+    if (reference.startsWith(FILE)) {
+      String file = reference.substring(FILE.length());
+      // Tokens are ASCII, so UTF-8 and UTF-16 are equal once byte order marks and zeros are
+      // removed.
+      String text = new String(Files.readAllBytes(Paths.get(file)), StandardCharsets.ISO_8859_1);
+      token = ENCODING_BYTES.matcher(text).replaceAll("");
+    } else if (reference.startsWith(ENVIRONMENT)) {
+      token = System.getenv(reference.substring(ENVIRONMENT.length()));
+    } else {
+      throw new IOException(TOKEN + ": expected file:PATH or env:NAME, and not the token itself");
+    }
+    if (token == null || token.trim().isEmpty()) {
+      throw new IOException(TOKEN + ": there is no token in " + reference);
+    }
+    if (!PRINTABLE.matcher(token.trim()).matches()) {
+      throw new IOException(TOKEN + ": expected a token and nothing else in " + reference);
+    }
+    return token.trim();
+  }
+}

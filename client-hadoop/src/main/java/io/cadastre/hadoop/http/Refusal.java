@@ -1,0 +1,180 @@
+package io.cadastre.hadoop.http;
+
+import io.cadastre.hadoop.config.Settings;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.Arrays;
+import java.util.Map;
+import org.apache.hadoop.fs.FileAlreadyExistsException;
+import org.apache.hadoop.fs.ParentNotDirectoryException;
+import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
+import org.apache.hadoop.security.AccessControlException;
+
+/**
+ * An error as the cluster reports it: the code by which to branch, and the master's advice on
+ * retries.
+ */
+public final class Refusal extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** What the user of an engine can do if the namespace is behind the store. */
+  private static final String STALE_REMEDY =
+      ". To compare with the store before every change, set " + Settings.SYNC_INTERVAL + "=0";
+
+  /** Whether to send the request again. */
+  public enum Retry {
+    NEVER,
+    /** To the next master, until the timeout. */
+    UNTIL_TIMEOUT,
+    /** Only a few times: a store fails. */
+    LIMITED
+  }
+
+  private final String code;
+  private final Retry retry;
+  private final boolean isFinal;
+  private String progressId;
+
+  private Refusal(String code, String message, Retry retry, boolean isFinal) {
+    super(message);
+    this.code = code;
+    this.retry = retry;
+    this.isFinal = isFinal;
+  }
+
+  /**
+   * What an answer says.
+   *
+   * @param body the object that the command line prints with {@code --json}
+   */
+  static Refusal of(int httpStatus, String body) {
+    try {
+      Map<String, Object> answer = Json.read(body);
+      if (answer.get("error") instanceof Map) {
+        return of(httpStatus, (Map<?, ?>) answer.get("error"));
+      }
+    } catch (IOException e) {
+      // Another program than a master has answered.
+    }
+    return new Refusal(
+        "",
+        "HTTP status " + httpStatus + remedy(httpStatus) + ": " + body.trim(),
+        retryWithoutAdvice(httpStatus),
+        false);
+  }
+
+  private static Refusal of(int httpStatus, Map<?, ?> error) {
+    String code = String.valueOf(error.get("code"));
+    Object context = error.get("context");
+    boolean stale = context instanceof Map && ((Map<?, ?>) context).containsKey("stale");
+    String message = error.get("message") + (stale ? STALE_REMEDY : "");
+    if (!error.containsKey("retry")) {
+      return new Refusal(
+          code, message, retryWithoutAdvice(httpStatus), isFinalWithoutAdvice(httpStatus, code));
+    }
+    Refusal refusal =
+        new Refusal(
+            code,
+            message,
+            retry(String.valueOf(error.get("retry"))),
+            "failed".equals(error.get("outcome")));
+    Object progress = context instanceof Map ? ((Map<?, ?>) context).get("progress id") : null;
+    refusal.progressId = progress == null ? null : progress.toString();
+    return refusal;
+  }
+
+  private static String remedy(int httpStatus) {
+    if (httpStatus == HttpURLConnection.HTTP_PROXY_AUTH) {
+      return " (the proxy requires valid credentials; install a java.net.Authenticator, or add the"
+          + " masters to http.nonProxyHosts)";
+    }
+    return httpStatus / 100 == 3
+        ? " (the client does not follow redirects; set "
+            + Settings.MASTERS
+            + " to the final address)"
+        : "";
+  }
+
+  private static Retry retry(String advice) {
+    switch (advice) {
+      case "elsewhere":
+      case "later":
+        return Retry.UNTIL_TIMEOUT;
+      case "limited":
+        return Retry.LIMITED;
+      default:
+        return Retry.NEVER;
+    }
+  }
+
+  /** Proxies and masters of earlier releases send no advice. */
+  private static Retry retryWithoutAdvice(int httpStatus) {
+    return Arrays.asList(429, 502, 503, 504).contains(httpStatus)
+        ? Retry.UNTIL_TIMEOUT
+        : Retry.NEVER;
+  }
+
+  private static boolean isFinalWithoutAdvice(int httpStatus, String code) {
+    return Arrays.asList(400, 403, 404, 409, 412, 413).contains(httpStatus)
+        && !code.equals("UNSUPPORTED")
+        && !code.equals("EPOCH_CHANGED");
+  }
+
+  /** What went wrong when a part of the answer had been sent. */
+  public static Refusal of(Map<String, Object> line) {
+    Refusal refusal = of(HttpURLConnection.HTTP_UNAVAILABLE, (Map<?, ?>) line.get("error"));
+    // The advice "never" is for the expired view, and each request of this client gets a new one.
+    return refusal.is("VIEW_EXPIRED")
+        ? new Refusal(refusal.code, refusal.getMessage(), Retry.UNTIL_TIMEOUT, false)
+        : refusal;
+  }
+
+  /** A request that was not sent, and is to go to another master. */
+  static Refusal unavailable(String message) {
+    return new Refusal("UNAVAILABLE", message, Retry.UNTIL_TIMEOUT, false);
+  }
+
+  public boolean is(String expected) {
+    return code.equals(expected);
+  }
+
+  /** Null unless the change is still running. Then it differs whenever the change has advanced. */
+  String progressId() {
+    return progressId;
+  }
+
+  public Retry retry() {
+    return retry;
+  }
+
+  /** Whether no attempt of the change took effect, and none will. */
+  boolean isFinal() {
+    return isFinal;
+  }
+
+  /** The exception that callers of Hadoop's FileSystem expect. */
+  public IOException forHadoop(String path) {
+    switch (code) {
+      case "NOT_FOUND":
+        return because(new FileNotFoundException(getMessage()));
+      case "ALREADY_EXISTS":
+      case "NOT_A_FILE":
+        return because(new FileAlreadyExistsException(getMessage()));
+      case "NOT_A_DIRECTORY":
+        return because(new ParentNotDirectoryException(getMessage()));
+      case "NOT_EMPTY":
+        return because(new PathIsNotEmptyDirectoryException(path));
+      case "PERMISSION_DENIED":
+      case "UNAUTHENTICATED":
+        return because(new AccessControlException(getMessage()));
+      default:
+        return this;
+    }
+  }
+
+  private IOException because(IOException known) {
+    known.initCause(this);
+    return known;
+  }
+}

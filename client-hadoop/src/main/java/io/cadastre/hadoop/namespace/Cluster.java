@@ -1,0 +1,248 @@
+package io.cadastre.hadoop.namespace;
+
+import io.cadastre.hadoop.config.Identity;
+import io.cadastre.hadoop.config.Settings;
+import io.cadastre.hadoop.http.Masters;
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.ListedEntry.Style;
+import io.cadastre.hadoop.store.Mounts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.permission.FsAction;
+import org.apache.hadoop.fs.permission.FsCreateModes;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.UserGroupInformation;
+
+/**
+ * The cluster's calls that a file system needs, by namespace path. Errors that have a meaning in
+ * Hadoop are thrown as {@link Refusal}.
+ */
+public final class Cluster {
+  /** Each failed attempt means that another writer has changed the file in the store. */
+  private static final int MAX_REPLACE_ATTEMPTS = 5;
+
+  private static final String UNMASKED_MODE = "unmaskedMode";
+  private static final String FINGERPRINT = "fingerprint";
+
+  /**
+   * Tells the mount's balance that a lookup saves nothing, because the store gets its own request
+   * anyway.
+   */
+  private static final Map<String, String> AUXILIARY =
+      Collections.singletonMap("Cadastre-Balance", "neutral");
+
+  private final Masters masters;
+  private final String syncInterval;
+  private final String timeout;
+  private final Map<String, String> listHeaders = new LinkedHashMap<>();
+
+  public Cluster(Configuration configuration, UserGroupInformation user) throws IOException {
+    masters = new Masters(configuration, Identity.headers(configuration, user));
+    syncInterval = Settings.syncInterval(configuration);
+    timeout = Settings.timeoutMillis(configuration) + "ms";
+    // A header, because masters of earlier releases refuse parameters that they do not know.
+    listHeaders.put("Cadastre-Fields", Style.LISTED_FIELDS);
+    listHeaders.put("Accept", BlockDecoder.MEDIA_TYPE + ", application/x-ndjson;q=0.5");
+    if (Settings.compressesListings(configuration)) {
+      listHeaders.put("Accept-Encoding", "gzip");
+    }
+  }
+
+  /** A status that the caller has requested, and that would have cost a request to the store. */
+  public Entry requestedStatus(String path) throws IOException {
+    return new Entry(masters.get("/v1/status", reading(path)));
+  }
+
+  /** A status for an open, a write or a copy. */
+  public Entry status(String path) throws IOException {
+    return new Entry(masters.get("/v1/status", reading(path), AUXILIARY));
+  }
+
+  /** The status of an entry on which the caller has these rights; otherwise a refusal. */
+  public Entry access(String path, FsAction rights) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("access", rights.SYMBOL);
+    return new Entry(masters.get("/v1/status", parameters));
+  }
+
+  /**
+   * Sends a mkdir or a create with both modes, because a default ACL replaces the umask.
+   *
+   * @param mode from {@link FsCreateModes#applyUMask}
+   */
+  public Map<String, Object> create(String route, FsPermission mode, Object... members)
+      throws IOException {
+    List<Object> all = new ArrayList<>(Arrays.asList(members));
+    Collections.addAll(all, "mode", octal(mode), UNMASKED_MODE, octal(mode.getUnmasked()));
+    try {
+      return change(route, all.toArray());
+    } catch (Refusal e) {
+      if (!e.is("INVALID_ARGUMENT") || !e.getMessage().contains(UNMASKED_MODE)) {
+        throw e;
+      }
+      // A master of an earlier release does not know the field.
+      return change(route, all.subList(0, all.size() - 2).toArray());
+    }
+  }
+
+  /** The status after a comparison with the store, whatever the sync interval. */
+  public Entry refresh(String path) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "0");
+    return new Entry(masters.get("/v1/status", parameters, AUXILIARY));
+  }
+
+  /** Like {@link #refresh}, but empty if the path does not exist or the call fails. */
+  public Optional<Entry> tryRefresh(String path) {
+    try {
+      return Optional.of(refresh(path));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Compares a directory's entries with the store, whatever the sync interval. */
+  public void refreshChildren(String path) throws IOException {
+    Map<String, String> parameters = reading(path);
+    parameters.put("sync-interval", "0");
+    parameters.put("limit", "1");
+    masters.lines(
+        "/v1/list",
+        parameters,
+        listHeaders,
+        response -> {
+          new ListResponse(path, response, null, 0).close();
+          return null;
+        });
+  }
+
+  /** Deletes a file. Fails with INODE_CHANGED if it is no longer the version of this entry. */
+  public void deleteVersion(Entry file) throws IOException {
+    try {
+      change("delete", "path", file.path(), "id", file.id(), FINGERPRINT, file.fingerprint());
+    } catch (Refusal e) {
+      if (!e.is("INVALID_ARGUMENT") || !e.getMessage().contains(FINGERPRINT)) {
+        throw e;
+      }
+      // A master of an earlier release compares only its own entry with the store.
+      if (!refresh(file.path()).fingerprint().equals(file.fingerprint())) {
+        throw Cluster.changed(file.path());
+      }
+      change("delete", "path", file.path(), "id", file.id());
+    }
+  }
+
+  /** The error of a move whose source is no longer the version that it has copied. */
+  public static IOException changed(Object source) {
+    return new IOException(
+        source
+            + " was not deleted, because it was written during its copy: by another program, or"
+            + " because the destination is another name of the same file");
+  }
+
+  /** The user whose permissions apply. With a token, that need not be the engine's user. */
+  public String user() throws IOException {
+    return (String) masters.get("/v1/whoami", Collections.emptyMap()).get("user");
+  }
+
+  /** Renames over any file that the store has at the destination, in one change. */
+  public void replace(String source, String destination) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        change("rename", "source", source, "destination", destination, "overwrite", true);
+        return;
+      } catch (Refusal e) {
+        boolean stale = e.is("INODE_CHANGED") || e.is("ALREADY_EXISTS");
+        if (!stale || attempt == MAX_REPLACE_ATTEMPTS) {
+          throw e;
+        }
+        tryRefresh(source);
+        tryRefresh(destination);
+      }
+    }
+  }
+
+  public Map<String, Object> count(String path) throws IOException {
+    return masters.get("/v1/count", reading(path));
+  }
+
+  /** Lists a directory, or a single file. Read the listing to its end, or close it. */
+  public Listing list(String path, boolean recursive) throws IOException {
+    return new Listing(
+        path,
+        (last, entries) ->
+            masters.lines(
+                "/v1/list",
+                listing(path, recursive, last),
+                listHeaders,
+                response -> new ListResponse(path, response, last, entries)));
+  }
+
+  /**
+   * Lists a directory at one state. The caller has seen nothing yet, so a broken listing restarts.
+   */
+  public List<ListedEntry> listAll(String path) throws IOException {
+    return masters.lines(
+        "/v1/list",
+        listing(path, false, null),
+        listHeaders,
+        response -> {
+          List<ListedEntry> entries = new ArrayList<>();
+          try (ListResponse listed = new ListResponse(path, response, null, 0)) {
+            for (ListedEntry entry = listed.next(); entry != null; entry = listed.next()) {
+              entries.add(entry);
+            }
+          }
+          return entries;
+        });
+  }
+
+  /** The mount table. */
+  public Mounts mounts() throws IOException {
+    return new Mounts((List<?>) masters.get("/v1/mounts", Collections.emptyMap()).get("mounts"));
+  }
+
+  /** Sends a mutation. The members are alternating names and values; null values are omitted. */
+  public Map<String, Object> change(String route, Object... members) throws IOException {
+    Map<String, Object> body = new LinkedHashMap<>();
+    for (int i = 0; i < members.length; i += 2) {
+      body.put((String) members[i], members[i + 1]);
+    }
+    return masters.post("/v1/" + route, body);
+  }
+
+  /** Formats a mode as the four octal digits that the HTTP API expects. */
+  public static String octal(FsPermission mode) {
+    return Integer.toOctalString(010000 | mode.toShort()).substring(1);
+  }
+
+  private Map<String, String> reading(String path) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    parameters.put("path", path);
+    parameters.put("timeout", timeout);
+    if (!syncInterval.isEmpty()) {
+      // Masters of earlier releases ignore the equivalent header.
+      parameters.put("sync-interval", syncInterval);
+    }
+    return parameters;
+  }
+
+  private Map<String, String> listing(String path, boolean recursive, ListedEntry after) {
+    Map<String, String> parameters = reading(path);
+    if (recursive) {
+      parameters.put("recursive", "true");
+    }
+    if (after != null) {
+      // Unlike startAfter, this does not sync again.
+      parameters.put("after", after.path());
+    }
+    return parameters;
+  }
+}

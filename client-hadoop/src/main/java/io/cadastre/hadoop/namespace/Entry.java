@@ -1,0 +1,130 @@
+package io.cadastre.hadoop.namespace;
+
+import io.cadastre.hadoop.namespace.ListedEntry.Style;
+import io.cadastre.hadoop.store.Stores;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.hadoop.fs.LocatedFileStatus;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
+
+/** One inode, as the HTTP API reports it. */
+public final class Entry {
+  /** The size by which engines split files. It is unrelated to the store's own blocks. */
+  public static final long BLOCK_SIZE = 128L << 20;
+
+  private final Map<String, Object> members;
+
+  Entry(Map<String, Object> members) {
+    this.members = members;
+  }
+
+  public String path() {
+    return text("path");
+  }
+
+  public boolean isDirectory() {
+    return text("type").equals("directory");
+  }
+
+  public boolean isFile() {
+    return text("type").equals("file");
+  }
+
+  public boolean isIncomplete() {
+    return Boolean.TRUE.equals(members.get("incomplete"));
+  }
+
+  public boolean isCompleteFile() {
+    return isFile() && !isIncomplete();
+  }
+
+  /** Whether this is an upload to an object store, which shows no object until the upload ends. */
+  public boolean isUploading() {
+    return isIncomplete() && Stores.isObjectStore(storeUri());
+  }
+
+  /** Changes with every change of the entry. */
+  public long changeIndex() {
+    return number("changeIndex");
+  }
+
+  /** The object's ETag, without quotes; empty if it is unknown. The fingerprint is SIZE-ETAG. */
+  public String etag() {
+    String fingerprint = Stores.isObjectStore(storeUri()) ? fingerprint() : "";
+    return fingerprint.substring(fingerprint.indexOf('-') + 1);
+  }
+
+  /** Identifies the version of a file in its store. */
+  String fingerprint() {
+    return text("fingerprint");
+  }
+
+  public long id() {
+    return number("id");
+  }
+
+  public long size() {
+    return number("size");
+  }
+
+  public String owner() {
+    return text("owner");
+  }
+
+  public String group() {
+    return text("group");
+  }
+
+  public FsPermission mode() {
+    return new FsPermission((short) Integer.parseInt(text("mode"), 8));
+  }
+
+  /** All entries of the ACL, as getfacl prints them; empty if there is none. */
+  @SuppressWarnings("unchecked")
+  List<String> acl() {
+    return (List<String>) members.getOrDefault("acl", Collections.emptyList());
+  }
+
+  /** Why the cluster could not read the ACL; otherwise empty. */
+  public String aclUnreadable() {
+    return text("aclUnreadable");
+  }
+
+  /** The location of the file's contents; empty outside mounts. */
+  public String storeUri() {
+    return text("storeUri");
+  }
+
+  long modifiedMillis() {
+    return number("modifiedMillis");
+  }
+
+  /** Empty unless this is a symbolic link. */
+  String linkTarget() {
+    return text("linkTarget");
+  }
+
+  /**
+   * @param root the file system's own URI
+   */
+  public LocatedFileStatus status(Path root) {
+    return new Style(members).status(path(root, path()), size(), modifiedMillis());
+  }
+
+  /** A path of the namespace as a path of a file system. */
+  static Path path(Path root, String path) {
+    return new Path(root.toUri().getScheme(), root.toUri().getAuthority(), path);
+  }
+
+  private String text(String name) {
+    Object value = members.get(name);
+    return value == null ? "" : value.toString();
+  }
+
+  private long number(String name) {
+    Object value = members.get(name);
+    return value instanceof Number ? ((Number) value).longValue() : 0;
+  }
+}

@@ -1,0 +1,275 @@
+package io.cadastre.hadoop.read;
+
+import io.cadastre.hadoop.config.Settings;
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.store.Stores;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.EtagSource;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FutureDataInputStreamBuilder;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.impl.OpenFileParameters;
+import org.apache.hadoop.util.functional.FutureIO;
+
+/**
+ * Opens files in their stores. The cluster's entry may be stale, so the stream is opened with the
+ * store's own status: it has the true length, and s3a pins its etag. An entry that differs is
+ * refreshed. If its length differs, the open fails: the caller may have split the file by that
+ * length, and would lose the rest without an error. Thread-safe.
+ *
+ * <p>That costs one HEAD, as s3a's own {@code open} does. A caller that passes a status or a length
+ * expects no HEAD, and no error before its first read. It gets a {@link PinnedStream} where s3a can
+ * verify the entry with its first GET.
+ */
+public final class Reads {
+  /** A store treats this length as the end of the file. Hadoop 3.3.4 has no constant for it. */
+  private static final String LENGTH = "fs.option.openfile.length";
+
+  /** Each attempt can hit the short time in which a replacing rename leaves the name absent. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  private static final long MAX_PAUSE_MILLIS = 200;
+
+  private final Cluster cluster;
+  private final Stores stores;
+  private final long commitWaitNanos;
+  private final boolean checksIceberg;
+  private final boolean checksLength;
+  private final boolean opensLazily;
+
+  /** By bucket, from the first file that was opened in it. */
+  private final Map<String, Optional<PinnedStatuses>> pinning = new ConcurrentHashMap<>();
+
+  public Reads(Cluster cluster, Stores stores, Configuration configuration) {
+    this.cluster = cluster;
+    this.stores = stores;
+    commitWaitNanos = TimeUnit.MILLISECONDS.toNanos(Settings.commitWaitMillis(configuration));
+    checksIceberg = Settings.checksIceberg(configuration);
+    checksLength = Settings.checksLength(configuration);
+    opensLazily = Settings.opensLazily(configuration);
+  }
+
+  /** Returns the entry, or throws if it has no bytes to read. */
+  public static Entry readable(Entry file) throws IOException {
+    if (!file.isFile()) {
+      throw new FileNotFoundException(file.path() + " is not a file");
+    } else if (file.isIncomplete()) {
+      String message = file.path() + " is not complete: its writer has not finished";
+      throw file.isUploading() ? new FileNotFoundException(message) : new IOException(message);
+    } else if (file.storeUri().isEmpty()) {
+      throw new IOException(file.path() + " is not under a mount, so no store holds its data");
+    }
+    return file;
+  }
+
+  public FSDataInputStream open(String path, OpenFileParameters parameters) throws IOException {
+    Entry file = readable(cluster.status(path));
+    Path place = Stores.path(file.storeUri());
+    Optional<PinnedStatuses> statuses =
+        mayDeferCheck(file, parameters)
+            ? pinning.getOrDefault(place.toUri().getAuthority(), Optional.empty())
+            : Optional.empty();
+    if (!statuses.isPresent()) {
+      return openChecked(file, parameters);
+    }
+    FileStatus listed = statuses.get().of(file, place);
+    // The status makes a changed length an error even if another reader refreshes the entry first.
+    OpenFileParameters planned =
+        new OpenFileParameters()
+            .withMandatoryKeys(parameters.getMandatoryKeys())
+            .withOptions(parameters.getOptions())
+            .withStatus(listed);
+    return new FSDataInputStream(
+        new PinnedStream(
+            openInStore(stores.of(place), place, listed, parameters), () -> reopen(file, planned)));
+  }
+
+  /** An empty file needs the HEAD, because s3a sends no GET for it. */
+  private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) {
+    boolean listed = parameters.getStatus() != null || parameters.getOptions().get(LENGTH) != null;
+    return (listed || opensLazily)
+        && checksLength
+        && file.size() > 0
+        && !file.etag().isEmpty()
+        && plannedLength(parameters, file.size()) == file.size()
+        && !IcebergCheck.appliesTo(file);
+  }
+
+  private FSDataInputStream reopen(Entry file, OpenFileParameters parameters) throws IOException {
+    try {
+      return openChecked(file, parameters);
+    } catch (Refusal e) {
+      throw e.forHadoop(file.path());
+    }
+  }
+
+  private FSDataInputStream openChecked(Entry cached, OpenFileParameters parameters)
+      throws IOException {
+    Entry file = cached;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (checksIceberg && IcebergCheck.appliesTo(file)) {
+          try (FSDataInputStream metadata = open(file, parameters)) {
+            IcebergCheck.check(file, metadata);
+          }
+        }
+        return open(file, parameters);
+      } catch (FileNotFoundException e) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        // Waits for a rename that is replacing the file, and fails if the file is gone.
+        file = readable(cluster.refresh(file.path()));
+      }
+    }
+  }
+
+  private FSDataInputStream open(Entry file, OpenFileParameters parameters) throws IOException {
+    Path place = Stores.path(file.storeUri());
+    FileSystem store = stores.of(place);
+    FileStatus actual = store.getFileStatus(place);
+    if (actual.isDirectory()) {
+      throw new FileNotFoundException(file.path() + " is a directory in its store");
+    }
+    long length = file.size();
+    if (!isSameVersion(file, actual)) {
+      if (actual.getLen() == file.size() || !mustMatch(store, place)) {
+        cluster.tryRefresh(file.path());
+      } else if (Stores.isObjectStore(file.storeUri())) {
+        awaitCommit(file);
+      } else {
+        checkReplacedByCluster(file);
+      }
+      actual = store.getFileStatus(place);
+      length = actual.getLen();
+    }
+    long planned = plannedLength(parameters, length);
+    if (planned != length && mustMatch(store, place)) {
+      throw replaced(file, planned, length);
+    }
+    FSDataInputStream opened = openInStore(store, place, actual, parameters);
+    String bucket = place.toUri().getAuthority();
+    if (Stores.isObjectStore(file.storeUri()) && !pinning.containsKey(bucket)) {
+      pinning.put(bucket, PinnedStatuses.like(store, actual, opened));
+    }
+    return opened;
+  }
+
+  private static FSDataInputStream openInStore(
+      FileSystem store, Path place, FileStatus status, OpenFileParameters parameters)
+      throws IOException {
+    FutureDataInputStreamBuilder builder = store.openFile(place).withFileStatus(status);
+    for (Map.Entry<String, String> option : parameters.getOptions()) {
+      if (option.getKey().equals(LENGTH)) {
+        continue;
+      }
+      if (parameters.getMandatoryKeys().contains(option.getKey())) {
+        builder.must(option.getKey(), option.getValue());
+      } else {
+        builder.opt(option.getKey(), option.getValue());
+      }
+    }
+    return FutureIO.awaitFuture(builder.build());
+  }
+
+  /** The length that the caller expects. Hadoop allows a length option that is too large. */
+  private static long plannedLength(OpenFileParameters parameters, long length) {
+    if (parameters.getStatus() != null) {
+      return parameters.getStatus().getLen();
+    }
+    String option = parameters.getOptions().getTrimmed(LENGTH, "");
+    return option.matches("[0-9]{1,18}") ? Math.min(length, Long.parseLong(option)) : length;
+  }
+
+  /**
+   * Whether a changed length is an error. It is not while a writer has the file open in HDFS: the
+   * store's own client also lists a length that is out of date by then.
+   */
+  private boolean mustMatch(FileSystem store, Path place) throws IOException {
+    if (!checksLength) {
+      return false;
+    }
+    try {
+      // Hadoop 3.3.4 has this method only in DistributedFileSystem.
+      FileSystem raw = Stores.unwrapped(store);
+      return (Boolean) raw.getClass().getMethod("isFileClosed", Path.class).invoke(raw, place);
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof IOException) {
+        throw (IOException) e.getCause();
+      }
+      return true;
+    }
+  }
+
+  /**
+   * Handles a file whose length differs from its entry's. A client of the cluster renames a new
+   * inode over the file, and the refresh waits for that rename. In that case, this read has only
+   * raced with the write.
+   */
+  private void checkReplacedByCluster(Entry file) throws IOException {
+    Entry now = cluster.refresh(file.path());
+    if (now.id() == file.id() && now.size() != file.size()) {
+      throw replaced(file, file.size(), now.size());
+    }
+  }
+
+  /**
+   * Compares ETags if both have one, because an object that s3a has encrypted is longer than its
+   * content.
+   */
+  public static boolean isSameVersion(Entry file, FileStatus actual) {
+    String etag = actual instanceof EtagSource ? ((EtagSource) actual).getEtag() : null;
+    return etag == null || etag.isEmpty() || file.etag().isEmpty()
+        ? file.size() == actual.getLen()
+        : file.etag().equals(etag.replace("\"", ""));
+  }
+
+  /**
+   * Handles an object whose length differs from its entry's. If its writer commits it soon, this
+   * read has raced with the write, as it could in the bucket itself. Otherwise the entry is stale.
+   * The caller may then have split the file by a wrong length, and would silently lose the rest.
+   */
+  private void awaitCommit(Entry file) throws IOException {
+    long end = System.nanoTime() + commitWaitNanos;
+    long pauseMillis = 5;
+    while (cluster.status(file.path()).changeIndex() == file.changeIndex()) {
+      if (System.nanoTime() - end >= 0) {
+        long size = cluster.refresh(file.path()).size();
+        if (size != file.size()) {
+          throw replaced(file, file.size(), size);
+        }
+        return;
+      }
+      try {
+        Thread.sleep(pauseMillis);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("Interrupted while opening " + file.path());
+      }
+      pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
+    }
+  }
+
+  private static IOException replaced(Entry file, long listed, long actual) {
+    return new IOException(
+        file.path()
+            + " was replaced in its store: it was listed with "
+            + listed
+            + " bytes and has "
+            + actual
+            + ". The listing is up to date now; run the job again. For files that keep growing, set "
+            + Settings.LENGTH_CHECK
+            + "=false");
+  }
+}

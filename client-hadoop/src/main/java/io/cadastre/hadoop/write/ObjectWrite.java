@@ -1,0 +1,161 @@
+package io.cadastre.hadoop.write;
+
+import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.namespace.Cluster;
+import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.store.Stores;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FSDataOutputStreamBuilder;
+import org.apache.hadoop.fs.FileAlreadyExistsException;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+
+/**
+ * Uploads an object to its final key. The store publishes it whole when the stream is closed, so
+ * the old object stays until then, and the last writer wins. After that the write has happened: the
+ * cluster only records what the store has, and no refusal is reported as if nothing had changed.
+ */
+final class ObjectWrite implements Write {
+  /** Sends If-None-Match. An option and a path capability of s3a since Hadoop 3.4.2. */
+  private static final String IF_ABSENT = "fs.option.create.conditional.overwrite";
+
+  /** What a master gives a new file if the request has no mode. */
+  private static final String DEFAULT_MODE = "0644";
+
+  private final Cluster cluster;
+  private final Announced file;
+  private final String mode;
+  private final boolean conditional;
+  private final FSDataOutputStream bytes;
+
+  /** Whether a request that publishes the object may have been sent. */
+  private volatile boolean closing;
+
+  ObjectWrite(
+      Cluster cluster,
+      Announced file,
+      FileSystem store,
+      Path place,
+      NewFile.Wish wish,
+      boolean overwrite)
+      throws IOException {
+    this.cluster = cluster;
+    this.file = file;
+    mode = overwrite ? modeForOverwrite(wish) : Cluster.octal(wish.mode);
+    conditional = !overwrite && store.hasPathCapability(place, IF_ABSENT);
+    FSDataOutputStreamBuilder<?, ?> builder = store.createFile(place);
+    builder.recursive().overwrite(overwrite).bufferSize(wish.bufferSize);
+    if (wish.progress != null) {
+      builder.progress(wish.progress);
+    }
+    if (conditional) {
+      builder.must(IF_ABSENT, "true");
+    }
+    bytes = builder.build();
+  }
+
+  @Override
+  public OutputStream bytes() {
+    return bytes;
+  }
+
+  @Override
+  public void finish() throws IOException {
+    publish();
+    try {
+      record();
+    } catch (IOException e) {
+      throw new IOException(
+          "The bytes of "
+              + file.path()
+              + " were written to "
+              + file.storeUri()
+              + ", but the cluster has not confirmed the file: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  private void publish() throws IOException {
+    closing = true;
+    try {
+      bytes.close();
+    } catch (IOException | RuntimeException e) {
+      // The key has another writer's object, or ours if only the response was lost.
+      file.yieldToStore(e);
+      if (conditional && Stores.isFailedPrecondition(e)) {
+        throw (IOException)
+            new FileAlreadyExistsException(
+                    "File exists: " + file.path() + ". Another writer created it concurrently")
+                .initCause(e);
+      }
+      throw e;
+    }
+  }
+
+  private void record() throws IOException {
+    if (file.hasEntry()) {
+      try {
+        file.complete();
+        return;
+      } catch (Refusal e) {
+        // The entry was replaced or deleted during the upload. The object is there all the same.
+      }
+    }
+    try {
+      cluster.change("complete", "path", file.path(), "overwrite", true, "mode", mode);
+    } catch (Refusal e) {
+      // A permission was revoked during the upload, or the leader runs an earlier release.
+      if (!cluster.tryRefresh(file.path()).filter(Entry::isCompleteFile).isPresent()) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Null if the caller has chosen no mode, so that a replaced file keeps its owner, group and mode.
+   * Only the cluster holds those. A new file must still respect the caller's umask.
+   */
+  private String modeForOverwrite(NewFile.Wish wish) throws IOException {
+    boolean chosen = !wish.defaultMode || wish.isNarrowed(false);
+    if (!chosen && Cluster.octal(wish.mode).equals(DEFAULT_MODE)) {
+      return null;
+    }
+    Optional<Entry> old = replacedFile();
+    if (old.isPresent() && !chosen) {
+      return null;
+    } else if (old.isPresent()) {
+      wish.limitToReplaced(Access.of(old.get()));
+    }
+    return Cluster.octal(wish.mode);
+  }
+
+  private Optional<Entry> replacedFile() throws IOException {
+    try {
+      return Optional.of(cluster.status(file.path())).filter(Entry::isCompleteFile);
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Never closes the stream: that would publish a part of the file. */
+  @Override
+  public void discard(Exception cause) {
+    try {
+      bytes.abort();
+    } catch (RuntimeException e) {
+      cause.addSuppressed(e);
+    }
+    if (closing) {
+      file.forget(cause);
+    } else {
+      file.abort(cause);
+    }
+  }
+}

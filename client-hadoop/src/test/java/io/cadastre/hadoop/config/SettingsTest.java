@@ -1,0 +1,48 @@
+package io.cadastre.hadoop.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.hadoop.http.SocketServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.logging.Handler;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
+import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.Test;
+
+class SettingsTest {
+  @Test
+  void theDefaultTimeoutOutlastsTheLockOfAChangeThatAFailoverInterrupted() {
+    assertThat(Settings.timeoutMillis(new Configuration(false))).isGreaterThanOrEqualTo(60_000);
+  }
+
+  @Test
+  void aUrlWithoutAPortHasThePortOfItsScheme() throws IOException {
+    assertThat(
+            Settings.masters(SocketServer.configuration("https://proxy/staging/", "http://proxy")))
+        .containsExactly("https://proxy:443/staging", "http://proxy:80");
+  }
+
+  @Test
+  void aDurationThatMayMeanSecondsIsLogged() throws IOException {
+    Configuration configuration = SocketServer.configuration("127.0.0.1:1");
+    configuration.set(Settings.TIMEOUT, "3600");
+    configuration.set(Settings.COMMIT_WAIT, "5000");
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    Handler handler = new StreamHandler(log, new SimpleFormatter());
+    Logger logger = Logger.getLogger(Settings.class.getName());
+    logger.addHandler(handler);
+    try {
+      SocketServer.fileSystem(configuration).close();
+    } finally {
+      logger.removeHandler(handler);
+      handler.close();
+    }
+
+    assertThat(log.toString("UTF-8"))
+        .contains(Settings.TIMEOUT + ": '3600' has no unit")
+        .doesNotContain(Settings.COMMIT_WAIT);
+  }
+}

@@ -1,0 +1,90 @@
+package io.cadastre.hadoop.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.cadastre.hadoop.config.Settings;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.hadoop.conf.Configuration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** After a recovery, changes go only to the higher epoch. */
+class EpochsTest {
+  private final List<HttpServer> servers = new ArrayList<>();
+
+  /** For each change: the epoch of the master that got it, and the header that it carried. */
+  private final List<String> changes = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void stop() {
+    servers.forEach(server -> server.stop(0));
+  }
+
+  /** Without a group it is of a release that knows no epoch header. */
+  private String master(int epoch, String group) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          if (exchange.getRequestMethod().equals("POST")) {
+            changes.add(epoch + ": " + exchange.getRequestHeaders().getFirst("Cadastre-Epoch"));
+          }
+          if (!group.isEmpty()) {
+            exchange.getResponseHeaders().set("Cadastre-Epoch", epoch + " c " + group);
+          }
+          exchange.sendResponseHeaders(200, 0);
+          try (OutputStream out = exchange.getResponseBody()) {
+            out.write(("{\"epoch\":" + epoch + "}").getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    server.start();
+    servers.add(server);
+    return "127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  private static Masters client(String... masters) throws IOException {
+    Configuration configuration = new Configuration();
+    configuration.setStrings(Settings.MASTERS, masters);
+    configuration.set(Settings.TIMEOUT, "1ms");
+    return new Masters(configuration, Map.of(), 60_000, HealthCheck.SILENCE_MILLIS);
+  }
+
+  private void oldMasterGetsNoChange(String oldGroup) throws IOException {
+    Masters client = client(master(1, oldGroup), master(2, "g"));
+    client.post("/v1/mkdir", Map.of());
+    servers.get(1).stop(0);
+
+    assertThatThrownBy(() -> client.post("/v1/mkdir", Map.of()))
+        .hasMessageContaining("serves epoch 1, but this client has seen epoch 2");
+    assertThat(changes).containsExactly("2: 2 c g");
+  }
+
+  @Test
+  void anOldMasterGetsNoChangeThoughItComesFirstAndTheNewOneIsDown() throws IOException {
+    oldMasterGetsNoChange("c");
+  }
+
+  @Test
+  void anOldMasterOfAnEarlierReleaseGetsNoChangeEither() throws IOException {
+    oldMasterGetsNoChange("");
+  }
+
+  @Test
+  void twoRecoveriesOfOneEpochAreRefused() throws IOException {
+    Masters client = client(master(2, "g"), master(2, "h"));
+    assertThatThrownBy(() -> client.post("/v1/mkdir", Map.of()))
+        .hasMessageContaining("recovered twice");
+    assertThat(changes).isEmpty();
+  }
+}

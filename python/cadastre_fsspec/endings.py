@@ -1,17 +1,28 @@
-"""Decides whether a file is closed because its writer has failed. Wrappers close it in the same way as after a success."""
+"""Decides whether a file is closed because its writer has failed. Wrappers close it in the same way as after a success.
+
+While an exception is being handled, a file is published only if it was opened during that handling, or if the program's own code
+closes it. Every other caller may be cleaning up after a failed write, so the old file stays.
+"""
 
 import atexit
 import dis
 import inspect
+import os
 import sys
+import sysconfig
 import threading
+from enum import Enum, auto
 from types import FrameType
-from typing import Optional
+from typing import NamedTuple, Optional
 
 # They open files for their callers, and close them in their own `__exit__` methods and `finally` clauses.
 _LIBRARIES = ("fsspec", "pandas", "pyarrow")
 # They only pass a `close` on.
 _WRAPPERS = (*_LIBRARIES, __name__.partition(".")[0], "bz2", "codecs", "compression", "gzip", "lzma", "tarfile", "zipfile")
+
+_STANDARD_LIBRARY = (os.path.join(os.path.dirname(os.__file__), ""), "<frozen ")
+_LAUNCHERS = os.path.join(sysconfig.get_path("scripts"), "")  # Where pip puts the scripts that start installed programs.
+_ENDS_BLOCK = "WITH_EXCEPT_START"  # The instruction that passes an exception to `__exit__`.
 
 
 class _Program:
@@ -41,45 +52,109 @@ class _Program:
 _program = _Program()
 
 
+class Closer(Enum):
+    """Who closes a file while an exception is being handled."""
+
+    FAILED_WRITER = auto()  # The file's `with` block or a known library's writer, which the exception has ended.
+    PROGRAM = auto()  # The code that has opened the file.
+    UNKNOWN = auto()  # Other code, which cleans up after the exception.
+    UNKNOWN_FOR_PROGRAM = auto()  # Other code, called by an `except` or `finally` clause of the program that may rely on the file.
+
+
+class Failure(NamedTuple):
+    exception: BaseException
+    closer: Closer
+
+
 class Ending:
     """Is created when a file is opened."""
 
     def __init__(self) -> None:
-        self._handled_before = id(sys.exc_info()[1])  # A reference would keep the frames of that exception alive.
+        handled = sys.exc_info()[1]
+        # The dictionary identifies an exception. A reference would keep its frames alive, and a later one can get its id.
+        self._handled_before = None if handled is None else vars(handled)
+        self._opened_after_program = not threading.main_thread().is_alive()
+        self._openers = _packages_of_program(_stack())
+        self.has_block = False  # Whether the file itself is the subject of a `with` statement.
         _program.watch()
 
-    def exception(self) -> Optional[BaseException]:
-        """The exception that has ended a `with` block or a library's writer, if that is why the file is being closed.
-
-        An exception alone is no sign of a failed write: a program may close a complete file in an `except` or `finally` clause.
-        """
-        failure = sys.exc_info()[1]
-        if not failure or not failure.__traceback__:
+    def failure(self) -> Optional[Failure]:
+        """The exception that is being handled, unless it cannot concern this file."""
+        exception = sys.exc_info()[1]
+        if exception is None:
             return None
-        handler, only_wrappers = failure.__traceback__.tb_frame, id(failure) != self._handled_before
-        frame = inspect.currentframe()
-        while frame:
-            if _package(frame) in _LIBRARIES and frame.f_code.co_name == "__exit__":
-                names, rest, _, values = inspect.getargvalues(frame)
-                if any(argument is failure for argument in (*map(values.get, names), *values.get(rest or "", ()))):
-                    return failure
-            if frame is handler:  # A wrapper that is written in C has no frame for its `__exit__`.
-                ends_write = _package(frame) in _LIBRARIES or _instruction(frame) == "WITH_EXCEPT_START"
-                return failure if only_wrappers and ends_write else None
-            only_wrappers &= _package(frame) in _WRAPPERS
-            frame = frame.f_back
-        return None
+        frames = _stack()
+        handler = exception.__traceback__.tb_frame if exception.__traceback__ else None
+        if handler in frames:
+            del frames[frames.index(handler) + 1:]
+        if any(_package(frame) in _LIBRARIES and _exits_with(frame, exception) for frame in frames):
+            return Failure(exception, Closer.FAILED_WRITER)
+        return None if vars(exception) is self._handled_before else Failure(exception, self._closer(frames))
+
+    def _closer(self, frames: list[FrameType]) -> Closer:
+        """The last frame handles the exception."""
+        *callees, handler = frames
+        callers = [frame for frame in callees if _package(frame) not in _WRAPPERS]
+        at_exit = _instruction(handler) == _ENDS_BLOCK  # A wrapper that is written in C has no frame for its `__exit__`.
+        if not callers and (at_exit or _package(handler) in _LIBRARIES):
+            return Closer.FAILED_WRITER
+        ends_block = at_exit or any(frame.f_code.co_name in ("__exit__", "__aexit__") for frame in callees)
+        if _ENDS_BLOCK not in dis.opmap or ends_block and self.has_block:
+            return Closer.UNKNOWN
+        if self._are_openers(callers if ends_block and callers else [*callers, handler]):
+            return Closer.PROGRAM
+        return Closer.UNKNOWN_FOR_PROGRAM if not ends_block and self._are_openers([handler]) else Closer.UNKNOWN
+
+    def _are_openers(self, frames: list[FrameType]) -> bool:
+        return all(_package(frame) in self._openers for frame in frames)
 
     def is_after_failed_program(self) -> bool:
-        """Whether Python closes the file because an exception or `sys.exit` has ended the program."""
-        frame = inspect.currentframe()
-        while frame and _package(frame) in _WRAPPERS:
-            frame = frame.f_back
-        return not frame and threading.current_thread() is threading.main_thread() and _program.has_failed()
+        """Whether Python or a library closes the file because an exception or `sys.exit` has ended the program."""
+        main = threading.main_thread()
+        if self._opened_after_program or threading.current_thread() is not main:
+            return False
+        callers = [frame for frame in _stack() if _package(frame) not in _WRAPPERS]
+        if callers and self._are_openers(callers):
+            return False
+        # After `sys.exit`, Python finalizes local variables before it stops the main thread.
+        has_ended = not callers or callers[-1].f_code.co_name == "__del__" or not main.is_alive()
+        return has_ended and _program.has_failed()
+
+
+def _stack() -> list[FrameType]:
+    """The frames above the caller, the innermost first. With the caller's own frame, the list would be part of a cycle."""
+    frames = []
+    frame: Optional[FrameType] = sys._getframe(2)
+    while frame:
+        frames.append(frame)
+        frame = frame.f_back
+    return frames
+
+
+def _packages_of_program(frames: list[FrameType]) -> set[str]:
+    """The packages that are not libraries. An installed one is the program only if it is what the thread has started with."""
+    own: set[str] = set()
+    started = False
+    for frame in reversed(frames):
+        file = frame.f_code.co_filename
+        installed = "site-packages" in file or "dist-packages" in file
+        if not (started if installed else file.startswith(_STANDARD_LIBRARY)):
+            own.add(_package(frame))
+            started |= not file.startswith(_LAUNCHERS)
+    return own.difference(_WRAPPERS)
+
+
+def _exits_with(frame: FrameType, exception: BaseException) -> bool:
+    if frame.f_code.co_name != "__exit__":
+        return False
+    names, rest, _, values = inspect.getargvalues(frame)
+    return any(argument is exception for argument in (*map(values.get, names), *values.get(rest or "", ())))
 
 
 def _package(frame: FrameType) -> str:
-    return str(frame.f_globals.get("__name__", "")).partition(".")[0]
+    """With `python -m`, only the spec has the name of the main module."""
+    name = getattr(frame.f_globals.get("__spec__"), "name", None) or frame.f_globals.get("__name__", "")
+    return str(name).partition(".")[0]
 
 
 def _instruction(frame: FrameType) -> str:

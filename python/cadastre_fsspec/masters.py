@@ -27,7 +27,7 @@ _MAX_LIMITED_ATTEMPTS = 3
 _REPORTS_PER_TIMEOUT = 4
 _LEADER_HEADER = "Cadastre-Leader"
 _ADDRESS = re.compile(r"(?i)https?://(\[[^]]+]|[^][:;/@?#\s]+)(:(?P<port>\d+))?(/[^?#\s]*)?")
-_PRIVATE_URL = re.compile(r"(?i)https:|http://(localhost|127[.\d]+|\[::1]):")
+_PRIVATE_URL = re.compile(r"(?i)https:|http://(localhost|127(\.\d+){1,3}|\[::1]):")
 _MAX_PORT = 65535
 
 
@@ -145,18 +145,26 @@ class Masters:
         headers = headers | self._epochs.headers(master)
         works = (lambda: self._works(master)) if len(self._urls) > 1 else None  # A single master has no substitute.
         request = self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works)
-        with ExitStack() as stack:
-            response = stack.enter_context(request)
-            self._epochs.saw(master, response.headers)
-            succeeded = 200 <= response.status < 300  # A proxy may turn 200 into 203.
-            # A master that has just made a change is the best guess while the leader is unknown.
-            self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
-            if succeeded:
-                if owner:
+        if owner:
+            with ExitStack() as stack:
+                if self._succeeded(master, response := stack.enter_context(request), data):
                     owner.push(stack.pop_all())
-                return read(response)
-            body = response.read()
+                    return read(response)
+                body = response.read()
+        else:  # In Python 3.15, ExitStack imports a module, which fails for a file that is closed while the interpreter exits.
+            with request as response:
+                if self._succeeded(master, response, data):
+                    return read(response)
+                body = response.read()
         raise _Refused(Refusal.read(response.status, response.reason, body))
+
+    def _succeeded(self, master: str, response: HTTPResponse, data: Optional[bytes]) -> bool:
+        """Also notes the epoch and the leader that the response names."""
+        self._epochs.saw(master, response.headers)
+        succeeded = 200 <= response.status < 300  # A proxy may turn 200 into 203.
+        # A master that has just made a change is the best guess while the leader is unknown.
+        self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
+        return succeeded
 
     def _lost(self, master: str) -> None:
         self._epochs.lost(master)

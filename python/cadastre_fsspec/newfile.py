@@ -7,7 +7,7 @@ import weakref
 from contextlib import suppress
 from typing import Any, Callable, Optional
 
-from .endings import Ending
+from .endings import Closer, Ending, Failure
 from .stores import is_object
 from .writing import Draft
 
@@ -22,22 +22,27 @@ class _Upload:
         self._draft = draft
         self._autocommit = autocommit
         self._path = draft.destination
-        self._ending = Ending()
+        self.ending = Ending()
         self.settled = False
         self._discarded = False
         self.wanted = False  # Whether to publish the file if it is never closed.
 
-    def close(self, failure: Optional[BaseException]) -> None:
+    def close(self, exception: Optional[BaseException]) -> None:
+        """`exception` has ended the file's own `with` block."""
         if self.settled:
             return
-        if failure := failure or self._ending.exception():
+        failure = self.ending.failure() if exception is None else Failure(exception, Closer.FAILED_WRITER)
+        if failure and failure.closer is not Closer.PROGRAM:
             self.discard()
-            _report_if_silent(failure, self._path)
-        elif self._ending.is_after_failed_program() or sys.is_finalizing() and is_object(self._draft.uri):
+            _report_discarded(failure, self._path)
+        elif self.ending.is_after_failed_program() or sys.is_finalizing() and is_object(self._draft.uri):
             self.discard()
             _LOG.warning("%s was not written, because the program ended without closing it", self._path)
         elif self._autocommit:
             self.commit()
+            if failure:
+                _LOG.warning("%s was published, and may be incomplete, because the program closed it while it handled %s. "
+                             "A `with` block keeps the old file after an exception", self._path, type(failure.exception).__name__)
         else:
             self._end(self.out.close)
 
@@ -101,12 +106,19 @@ class _Upload:
             _LOG.warning("%s was never closed, and was not written: %s", self._path, error)
 
 
-def _report_if_silent(failure: BaseException, path: str) -> None:
-    """These two exceptions look like a success."""
-    if isinstance(failure, GeneratorExit):
+def _report_discarded(failure: Failure, path: str) -> None:
+    """Stays silent only if the writer's own exception tells the caller. GeneratorExit and the exit code 0 look like a success."""
+    exception = failure.exception
+    if failure.closer is not Closer.FAILED_WRITER:
+        message = (f"{path} was not written, because it was closed during the handling of {type(exception).__name__}, and may be "
+                   "incomplete. If it is complete, close it before that exception or after its handler, or open it in the handler")
+        _LOG.warning("%s", message)  # Wrappers and finalizers may ignore an error of `close`.
+        if failure.closer is Closer.UNKNOWN_FOR_PROGRAM and isinstance(exception, Exception):
+            raise OSError(message)
+    elif isinstance(exception, GeneratorExit):
         raise OSError(f"{path} was not written, because its generator was closed inside the `with` block. "
                       "If the file is complete then, catch GeneratorExit inside the block")
-    if isinstance(failure, SystemExit) and not failure.code:
+    elif isinstance(exception, SystemExit) and not exception.code:
         _LOG.warning("%s was not written, because the program exited inside the `with` block", path)
 
 
@@ -170,10 +182,14 @@ class NewFile(io.BufferedIOBase):
         super().close()
         self._upload.discard()
 
+    def __enter__(self) -> "NewFile":
+        self._upload.ending.has_block = True
+        return super().__enter__()
+
     def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
         if kind is not None:
             super().close()
-            self._upload.close(failure or kind())
+            self._upload.close(kind() if failure is None else failure)
         self.close()
 
     def __del__(self) -> None:
@@ -210,6 +226,10 @@ class NewCompressedFile(io.BufferedIOBase):
                     raise
             self._file.close()
 
+    def __enter__(self) -> "NewCompressedFile":
+        self._file.__enter__()
+        return super().__enter__()
+
     def __exit__(self, kind: Any, failure: Optional[BaseException], *rest: Any) -> None:
         if kind is not None:
             self._file.failure = failure or kind()
@@ -218,6 +238,10 @@ class NewCompressedFile(io.BufferedIOBase):
 
 class NewTextFile(io.TextIOWrapper):
     """Passes the failure of a `with` block on to the NewFile below it, where TextIOWrapper would only close that."""
+
+    def __enter__(self) -> "NewTextFile":
+        self.buffer.__enter__()
+        return super().__enter__()
 
     def __exit__(self, kind: Any, value: Any, traceback: Any) -> None:
         if kind is not None:

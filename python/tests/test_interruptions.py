@@ -1,12 +1,14 @@
 """Writes that end with something other than an ordinary exception or `close`."""
 
+import asyncio
 import gc
 import gzip
 import io
 import subprocess
 import sys
 from asyncio import CancelledError
-from contextlib import nullcontext
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AsyncExitStack, ExitStack, closing, nullcontext
 from pathlib import Path
 from typing import Any, Callable, Generator
 
@@ -54,6 +56,174 @@ def test_a_generator_that_is_closed_in_a_block_says_that_it_wrote_nothing(fs: Ca
     with pytest.raises(OSError, match="catch GeneratorExit"):
         generator.close()
     assert files_in(fs, local) == {"old": "old"}
+
+
+LIBRARY = """
+import io
+
+class Writer:
+    def __init__(self, file):
+        self.file = file
+    def __enter__(self):
+        return self.file
+    def __exit__(self, *failure):
+        self.close()
+    def close(self):
+        self.file.close()
+    def __del__(self):
+        self.close()
+
+def save(fs, path, rows):
+    file = io.TextIOWrapper(fs.open(path, "wb"))
+    try:
+        file.writelines(rows)
+    finally:
+        file.close()
+"""
+
+
+def installed(name: str, source: str) -> dict[str, Any]:
+    """The members of a module that behaves as if pip had installed it."""
+    members: dict[str, Any] = {"__name__": name}
+    exec(compile(source, f"/venv/lib/site-packages/{name}.py", "exec"), members)
+    return members
+
+
+library = installed("library", LIBRARY)
+
+
+def fail_after_half(file: Any) -> None:
+    file.write("half")
+    raise ZeroDivisionError
+
+
+def in_exit_stack(fs: CadastreFileSystem, path: str) -> None:
+    with ExitStack() as files:
+        fail_after_half(files.enter_context(io.TextIOWrapper(files.enter_context(fs.open(path, "wb")))))
+
+
+def in_async_exit_stack(fs: CadastreFileSystem, path: str) -> None:
+    async def write() -> None:
+        async with AsyncExitStack() as files:
+            fail_after_half(files.enter_context(io.TextIOWrapper(fs.open(path, "wb"))))
+
+    asyncio.run(write())
+
+
+def with_callback(fs: CadastreFileSystem, path: str) -> None:
+    file = fs.open(path, "w")
+    with ExitStack() as files:
+        files.callback(lambda: file.close())
+        fail_after_half(file)
+
+
+def with_closing(fs: CadastreFileSystem, path: str) -> None:
+    with closing(fs.open(path, "w")) as file:
+        fail_after_half(file)
+
+
+def with_closing_in_own_block(fs: CadastreFileSystem, path: str) -> None:
+    with fs.open(path, "wb") as file, closing(io.TextIOWrapper(file)) as text:
+        fail_after_half(text)
+
+
+def with_own_manager_in_own_block(fs: CadastreFileSystem, path: str) -> None:
+    class Closing:
+        def __enter__(self) -> None:
+            pass
+
+        def __exit__(self, *failure: Any) -> None:
+            file.close()
+
+    with fs.open(path, "w", compression="gzip") as file, Closing():
+        fail_after_half(file)
+
+
+def with_manager_of_library(fs: CadastreFileSystem, path: str) -> None:
+    with library["Writer"](fs.open(path, "w")) as file:
+        fail_after_half(file)
+
+
+def by_function_of_library(fs: CadastreFileSystem, path: str) -> None:
+    library["save"](fs, path, (str(1 / row) for row in (1, 0)))
+
+
+@pytest.mark.parametrize("write", [
+    in_exit_stack, in_async_exit_stack, with_callback, with_closing, with_closing_in_own_block, with_own_manager_in_own_block,
+    with_manager_of_library, by_function_of_library])
+def test_an_unknown_caller_that_closes_after_a_failure_keeps_the_old_file_and_warns(
+        fs: CadastreFileSystem, local: Place, write: Opener, caplog: pytest.LogCaptureFixture) -> None:
+    fill(fs, local, "old")
+    with pytest.raises(ZeroDivisionError):
+        write(fs, local.path + "/old")
+    assert files_in(fs, local) == {"old": "old"}
+    assert "/old was not written, because it was closed during the handling of ZeroDivisionError" in caplog.text
+
+
+def test_a_handler_that_closes_through_a_library_learns_that_nothing_was_written(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "old")
+    writer = library["Writer"](fs.open(local.path + "/old", "w"))
+    try:
+        fail_after_half(writer.file)
+    except ZeroDivisionError:
+        with pytest.raises(OSError, match="was not written"):
+            writer.close()
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def test_a_later_exception_is_not_taken_for_the_one_during_which_the_file_was_opened(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "old")
+    try:
+        raise MemoryError  # Python reuses these objects, so the next one has the same id.
+    except MemoryError:
+        file = io.TextIOWrapper(fs.open(local.path + "/old", "wb"))
+    with pytest.raises(MemoryError), file:
+        file.write("half")
+        raise MemoryError
+    assert files_in(fs, local) == {"old": "old"}
+
+
+@each_opener
+def test_a_report_that_is_written_during_a_failure_is_published(
+        fs: CadastreFileSystem, local: Place, opener: Opener, caplog: pytest.LogCaptureFixture) -> None:
+    def report(name: str) -> None:
+        with ExitStack() as files:
+            files.enter_context(opener(fs, f"{local.path}/{name}")).write("report")
+
+    with pytest.raises(ZeroDivisionError), ExitStack() as reports:
+        reports.callback(report, "callback")
+        try:
+            raise ZeroDivisionError
+        except ZeroDivisionError:
+            report("except")
+            library["save"](fs, local.path + "/library", ["report"])
+            raise
+        finally:
+            report("finally")
+    sizes = fs.du(local.path, total=False)
+    assert len(sizes) == 4 and all(sizes.values()) and not caplog.text
+
+
+APPLICATION = """
+def finish(log):
+    log.close()
+
+def main(fs, path):
+    log = fs.open(path, "w")
+    try:
+        log.write("log")
+        raise ZeroDivisionError
+    except ZeroDivisionError:
+        finish(log)
+"""
+
+
+def test_an_installed_program_publishes_the_log_that_it_closes_in_a_handler(
+        fs: CadastreFileSystem, local: Place, caplog: pytest.LogCaptureFixture) -> None:
+    with ThreadPoolExecutor() as threads:  # The stack of a new thread has no other program.
+        threads.submit(installed("application", APPLICATION)["main"], fs, local.path + "/log").result()
+    assert files_in(fs, local) == {"log": "log"}
+    assert "/log was published, and may be incomplete" in caplog.text
 
 
 def test_a_context_manager_of_the_program_publishes_its_log_after_a_failure(fs: CadastreFileSystem, local: Place) -> None:
@@ -113,6 +283,10 @@ def main():
     b.write(b"new")
     {end}
 main()"""
+    return run(program)
+
+
+def run(program: str) -> str:
     return subprocess.run([sys.executable, "-c", program], cwd=Path(__file__).parents[1], capture_output=True, text=True,
                           timeout=60).stderr
 
@@ -122,6 +296,29 @@ def test_a_program_that_fails_does_not_publish_its_open_files(
         fs: CadastreFileSystem, local: Place, end: str, published: bool) -> None:
     assert run_without_close(fs, local, end).count("was not written") == (0 if published else 2)
     assert files_in(fs, local) == ({"a": "new" * 10_000 + "end", "b": "new"} if published else {"a": "a", "b": "b"})
+
+
+@pytest.mark.parametrize("end", ["sys.exit(143)", "1 / 0"])
+def test_after_a_failed_program_only_its_own_code_publishes_files(fs: CadastreFileSystem, local: Place, end: str) -> None:
+    fill(fs, local, "exit", "finalizer")
+    errors = run(f"""
+import atexit, sys
+from cadastre_fsspec import CadastreFileSystem
+fs = CadastreFileSystem(**{fs.storage_options})
+library = {{"__name__": "library"}}
+exec(compile({LIBRARY!r}, "/venv/lib/site-packages/library.py", "exec"), library)
+def main():
+    writers = [library["Writer"](fs.open("{local.path}/" + name, "wb")) for name in ("exit", "finalizer")]
+    log = fs.open("{local.path}/log", "wb")
+    for file in (log, writers[0].file, writers[1].file):
+        file.write(b"new")
+    atexit.register(writers[0].close)
+    atexit.register(lambda: log.close())
+    atexit.register(library["save"], fs, "{local.path}/report", ["new"])
+    {end}
+main()""")
+    assert files_in(fs, local) == {"exit": "exit", "finalizer": "finalizer", "log": "new", "report": "new"}, errors
+    assert errors.count("was not written") == 2
 
 
 @pytest.mark.s3
@@ -207,3 +404,14 @@ def test_an_interrupted_writer_of_pandas_keeps_the_old_file(
         write(f"cadastre://{place.path}/old", storage_options=fs.storage_options, **more)
     gc.collect()
     assert files_in(fs, place) == {"old": "old"}
+
+
+@pytest.mark.engines
+def test_pandas_publishes_a_report_during_a_failure(fs: CadastreFileSystem, place: Place) -> None:
+    import pandas
+
+    try:
+        raise ZeroDivisionError
+    except ZeroDivisionError:
+        pandas.DataFrame({"a": [1]}).to_csv(f"cadastre://{place.path}/a.gz", index=False, storage_options=fs.storage_options)
+    assert gzip.decompress(fs.cat_file(place.path + "/a.gz")) == b"a\n1\n"

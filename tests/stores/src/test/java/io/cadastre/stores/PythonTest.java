@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs python/tests against one master with a local mount and two buckets. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
@@ -94,6 +97,26 @@ class PythonTest {
         "tests/test_names.py",
         "tests/test_reading.py",
         "tests/test_transfers.py",
+        "tests/test_writing.py");
+  }
+
+  /** The client reads frames and bytecode to tell how a write ends, and both vary by version. */
+  @ParameterizedTest
+  @ValueSource(strings = {"oldest", "newest"})
+  void writesEndAlikeInEverySupportedPython(String version) throws Exception {
+    String variable = "CADASTRE_TEST_PYTHON_" + version.toUpperCase(Locale.ROOT);
+    Map<String, String> environment = System.getenv();
+    String cache = environment.getOrDefault("XDG_CACHE_HOME", environment.get("HOME") + "/.cache");
+    String python =
+        environment.getOrDefault(variable, cache + "/cadastre/python-" + version + "/bin/python");
+    assumeTrue(
+        PythonProcess.has(python, "fsspec pytest"),
+        "Missing tool: set " + variable + " to that supported Python, with fsspec and pytest");
+    pytest(
+        python,
+        "-m",
+        "not s3 and not engines",
+        "tests/test_interruptions.py",
         "tests/test_writing.py");
   }
 

@@ -3,6 +3,7 @@
 import errno
 import re
 import time
+import warnings
 from typing import Any
 from urllib.parse import parse_qsl, quote, unquote, urlencode, urlsplit
 
@@ -139,6 +140,8 @@ class Original:
     def _check_no_annotations(self) -> None:
         client = sync(self._driver.loop, self._driver.get_s3, self._address["Bucket"])
         if not hasattr(client, "list_object_annotations"):  # This botocore is older than annotations.
+            warnings.warn("cadastre: this botocore cannot list annotations, so an object that is moved in parts or with "
+                          "overwrite=False loses any that it has. Upgrade botocore")
             return
         for event, handler in (("before-sign", _limit_download), ("before-parse", _discard_download)):
             client.meta.events.register_first(f"{event}.s3.ListObjectAnnotations", handler, unique_id=f"cadastre-{event}")

@@ -17,6 +17,7 @@ from .attributes import inherit_in_cluster
 from .downloads import local_target
 from .errors import code_of
 from .mounts import Mounts
+from .moved import check_movable, keep_time_in_cluster, keep_xattrs
 from .namespace import Entry, Namespace
 from .newfile import NewFile
 from .objects import Arguments, Original, copy_object, mount_encryption, restore_tags, with_acl, with_encryption
@@ -174,6 +175,7 @@ class Mover:
         if entry["type"] == "directory":
             self._move_children(entry, target, None)
         else:
+            check_movable(entry)
             self._copier.copy(entry, target, self._options, moving=True, exclusive=not self._overwrite)
             self._delete_moved(entry, target)
 
@@ -183,13 +185,16 @@ class Mover:
         source = directory["name"]
         children = [child["name"] for child in self._namespace.children(source, fresh=True) if is_listed(child)]
         pairs = [(child, posixpath.join(target, posixpath.basename(child))) for child in children]
-        self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
+        check_movable(directory)
+        mounts = self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
         created = self._namespace.create("mkdir", target, mode="0700")["changed"]
-        if created:  # A repeated move finds the directory, and leaves its permissions alone.
+        if created:  # A repeated move finds the directory, and leaves its attributes alone.
+            keep_xattrs(self._namespace, directory, target, mounts.find_uri(target) or "")
             inherit_in_cluster(self._namespace, target, directory, filling=True)
         for pair in pairs:
             self._move(*pair, maxdepth and maxdepth - 1)
         if created:
+            keep_time_in_cluster(self._namespace, directory, target)
             inherit_in_cluster(self._namespace, target, directory)
         if maxdepth is None or not self._namespace.children(source):
             self._delete_moved(directory, target)

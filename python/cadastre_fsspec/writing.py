@@ -16,6 +16,7 @@ from typing import IO, Any, Callable, Optional
 
 from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, local_permissions, make_private
 from .errors import NoAnswer, code_of
+from .moved import keep_time_in_cluster, keep_time_on_disk, keep_xattrs
 from .namespace import Entry, Namespace
 from .objects import mount_encryption, with_acl, with_encryption
 from .stores import Drivers, is_object, local_path, outside_mounts
@@ -41,6 +42,7 @@ class Draft:
     """A file that the cluster has allowed, and whose bytes go to `uri`. `publish` makes it the file at `destination`.
 
     A file that moves or replaces another one is private until then, and then gets the permissions of that original.
+    A file that moves also gets its time and extended attributes, before those permissions can forbid that.
     """
 
     def __init__(self, namespace: Namespace, path: str, created: Entry, destination: str, exclusive: bool,
@@ -53,6 +55,7 @@ class Draft:
         self.temporary = path != destination
         self.uri: str = created.get("storeUri", "")
         self._original = original
+        self._moved = original if original and original["name"] != destination else None
         self._local_file: Optional[os.stat_result] = None
         self._stored = False  # Whether this writer has made a file in the store that `withdraw` must remove.
 
@@ -73,9 +76,11 @@ class Draft:
         try:
             if not self.temporary and is_object(self.uri):
                 self._record_object()
+                self._keep_attributes()
             else:
                 self._stored = True
                 self._find_replaced()
+                self._keep_attributes()
                 self._inherit_locally()
                 self._namespace.change("complete", path=self._path, id=self._id)
             if self._original and self._original["type"] == "file" and not self._original["incomplete"]:
@@ -89,9 +94,17 @@ class Draft:
                 self._namespace.try_refresh(self._path)
             raise
 
+    def _keep_attributes(self) -> None:
+        if self._moved:
+            keep_xattrs(self._namespace, self._moved, self._path, self.uri)
+            if self._local_file:
+                keep_time_on_disk(self._moved, local_path(self.uri))
+            else:
+                keep_time_in_cluster(self._namespace, self._moved, self._path)
+
     def _find_replaced(self) -> None:
         """During a long write, the old file may have got other permissions, or may have appeared."""
-        if self.temporary and not self.exclusive and (not self._original or self._original["name"] == self.destination):
+        if self.temporary and not self.exclusive and not self._moved:
             self._original = _as_original(self._namespace.refresh(self.destination)) or self._original
 
     def _inherit_locally(self) -> None:

@@ -69,6 +69,61 @@ def test_an_object_is_not_moved_onto_itself(memory_fs: CadastreFileSystem, memor
     assert files_in(memory_fs, memory) == {"a": "a"}
 
 
+@pytest.mark.parametrize("replaces", [False, True])
+def test_a_move_to_another_mount_keeps_times_and_extended_attributes(
+        fs: CadastreFileSystem, place: Place, mount: Mount, tmp_path: Path, replaces: bool) -> None:
+    def kept(path: str) -> list[Any]:
+        entry = CadastreFileSystem(**fs.storage_options, sync_interval=0).info(path)
+        return [entry["mtime"], {xattr["name"]: xattr["text"] for xattr in entry["xattrs"]}]
+
+    other = mount(tmp_path)
+    fs.pipe({other + "/d/a": b"a", **({place.path + "/a": b"old"} if replaces else {})})
+    for name in ("/d/a", "/d"):
+        fs._namespace.change("attributes", path=other + name, modifiedMillis=10**12, xattrs={"user.retain": name})
+    fs.mv(other + "/d", place.path + "/d", recursive=True)
+    assert kept(place.path + "/d")[1] == {"user.retain": "/d"}
+    assert fs.info(place.path + "/d")["mtime"] == 10**9
+    fs.mv(place.path + "/d/a", other + "/a")
+    fs.mv(other + "/a", place.path + "/a")
+    assert kept(place.path + "/a") == [10**9, {"user.retain": "/d/a"}]
+    fs.copy(place.path + "/a", other + "/copy")
+    assert kept(other + "/copy")[0] > 10**9
+
+
+def test_a_move_between_disks_keeps_their_extended_attributes(
+        fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path) -> None:
+    fill(fs, local, "a")
+    try:
+        os.setxattr(local.store_path + "/a", "user.checksum", b"\xff")
+    except (AttributeError, OSError):
+        pytest.skip("The file system has no extended attributes")
+    os.chmod(local.store_path + "/a", 0o444)
+    fs.mv(local.path + "/a", mount(tmp_path) + "/a")
+    assert os.getxattr(tmp_path / "a", "user.checksum") == b"\xff"
+
+
+def test_a_move_that_would_lose_an_extended_attribute_is_refused(
+        fs: CadastreFileSystem, local: Place, mount: Mount, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    fill(fs, local, "a")
+    refresh = fs._namespace.refresh
+    binary = {"xattrs": [{"name": "user.key", "base64": "/w=="}]}  # The HTTP API cannot set one.
+    monkeypatch.setattr(fs._namespace, "refresh", lambda *arguments, **more: (
+        entry := refresh(*arguments, **more)) and entry | binary)
+    with pytest.raises(OSError, match="user.key, whose value is not text"):
+        fs.mv(local.path + "/a", mount(tmp_path) + "/a")
+    assert files_in(fs, local) == {"a": "a"} and not os.listdir(tmp_path)
+
+
+@pytest.mark.s3
+def test_a_move_that_cannot_check_for_annotations_warns(
+        memory_fs: CadastreFileSystem, memory: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    memory_fs.pipe(memory.path + "/a", b"a")
+    driver, _ = memory_fs._copier._drivers.locate(memory_fs.info(memory.path)["storeUri"])
+    monkeypatch.delattr(type(driver.s3), "list_object_annotations", raising=False)
+    with pytest.warns(UserWarning, match="cannot list annotations"):
+        memory_fs.mv(memory.path + "/a", memory.path.replace("/memory", "/memory-again") + "/b", overwrite=False)
+
+
 @pytest.mark.s3
 def test_an_object_replaces_an_equal_one(memory_fs: CadastreFileSystem, memory: Place) -> None:
     memory_fs.pipe({memory.path + "/a": b"same", memory.path + "/d/a": b"same"})

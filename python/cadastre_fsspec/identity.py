@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Sequence, Union
 
 _MAX_GROUPS = 1000  # Masters refuse more.
+_ENCODING_BYTES = re.compile(rb"^[\x80-\xff]+|\x00")
 
 
 class Identity:
@@ -41,8 +42,11 @@ class Identity:
         kind, _, place = self.token.partition(":")
         if kind not in ("file", "env"):
             raise ValueError("token: expected file:PATH or env:NAME, and not the token itself")
-        words = (Path(place).read_text("utf-8-sig") if kind == "file" else os.environ.get(place, "")).split()
-        if len(words) != 1 or not words[0].isascii():
+        if kind == "file":  # Tokens are ASCII, so UTF-8 and UTF-16 are equal without byte order marks and zeros.
+            words = _ENCODING_BYTES.sub(b"", Path(place).read_bytes()).decode().split()
+        else:
+            words = os.environ.get(place, "").split()
+        if len(words) != 1 or not (words[0].isascii() and words[0].isprintable()):
             raise ValueError(f"token: expected a token and nothing else in {self.token}")
         return words[0]
 

@@ -6,6 +6,7 @@ import os
 import pickle
 import pwd
 import warnings
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -26,6 +27,20 @@ def test_each_end_user_is_sent_with_the_engines_token(serve: Serve, monkeypatch:
             assert (server.requests[-1]["Authorization"], server.requests[-1]["Cadastre-User"]) == ("Bearer secret", user or None)
     with pytest.raises(ValueError, match="user: expected a name"):
         CadastreFileSystem(server.address, token="env:TOKEN", user=" ")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le"])
+def test_a_token_file_is_read_as_editors_save_it(serve: Serve, tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "token").write_bytes("secret\r\n".encode(encoding))
+    server = serve(OK + ENTRY)
+    CadastreFileSystem(server.address, token=f"file:{tmp_path}/token").info("/t")
+    assert server.requests[-1]["Authorization"] == "Bearer secret"
+
+
+@pytest.mark.parametrize("host", ["1271234567", "1270.1"])
+def test_a_host_is_not_taken_for_this_machine_by_its_first_digits(host: str) -> None:
+    with pytest.raises(ValueError, match="only over HTTPS"):
+        CadastreFileSystem(f"{host}:1", token="env:TOKEN")  # The constructor does not connect.
 
 
 def groups_on_the_master(options: dict[str, Any], **own: Any) -> Any:

@@ -236,7 +236,12 @@ public final class MetadataClientBuilder {
         Optional.of(
             () -> {
               try {
-                return reference.read();
+                String text = reference.read().strip();
+                // gRPC would log such a header, and send the call without it.
+                if (!text.chars().allMatch(c -> c > ' ' && c <= '~')) {
+                  throw new IOException("expected a token and nothing else");
+                }
+                return text;
               } catch (IOException e) {
                 throw new MetadataException(
                     ErrorCode.UNAUTHENTICATED,

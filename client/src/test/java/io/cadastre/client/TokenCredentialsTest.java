@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where a token may go; only the rule, nothing connects. */
+/** Where a token may go, and what its file may hold. */
 class TokenCredentialsTest {
   private static void check(String master, boolean encrypted) {
     TokenCredentials.checkAddress(MasterAddress.parse(master), encrypted);
@@ -38,6 +41,18 @@ class TokenCredentialsTest {
             e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessageContaining("not sent unencrypted to another host; set cadastre.tls.ca");
     assertThatCode(() -> check(master, true)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aTokenFileWithACommentIsRefusedAsByTheOtherClients(@TempDir Path directory)
+      throws Exception {
+    Path file = Files.writeString(directory.resolve("token"), "# For etl\ncad_secret\n");
+    try (FakeMaster master = FakeMaster.leader("m1", 1);
+        MetadataClient client = Clients.of(master).token("file:" + file).build()) {
+      assertThatThrownBy(() -> client.getStatus("/"))
+          .hasMessageContaining("expected a token and nothing else")
+          .hasMessageNotContaining("cad_secret");
+    }
   }
 
   @Test

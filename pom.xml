@@ -59,6 +59,7 @@
     <hadoop.oldest.version>3.3.4</hadoop.oldest.version>
     <!-- What Hadoop's own tests were built with. -->
     <hadoop.assertj.version>3.12.2</hadoop.assertj.version>
+    <commons-cli.version>1.9.0</commons-cli.version>
     <clojure.version>1.12.7</clojure.version>
     <test.check.version>1.1.3</test.check.version>
     <awssdk.version>2.59.7</awssdk.version>

@@ -24,6 +24,15 @@
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-distcp</artifactId>
+      <version>${hadoop.oldest.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- For DistCp. The client jars have only a shaded copy. -->
+    <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>${commons-cli.version}</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -33,6 +42,18 @@
         <executions>
           <!-- Engines run on Java 8, too. -->
           <execution><id>default-compile</id><configuration><release>8</release></configuration></execution>
+        </executions>
+      </plugin>
+      <!-- tests-hadoop runs this test with the newest Hadoop. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tests</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>io/cadastre/hadoop/stack/**</include></includes></configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Only the API; see docs/reference/compatibility.md. -->

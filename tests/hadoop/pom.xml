@@ -32,5 +32,15 @@
     </dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-journal</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-client-hadoop</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-distcp</artifactId>
+      <version>${hadoop.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- For DistCp. The client jars have only a shaded copy. -->
+    <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>${commons-cli.version}</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -11,15 +11,16 @@ import io.cadastre.hadoop.namespace.Listing;
 import io.cadastre.hadoop.namespace.Statuses;
 import io.cadastre.hadoop.read.Reads;
 import io.cadastre.hadoop.stack.Routine;
+import io.cadastre.hadoop.stack.RoutineCheck;
 import io.cadastre.hadoop.store.BucketSettings;
 import io.cadastre.hadoop.store.StoreTokens;
 import io.cadastre.hadoop.store.Stores;
 import io.cadastre.hadoop.write.ClusterSide;
 import io.cadastre.hadoop.write.Copies;
-import io.cadastre.hadoop.write.DiskSide;
-import io.cadastre.hadoop.write.LocalFiles;
 import io.cadastre.hadoop.write.NewFile;
-import io.cadastre.hadoop.write.Side;
+import io.cadastre.hadoop.write.Transfer;
+import io.cadastre.hadoop.write.Transfer.End;
+import io.cadastre.hadoop.write.Transfer.Kind;
 import io.cadastre.hadoop.write.Writes;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -46,7 +47,6 @@ import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileChecksum;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
-import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.FsServerDefaults;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
@@ -86,7 +86,8 @@ public final class CadastreFileSystem extends FileSystem {
   private TrashRoots trashRoots;
   private Reads reads;
   private Writes writes;
-  private Side side;
+  private ClusterSide side;
+  private RoutineCheck routineCheck;
   private long timeoutMillis;
 
   @Override
@@ -109,6 +110,8 @@ public final class CadastreFileSystem extends FileSystem {
             new BucketSettings(
                 configuration, Settings.takesS3FromMount(settings), cluster::mounts));
     side = new ClusterSide(cluster, stores);
+    RoutineCheck ofJvm = RoutineCheck.ofJvm(configuration.getClassLoader());
+    routineCheck = Settings.checksCopies(settings) ? ofJvm : RoutineCheck.OFF;
     reads = new Reads(cluster, stores, settings);
     writes = new Writes(cluster, stores, side);
     timeoutMillis = Settings.timeoutMillis(settings);
@@ -402,7 +405,7 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
-    NewFile.Wish wish = wishWith(permission);
+    NewFile.Wish wish = new NewFile.Wish(permission, getConf());
     wish.overwrite = overwrite;
     wish.parents = true;
     wish.bufferSize = bufferSize;
@@ -422,20 +425,13 @@ public final class CadastreFileSystem extends FileSystem {
       long blockSize,
       Progressable progress)
       throws IOException {
-    NewFile.Wish wish = wishWith(permission);
+    NewFile.Wish wish = new NewFile.Wish(permission, getConf());
     wish.overwrite = flags.contains(CreateFlag.OVERWRITE);
     wish.bufferSize = bufferSize;
     wish.replication = replication;
     wish.blockSize = blockSize;
     wish.progress = progress;
     return create(path, wish);
-  }
-
-  private NewFile.Wish wishWith(FsPermission permission) {
-    FsPermission standard = masked(FsPermission.getFileDefault());
-    NewFile.Wish wish = new NewFile.Wish(permission == null ? standard : masked(permission));
-    wish.defaultMode = wish.wanted.toShort() == standard.toShort();
-    return wish;
   }
 
   /** The result also holds the mode before the umask. FileContext has applied its own already. */
@@ -448,6 +444,7 @@ public final class CadastreFileSystem extends FileSystem {
         path,
         name -> {
           Copies.beforeCreate(side, qualified(path), wish);
+          Copies.guardCreate(routineCheck, side, qualified(path), wish);
           return new NewFile(name, writes.begin(name, wish), wish).asHadoopStream();
         });
   }
@@ -461,26 +458,27 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public void copyFromLocalFile(boolean move, boolean overwrite, Path[] sources, Path destination)
       throws IOException {
-    LocalFiles local = new LocalFiles(getLocal(getConf()));
-    Copies.plan(local, local.side(), sources, this, side, destination);
-    Copies.run(
-        move, () -> FileUtil.copy(local, sources, this, destination, move, overwrite, getConf()));
+    Kind kind = move ? Kind.MOVE : Kind.COPY;
+    new Transfer(End.onDisk(getLocal(getConf())), asEnd(), kind, overwrite)
+        .run(destination, sources);
   }
 
   /** The output is a new file: it does not take after the temporary one, as a move would. */
   @Override
   public void completeLocalOutput(Path destination, Path temporary) throws IOException {
-    FileSystem local = getLocal(getConf());
-    Copies.plan(local, new DiskSide(local), new Path[] {temporary}, this, side, destination);
-    FileUtil.copy(local, temporary, this, destination, true, getConf());
+    new Transfer(End.onDisk(getLocal(getConf())), asEnd(), Kind.OUTPUT, true)
+        .run(destination, temporary);
   }
 
   @Override
   public void copyToLocalFile(boolean move, Path source, Path destination, boolean raw)
       throws IOException {
-    LocalFiles local = new LocalFiles(raw ? getLocal(getConf()).getRaw() : getLocal(getConf()));
-    Copies.plan(this, side, new Path[] {source}, local, local.side(), destination);
-    Copies.run(move, () -> FileUtil.copy(this, source, local, destination, move, getConf()));
+    End local = End.onDisk(raw ? getLocal(getConf()).getRaw() : getLocal(getConf()));
+    new Transfer(asEnd(), local, move ? Kind.MOVE : Kind.COPY, true).run(destination, source);
+  }
+
+  private End asEnd() {
+    return new End(this, side, (path, wish) -> call(path, name -> writes.begin(name, wish)));
   }
 
   /** Not supported: a complete file can be replaced, but not changed. */
@@ -506,6 +504,7 @@ public final class CadastreFileSystem extends FileSystem {
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
     try {
+      Copies.guardDelete(routineCheck, side, qualified(path));
       if (!find(path, name -> Copies.delete(side, qualified(path)))) {
         find(path, name -> delete(name, recursive));
       }

@@ -31,6 +31,7 @@ public final class Settings {
   static final String LIST_GZIP = "fs.cadastre.list.gzip";
   public static final String ICEBERG_CHECK = "fs.cadastre.iceberg.check";
   public static final String LENGTH_CHECK = "fs.cadastre.length.check";
+  public static final String COPY_CHECK = "fs.cadastre.copy.check";
   static final String LAZY_OPEN = "fs.cadastre.open.lazy";
   public static final String S3_FROM_MOUNT = "fs.cadastre.s3.from.mount";
 
@@ -185,6 +186,11 @@ public final class Settings {
 
   public static boolean checksLength(Configuration configuration) {
     return configuration.getBoolean(LENGTH_CHECK, true);
+  }
+
+  /** Whether a copy routine that the client does not recognize is kept from destroying files. */
+  public static boolean checksCopies(Configuration configuration) throws IOException {
+    return Boolean.parseBoolean(flag(configuration, COPY_CHECK, "true"));
   }
 
   /** Whether a plain {@code open} may leave the check of an object to the first read. */

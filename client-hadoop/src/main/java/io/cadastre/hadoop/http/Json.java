@@ -143,17 +143,20 @@ public final class Json {
   }
 
   /**
-   * An object whose values are texts, numbers and truth values; those that are null are left out.
+   * An object whose values are texts, numbers, booleans and objects; those that are null are left
+   * out.
    */
-  static String write(Map<String, ?> members) {
+  static String write(Map<?, ?> members) {
     StringBuilder json = new StringBuilder("{");
-    for (Map.Entry<String, ?> member : members.entrySet()) {
+    for (Map.Entry<?, ?> member : members.entrySet()) {
       if (member.getValue() != null) {
         json.append(json.length() == 1 ? "" : ",");
-        quote(json, member.getKey());
+        quote(json, (String) member.getKey());
         json.append(':');
         if (member.getValue() instanceof String) {
           quote(json, (String) member.getValue());
+        } else if (member.getValue() instanceof Map) {
+          json.append(write((Map<?, ?>) member.getValue()));
         } else {
           json.append(member.getValue());
         }

@@ -2,7 +2,9 @@ package io.cadastre.hadoop.namespace;
 
 import io.cadastre.hadoop.namespace.ListedEntry.Style;
 import io.cadastre.hadoop.store.Stores;
+import java.io.IOException;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.hadoop.fs.LocatedFileStatus;
@@ -61,12 +63,12 @@ public final class Entry {
     return text("fingerprint");
   }
 
-  public long id() {
-    return number("id");
+  public long id() throws IOException {
+    return required("id");
   }
 
-  public long size() {
-    return number("size");
+  public long size() throws IOException {
+    return isFile() ? required("size") : number("size");
   }
 
   public String owner() {
@@ -97,7 +99,18 @@ public final class Entry {
     return text("storeUri");
   }
 
-  long modifiedMillis() {
+  /** A value that is not text is null. */
+  public Map<String, String> xattrs() {
+    Map<String, String> xattrs = new LinkedHashMap<>();
+    for (Object xattr : (List<?>) members.getOrDefault("xattrs", Collections.emptyList())) {
+      xattrs.put(
+          (String) ((Map<?, ?>) xattr).get("name"), (String) ((Map<?, ?>) xattr).get("text"));
+    }
+    return xattrs;
+  }
+
+  /** 0 if it is unknown, as in Hadoop. */
+  public long modifiedMillis() {
     return number("modifiedMillis");
   }
 
@@ -109,7 +122,7 @@ public final class Entry {
   /**
    * @param root the file system's own URI
    */
-  public LocatedFileStatus status(Path root) {
+  public LocatedFileStatus status(Path root) throws IOException {
     return new Style(members).status(path(root, path()), size(), modifiedMillis());
   }
 
@@ -121,6 +134,14 @@ public final class Entry {
   private String text(String name) {
     Object value = members.get(name);
     return value == null ? "" : value.toString();
+  }
+
+  /** The size 0 would hide a file's contents, and the id 0 would match any inode. */
+  private long required(String name) throws IOException {
+    if (!(members.get(name) instanceof Number)) {
+      throw new IOException("The master's entry of " + path() + " has no " + name);
+    }
+    return number(name);
   }
 
   private long number(String name) {

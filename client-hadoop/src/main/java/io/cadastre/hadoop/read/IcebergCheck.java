@@ -2,10 +2,11 @@ package io.cadastre.hadoop.read;
 
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.namespace.Entry;
+import io.cadastre.hadoop.stack.CallStack;
 import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Scanner;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -36,8 +37,12 @@ final class IcebergCheck {
     return file.path().contains(".metadata.json")
         && METADATA_FILE.matcher(file.path()).matches()
         && !pathOf(Stores.path(file.storeUri())).equals(file.path())
-        && Arrays.stream(Thread.currentThread().getStackTrace())
-            .anyMatch(frame -> frame.getClassName().endsWith(HADOOP_CATALOG_CLASS));
+        && mayBeHadoopCatalog(CallStack.frames());
+  }
+
+  private static boolean mayBeHadoopCatalog(List<StackTraceElement> frames) {
+    return frames.isEmpty()
+        || frames.stream().anyMatch(frame -> frame.getClassName().endsWith(HADOOP_CATALOG_CLASS));
   }
 
   /** Reads a metadata file, and throws if it names the table by the store's path. */

@@ -2,6 +2,7 @@ package io.cadastre.hadoop.read;
 
 import io.cadastre.hadoop.namespace.Entry;
 import io.cadastre.hadoop.store.Stores;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
@@ -59,7 +60,7 @@ final class PinnedStatuses {
     return (Boolean) s3a.getClass().getMethod("isCSEEnabled").invoke(s3a);
   }
 
-  FileStatus of(Entry file, Path place) {
+  FileStatus of(Entry file, Path place) throws IOException {
     String etag = quote + file.etag() + quote;
     try {
       return constructor.newInstance(file.size(), 0L, place, Entry.BLOCK_SIZE, "", etag, null);

@@ -96,7 +96,7 @@ public final class Reads {
   }
 
   /** An empty file needs the HEAD, because s3a sends no GET for it. */
-  private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) {
+  private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) throws IOException {
     boolean listed = parameters.getStatus() != null || parameters.getOptions().get(LENGTH) != null;
     return (listed || opensLazily)
         && checksLength
@@ -228,7 +228,7 @@ public final class Reads {
    * Compares ETags if both have one, because an object that s3a has encrypted is longer than its
    * content.
    */
-  public static boolean isSameVersion(Entry file, FileStatus actual) {
+  public static boolean isSameVersion(Entry file, FileStatus actual) throws IOException {
     String etag = actual instanceof EtagSource ? ((EtagSource) actual).getEtag() : null;
     return etag == null || etag.isEmpty() || file.etag().isEmpty()
         ? file.size() == actual.getLen()

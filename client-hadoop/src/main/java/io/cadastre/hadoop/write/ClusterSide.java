@@ -8,7 +8,10 @@ import io.cadastre.hadoop.store.Place;
 import io.cadastre.hadoop.store.Stores;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -71,8 +74,13 @@ public final class ClusterSide implements Side {
     }
 
     @Override
-    public long length() {
+    public long length() throws IOException {
       return object == null ? file.size() : object.getLen();
+    }
+
+    @Override
+    public long modifiedMillis() {
+      return file.modifiedMillis();
     }
 
     @Override
@@ -187,6 +195,75 @@ public final class ClusterSide implements Side {
     }
     stores.of(file.get()).setPermission(file.get(), mode);
     cluster.refresh(name(path));
+  }
+
+  long modifiedMillis(Path path) throws IOException {
+    return cluster.status(name(path)).modifiedMillis();
+  }
+
+  @Override
+  public void setModified(Path path, long millis) throws IOException {
+    if (cluster.status(name(path)).modifiedMillis() == millis) {
+      return;
+    }
+    Optional<Path> file = ownFile(path);
+    if (file.isPresent()) {
+      stores.of(file.get()).setTimes(file.get(), millis, -1);
+      cluster.refresh(name(path));
+    } else {
+      cluster.change("attributes", "path", name(path), "modifiedMillis", millis);
+    }
+  }
+
+  @Override
+  public Map<String, String> xattrs(Path path) throws IOException {
+    return cluster.status(name(path)).xattrs();
+  }
+
+  @Override
+  public boolean setXattrs(Path path, Map<String, String> xattrs) throws IOException {
+    for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
+      if (xattr.getValue() == null) {
+        throw new IOException(
+            "The source of "
+                + path
+                + " was not deleted, because its extended attribute "
+                + xattr.getKey()
+                + " is not text, and this client cannot copy it. Set it with `cadastre fs xattr"
+                + " set`, and delete the source");
+      }
+    }
+    cluster.change("attributes", "path", name(path), "xattrs", xattrs);
+    return true;
+  }
+
+  @Override
+  public Map<String, byte[]> xattrsInStore(Path path) throws IOException {
+    String uri = cluster.status(name(path)).storeUri();
+    if (uri.isEmpty() || Stores.isObjectStore(uri)) {
+      return Collections.emptyMap();
+    }
+    Path place = Stores.path(uri);
+    if (!Stores.isInHdfs(place)) {
+      return DiskSide.xattrsOf(DiskSide.onDisk(place));
+    }
+    Map<String, byte[]> xattrs = new TreeMap<>(stores.of(place).getXAttrs(place));
+    xattrs.keySet().removeIf(name -> !name.startsWith(DiskSide.USER_XATTR));
+    return xattrs;
+  }
+
+  @Override
+  public void setXattrInStore(Path path, String name, byte[] value) throws IOException {
+    String uri = cluster.status(name(path)).storeUri();
+    if (uri.isEmpty() || Stores.isObjectStore(uri)) {
+      throw new IOException(path + " is neither in HDFS nor on a disk");
+    }
+    Path place = Stores.path(uri);
+    if (Stores.isInHdfs(place)) {
+      stores.of(place).setXAttr(place, name, value);
+    } else {
+      DiskSide.setXattr(DiskSide.onDisk(place), name, value);
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cadastre.hadoop.write;
 
 import io.cadastre.hadoop.stack.Routine;
+import io.cadastre.hadoop.stack.RoutineCheck;
 import io.cadastre.hadoop.store.Place;
 import io.cadastre.hadoop.store.Stores;
 import java.io.IOException;
@@ -14,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.hadoop.fs.FSDataInputStream;
-import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.util.functional.CallableRaisingIOE;
 
 /**
- * The rules of every copy and move, whichever of Hadoop's routines makes the calls:
+ * The rules of every copy and move. {@link Transfer} follows them in its own loop. This class
+ * applies them whichever of Hadoop's routines makes the calls:
  *
  * <ol>
  *   <li>No two sources have one target, and no target is a source or inside one.
@@ -54,9 +55,6 @@ public final class Copies {
 
   private Batch batch;
 
-  /** Whether the running copy is known to be a move. Otherwise its first delete shows that. */
-  private boolean moves;
-
   /** The file that the shell or distcp believes to have deleted, to rename its copy there. */
   private Path promoted;
 
@@ -71,6 +69,9 @@ public final class Copies {
 
     /** The first directory on the way to the target that did not exist. */
     Path created;
+
+    /** Of a directory, before a move deletes its entries. */
+    long modifiedMillis;
 
     Side.Version version;
     SourceStream stream;
@@ -90,35 +91,24 @@ public final class Copies {
 
   private Copies() {}
 
-  /** Checks all sources of a copy whose arguments are known, before anything changes. */
-  public static void plan(
-      FileSystem sourceFiles,
-      Side from,
-      Path[] sources,
-      FileSystem targetFiles,
-      Side to,
-      Path destination)
+  /** Keeps a routine that is not recognized from replacing a file, now or when it closes it. */
+  public static void guardCreate(RoutineCheck check, Side side, Path path, NewFile.Wish wish)
       throws IOException {
-    Path top = Stores.qualified(targetFiles, destination);
-    boolean into = to.has(top) && !to.isFile(top);
-    Set<Path> targets = new HashSet<>();
-    for (Path path : sources) {
-      Path source = Stores.qualified(sourceFiles, path);
-      Path target = into ? Stores.below(top, source.getName()) : top;
-      if (into && !targets.add(target)) {
-        throw collision(target);
-      }
-      checkOutside(source, from.place(source), target, to);
+    if (wish.overwrite && check.hasDoubts() && side.isFile(path)) {
+      check.checkCaller(path);
+      NewFile.Step others = wish.lastCheck;
+      wish.lastCheck =
+          () -> {
+            check.checkCaller(path);
+            others.run();
+          };
     }
   }
 
-  /** Runs a copy between two sides. If it moves, no target is ever more open than its source. */
-  public static void run(boolean moves, CallableRaisingIOE<Boolean> copy) throws IOException {
-    CURRENT.get().moves = moves;
-    try {
-      copy.apply();
-    } finally {
-      CURRENT.remove();
+  /** Keeps a routine that is not recognized from deleting more than the shell's temporary file. */
+  public static void guardDelete(RoutineCheck check, Side side, Path path) throws IOException {
+    if (check.hasDoubts() && !path.getName().endsWith(SHELL_SUFFIX) && side.has(path)) {
+      check.checkCaller(path);
     }
   }
 
@@ -168,7 +158,7 @@ public final class Copies {
     }
   }
 
-  public static void beforeListing(Side side, Path path) throws IOException {
+  public static void beforeListing(ClusterSide side, Path path) throws IOException {
     Copies state = CURRENT.get();
     Item directory = state.next;
     state.next = null;
@@ -183,6 +173,7 @@ public final class Copies {
     directory.from = side;
     directory.source = path;
     directory.place = side.place(path);
+    directory.modifiedMillis = side.modifiedMillis(path);
     try {
       state.checkOutsideSources(directory);
     } catch (IOException e) {
@@ -190,10 +181,6 @@ public final class Copies {
       throw e;
     }
     state.directories.push(directory);
-    if (state.moves) {
-      limitToSource(directory);
-      side.refresh(path);
-    }
   }
 
   private static void removeCreated(Item directory) throws IOException {
@@ -255,10 +242,6 @@ public final class Copies {
     file.place = file.from.place(file.source);
     file.originals = wish.originals;
     state.checkOutsideSources(file);
-    if (state.moves) {
-      file.from.access(file.source).ifPresent(wish::limitToSource);
-      file.limited = true;
-    }
   }
 
   private static void watchForUnknownSource(Side side, Path target, NewFile.Wish wish)
@@ -293,23 +276,41 @@ public final class Copies {
     } else if (!routine.deletesSource()) {
       return false;
     }
+    Item emptied = null;
     // Outer directories first, because they close everything below them.
     for (Item directory : (Iterable<Item>) state.directories::descendingIterator) {
       if (routine.isBelow(directory.routine) || directory.source.equals(path)) {
         limitToSource(directory);
       }
+      emptied = directory.source.equals(path) ? directory : emptied;
     }
     state.leaveFinished(routine);
     if (file != null && file.source.equals(path)) {
       limitToSource(file);
+      keepAttributes(file, file.version.modifiedMillis());
       file.version.delete(file.target == null);
-    } else if (!side.deleteIfEmpty(path)) {
+    } else {
+      if (emptied != null && emptied.created != null) {
+        keepAttributes(emptied, emptied.modifiedMillis);
+      }
+      deleteEmptied(side, path);
+    }
+    return true;
+  }
+
+  private static void keepAttributes(Item item, long modifiedMillis) throws IOException {
+    if (item.target != null) {
+      MovedAttributes.keep(item.from, item.source, modifiedMillis, item.to, item.target);
+    }
+  }
+
+  static void deleteEmptied(Side side, Path directory) throws IOException {
+    if (!side.deleteIfEmpty(directory)) {
       throw new IOException(
-          path
+          directory
               + " was not deleted, because it has entries that the move has not copied. Another"
               + " program may be writing there. The other entries have been moved");
     }
-    return true;
   }
 
   /**
@@ -352,8 +353,7 @@ public final class Copies {
     }
   }
 
-  private static void checkOutside(Path source, Place place, Path target, Side to)
-      throws IOException {
+  static void checkOutside(Path source, Place place, Path target, Side to) throws IOException {
     if (place.contains(to.place(target))) {
       throw ontoItself(source, target, place);
     }
@@ -364,22 +364,30 @@ public final class Copies {
     if (item.limited || item.target == null || (item.version == null && item.created == null)) {
       return;
     }
-    List<Access> originals = new ArrayList<>(item.originals);
-    item.from.access(item.source).ifPresent(originals::add);
+    limitToSource(item.from, item.source, item.to, item.target, item.originals);
+    item.limited = true;
+  }
+
+  /**
+   * @param others what the target must not exceed, apart from the source
+   */
+  static void limitToSource(Side from, Path source, Side to, Path target, List<Access> others)
+      throws IOException {
+    List<Access> originals = new ArrayList<>(others);
+    from.access(source).ifPresent(originals::add);
     try {
       if (!originals.isEmpty()) {
-        item.to.limit(item.target, 0, originals);
+        to.limit(target, 0, originals);
       }
     } catch (IOException e) {
       throw new IOException(
-          item.source
+          source
               + " was not moved, because "
-              + item.target
+              + target
               + " admits more users, and its mode cannot be changed: "
               + e.getMessage(),
           e);
     }
-    item.limited = true;
   }
 
   private static IOException ontoItself(Object source, Path target, Object place) {
@@ -393,7 +401,7 @@ public final class Copies {
             + ", or is inside it");
   }
 
-  private static IOException collision(Path target) {
+  static IOException collision(Path target) {
     return new IOException(
         "Several sources would be copied to " + target + ". Give each its own destination");
   }

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -19,8 +20,12 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.apache.hadoop.fs.ChecksumFileSystem;
 import org.apache.hadoop.fs.FileSystem;
@@ -29,7 +34,7 @@ import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Shell;
 
 /** The local disk as a side of a copy. Without POSIX permissions, it reports no access. */
-public final class DiskSide implements Side {
+final class DiskSide implements Side {
   /** Where {@code ls -l} marks an ACL. Java cannot read one. */
   private static final int ACL_MARK = 10;
 
@@ -37,9 +42,13 @@ public final class DiskSide implements Side {
   private static final Pattern NAMED_NFS4_ENTRY =
       Pattern.compile("^[AD]:\\w*:(?!(OWNER|GROUP|EVERYONE)@:)", Pattern.MULTILINE);
 
+  static final String USER_XATTR = "user.";
+
+  private static final AtomicBoolean WARNED_OF_NFS4 = new AtomicBoolean();
+
   private final FileSystem local;
 
-  public DiskSide(FileSystem local) {
+  DiskSide(FileSystem local) {
     this.local = local;
   }
 
@@ -68,6 +77,11 @@ public final class DiskSide implements Side {
       public long length() {
         // The size of a pipe or of a file in /proc says nothing.
         return copied.isRegularFile() && !onProc(path) ? copied.size() : 0;
+      }
+
+      @Override
+      public long modifiedMillis() {
+        return copied.lastModifiedTime().toMillis();
       }
 
       @Override
@@ -139,8 +153,18 @@ public final class DiskSide implements Side {
     try {
       return isOnNfs4(path)
           && NAMED_NFS4_ENTRY.matcher(Shell.execCommand("nfs4_getfacl", path.toString())).find();
+    } catch (Shell.ExitCodeException serverHasNoAcls) {
+      return false;
     } catch (IOException e) {
-      // The program is not installed, or the server has no ACLs.
+      if (!WARNED_OF_NFS4.getAndSet(true)) {
+        Logger.getLogger(DiskSide.class.getName())
+            .warning(
+                "Cannot read the ACL of "
+                    + path
+                    + " or of other files on NFSv4, so a move may grant what an ACL denies."
+                    + " Install nfs4_getfacl: "
+                    + e.getMessage());
+      }
       return false;
     }
   }
@@ -174,6 +198,38 @@ public final class DiskSide implements Side {
   static Set<PosixFilePermission> permissions(FsPermission mode) {
     return PosixFilePermissions.fromString(
         mode.getUserAction().SYMBOL + mode.getGroupAction().SYMBOL + mode.getOtherAction().SYMBOL);
+  }
+
+  @Override
+  public void setModified(Path path, long millis) throws IOException {
+    Files.setLastModifiedTime(onDisk(path), FileTime.fromMillis(millis));
+  }
+
+  @Override
+  public Map<String, byte[]> xattrsInStore(Path path) throws IOException {
+    return xattrsOf(onDisk(path));
+  }
+
+  static Map<String, byte[]> xattrsOf(java.nio.file.Path file) throws IOException {
+    Map<String, byte[]> xattrs = new TreeMap<>();
+    try {
+      Files.readAttributes(file, "user:*")
+          .forEach((name, value) -> xattrs.put(USER_XATTR + name, (byte[]) value));
+    } catch (IOException | UnsupportedOperationException e) {
+      if (Files.getFileStore(file).supportsFileAttributeView("user")) {
+        throw e;
+      }
+    }
+    return xattrs;
+  }
+
+  @Override
+  public void setXattrInStore(Path path, String name, byte[] value) throws IOException {
+    setXattr(onDisk(path), name, value);
+  }
+
+  static void setXattr(java.nio.file.Path file, String name, byte[] value) throws IOException {
+    Files.setAttribute(file, "user:" + name.substring(USER_XATTR.length()), value);
   }
 
   @Override

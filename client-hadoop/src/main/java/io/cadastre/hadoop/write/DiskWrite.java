@@ -12,6 +12,7 @@ import org.apache.hadoop.fs.ChecksumFileSystem;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.io.IOUtils;
 import org.apache.hadoop.security.AccessControlException;
 
 /**
@@ -33,7 +34,32 @@ final class DiskWrite implements Write {
   private final java.nio.file.Path staged;
   private final OutputStream bytes;
 
-  DiskWrite(FileSystem local, Path path, List<Access> originals) throws IOException {
+  static Write begin(FileSystem local, Path path, List<Access> originals) throws IOException {
+    java.nio.file.Path file = DiskSide.onDisk(path);
+    if (!Files.exists(file) || Files.isRegularFile(file)) {
+      return new DiskWrite(local, path, originals);
+    }
+    // A device or a pipe has no contents to keep. Hadoop's create would change its mode.
+    OutputStream device = Files.newOutputStream(file);
+    return new Write() {
+      @Override
+      public OutputStream bytes() {
+        return device;
+      }
+
+      @Override
+      public void finish() throws IOException {
+        device.close();
+      }
+
+      @Override
+      public void discard(Exception cause) {
+        IOUtils.closeStream(device);
+      }
+    };
+  }
+
+  private DiskWrite(FileSystem local, Path path, List<Access> originals) throws IOException {
     this.local = local;
     this.path = path;
     this.originals = originals;

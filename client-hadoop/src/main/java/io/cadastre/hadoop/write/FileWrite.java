@@ -35,11 +35,13 @@ final class FileWrite implements Write {
   private final Path place;
   private final FSDataOutputStream bytes;
   private final Optional<Object> identity;
+  private final long modifiedMillis;
 
   FileWrite(Announced file, FileSystem store, Path place, NewFile.Wish wish) throws IOException {
     this.file = file;
     this.store = store;
     this.place = place;
+    modifiedMillis = wish.modifiedMillis;
     // Hadoop passes 1 for a caller who says nothing, and statuses say 1: neither asks for one copy.
     short replication =
         wish.replication > 1 ? wish.replication : store.getDefaultReplication(place);
@@ -87,6 +89,14 @@ final class FileWrite implements Write {
     } catch (IOException | RuntimeException e) {
       cleanUp(e);
       throw e;
+    }
+    try {
+      // Before the entry is complete, so that a feed reports one version of the file.
+      if (modifiedMillis > 0 && identity.equals(FileIdentity.of(store, place))) {
+        store.setTimes(place, modifiedMillis, -1);
+      }
+    } catch (IOException e) {
+      // MovedAttributes tries again, and reports a failure.
     }
     try {
       file.complete();

@@ -1,12 +1,18 @@
 package io.cadastre.hadoop.write;
 
+import static org.apache.hadoop.fs.CommonConfigurationKeysPublic.IO_FILE_BUFFER_SIZE_DEFAULT;
+import static org.apache.hadoop.fs.CommonConfigurationKeysPublic.IO_FILE_BUFFER_SIZE_KEY;
+
 import io.cadastre.hadoop.http.Refusal;
 import io.cadastre.hadoop.stack.Routine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsCreateModes;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.util.Progressable;
@@ -27,7 +33,7 @@ public final class NewFile extends OutputStream {
   /** How a caller wants it. */
   public static final class Wish {
     /** After the umask; {@code getUnmasked} returns the mode before it. */
-    public final FsPermission wanted;
+    final FsPermission wanted;
 
     /** The mode to create the file with. With any group and ACL, it exceeds no original. */
     FsPermission mode;
@@ -39,7 +45,7 @@ public final class NewFile extends OutputStream {
     Step lastCheck = () -> {};
 
     /** Whether {@link #wanted} is just Hadoop's default for the umask. */
-    public boolean defaultMode;
+    final boolean defaultMode;
 
     public boolean overwrite;
     public boolean parents;
@@ -48,9 +54,31 @@ public final class NewFile extends OutputStream {
     public long blockSize;
     public Progressable progress;
 
-    public Wish(FsPermission wanted) {
-      this.wanted = wanted;
+    /** The time of a move's source; otherwise 0. */
+    long modifiedMillis;
+
+    /**
+     * @param permission before the umask, unless FileContext has applied its own; null for the
+     *     default
+     */
+    public Wish(FsPermission permission, Configuration configuration) {
+      FsPermission umask = FsPermission.getUMask(configuration);
+      FsPermission standard = FsCreateModes.applyUMask(FsPermission.getFileDefault(), umask);
+      wanted = permission == null ? standard : FsCreateModes.applyUMask(permission, umask);
       mode = wanted;
+      defaultMode = wanted.toShort() == standard.toShort();
+    }
+
+    /** What {@code FileSystem.create(path, overwrite)} asks for. */
+    static Wish byDefault(FileSystem files, Path path, boolean overwrite) {
+      Wish wish = new Wish(null, files.getConf());
+      wish.overwrite = overwrite;
+      wish.parents = true;
+      wish.bufferSize =
+          files.getConf().getInt(IO_FILE_BUFFER_SIZE_KEY, IO_FILE_BUFFER_SIZE_DEFAULT);
+      wish.replication = files.getDefaultReplication(path);
+      wish.blockSize = files.getDefaultBlockSize(path);
+      return wish;
     }
 
     void limitToReplaced(Access old) {
@@ -141,19 +169,23 @@ public final class NewFile extends OutputStream {
     if (closed) {
       return;
     }
-    closed = true;
     try {
       checkComplete();
     } catch (IOException e) {
-      // An interrupt, which may be what has ended the copy, would stop the cleanup too.
-      boolean interrupted = Thread.interrupted();
-      write.discard(e);
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
+      discard(e);
       throw e;
     }
-    finish();
+    publish();
+  }
+
+  synchronized void discard(Exception cause) {
+    closed = true;
+    // An interrupt, which may be what has ended the copy, would stop the cleanup too.
+    boolean interrupted = Thread.interrupted();
+    write.discard(cause);
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void checkComplete() throws IOException {
@@ -165,7 +197,9 @@ public final class NewFile extends OutputStream {
     lastCheck.run();
   }
 
-  private void finish() throws IOException {
+  /** For a caller that knows that the file is complete. */
+  synchronized void publish() throws IOException {
+    closed = true;
     try {
       write.finish();
     } catch (Refusal e) {

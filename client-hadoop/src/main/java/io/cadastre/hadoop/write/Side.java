@@ -2,18 +2,23 @@ package io.cadastre.hadoop.write;
 
 import io.cadastre.hadoop.store.Place;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 
 /**
- * What {@link Copies} needs from a file system that holds a source or a target: the namespace, or
- * the local disk. All paths are qualified.
+ * What a copy needs from a file system that holds a source or a target: the namespace, or the local
+ * disk. All paths are qualified.
  */
 public interface Side {
   /** One version of a file. */
   interface Version {
-    long length();
+    long length() throws IOException;
+
+    /** 0 if it is unknown. */
+    long modifiedMillis();
 
     /**
      * Deletes the file, and throws if it has another version.
@@ -43,6 +48,23 @@ public interface Side {
   void adopt(Path path, Access current, Access model) throws IOException;
 
   void setMode(Path path, int mode) throws IOException;
+
+  void setModified(Path path, long millis) throws IOException;
+
+  /** The extended attributes in the namespace. A value that is not text is null. */
+  default Map<String, String> xattrs(Path path) throws IOException {
+    return Collections.emptyMap();
+  }
+
+  /** Returns false outside the namespace. */
+  default boolean setXattrs(Path path, Map<String, String> xattrs) throws IOException {
+    return false;
+  }
+
+  /** The store's own extended attributes whose names start with {@code user.}. */
+  Map<String, byte[]> xattrsInStore(Path path) throws IOException;
+
+  void setXattrInStore(Path path, String name, byte[] value) throws IOException;
 
   /** Deletes a directory. Returns false if the path is not an empty directory. */
   boolean deleteIfEmpty(Path directory) throws IOException;

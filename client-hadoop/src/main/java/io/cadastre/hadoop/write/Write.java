@@ -8,7 +8,7 @@ import java.io.OutputStream;
  * either {@link #finish} or {@link #discard}. No write deletes in the store: the master does that,
  * under the path's lock and only for the writer's own inode. For one thread.
  */
-interface Write {
+public interface Write {
   /** The store's stream. The write closes it. */
   OutputStream bytes();
 

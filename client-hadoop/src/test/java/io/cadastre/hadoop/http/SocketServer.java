@@ -29,7 +29,8 @@ public final class SocketServer implements AutoCloseable {
   /** At the end of a response: the server closes the connection there. */
   public static final String HANG_UP = "<hang up>";
 
-  public static final String STATUS = "{\"path\":\"/t\",\"type\":\"file\",\"mode\":\"0644\"}";
+  public static final String STATUS =
+      "{\"path\":\"/t\",\"type\":\"file\",\"size\":0,\"mode\":\"0644\"}";
 
   private static final String CERTIFICATES = "../server/src/test/resources/openssl/";
   public static final String CA = CERTIFICATES + "ca.crt";

@@ -74,6 +74,17 @@ class ListingTest {
   }
 
   @Test
+  void aFileWithoutASizeIsNotTakenForAnEmptyOne() throws IOException {
+    respondWith(
+        SocketServer.response(200, "{\"path\":\"/t\",\"type\":\"file\",\"mode\":\"0644\"}"));
+    var files = master.fileSystem();
+
+    assertThatThrownBy(() -> files.getFileStatus(TABLE))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("has no size");
+  }
+
+  @Test
   void anIteratorResumesAfterItsLastEntry() throws IOException {
     String compressed = gzip(entries(1500, 1502));
     respondWith(

@@ -3,6 +3,8 @@ package io.cadastre.hadoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.cadastre.client.AttributeChanges;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.ufs.testing.Setfacl;
 import java.io.IOException;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(HadoopMaster.class)
 class CopiesTest {
   private static final URI CADASTRE = URI.create("cadastre:///");
+  private static final long OLD_MILLIS = 1_000_000_000_000L;
 
   private final Configuration configuration = HadoopMaster.configuration();
   private FileSystem files;
@@ -279,6 +282,85 @@ class CopiesTest {
 
     assertThat(modeOf(stored.resolveSibling("f1"))).isEqualTo("rw-------");
     assertThat(modeOf(stored.resolveSibling("f2"))).isEqualTo("rw-r--r--");
+  }
+
+  @Test
+  void aMoveKeepsTimesAndExtendedAttributes() throws IOException {
+    FileContext context = FileContext.getFileContext(CADASTRE, configuration);
+    Path directory = first.getParent();
+    for (Path path : List.of(first, directory)) {
+      files.setTimes(path, OLD_MILLIS, -1);
+      setXattr(path, ByteString.copyFromUtf8("2040 \"" + path.getName() + "\""));
+    }
+
+    FileUtil.copy(files, directory, files, directory.suffix("2"), true, configuration);
+    context.util().copy(directory.suffix("2"), directory, true, false);
+
+    for (Path path : List.of(first, directory)) {
+      assertThat(files.getFileStatus(path).getModificationTime()).isEqualTo(OLD_MILLIS);
+      assertThat(HadoopMaster.client().getStatus(path.toString()).value().getXattrsList())
+          .extracting(xattr -> xattr.getValue().toStringUtf8())
+          .containsExactly("2040 \"" + path.getName() + "\"");
+    }
+    FileUtil.copy(files, first, files, first.suffix("2"), false, configuration);
+    assertThat(files.getFileStatus(first.suffix("2")).getModificationTime())
+        .isGreaterThan(OLD_MILLIS);
+  }
+
+  private static void setXattr(Path path, ByteString value) {
+    HadoopMaster.client()
+        .setAttributes(path.toString(), AttributeChanges.NONE.xattr("user.retain", value));
+  }
+
+  @Test
+  void aMoveThatWouldLoseAnExtendedAttributeKeepsItsSource() throws IOException {
+    files.getFileStatus(first);
+    setXattr(first, ByteString.copyFrom(new byte[] {-1}));
+
+    assertThatThrownBy(
+            () -> FileUtil.copy(files, first, files, first.suffix("2"), true, configuration))
+        .hasMessageContaining("user.retain is not text");
+    assertThat(stored).hasContent("rows");
+  }
+
+  @Test
+  void aMoveToTheDiskAndBackKeepsTimesAndTheDisksAttributes(@TempDir java.nio.file.Path disk)
+      throws IOException {
+    boolean hasXattrs = Files.getFileStore(stored).supportsFileAttributeView("user");
+    if (hasXattrs) {
+      Files.setAttribute(stored, "user:checksum", new byte[] {-1});
+    }
+    files.setTimes(first, OLD_MILLIS, -1);
+    files.setTimes(first.getParent(), OLD_MILLIS, -1);
+
+    files.moveToLocalFile(first.getParent(), new Path(disk.toUri()));
+    files.moveFromLocalFile(new Path(disk.resolve("d").toUri()), first.getParent());
+
+    assertThat(files.getFileStatus(first).getModificationTime()).isEqualTo(OLD_MILLIS);
+    assertThat(stored.getParent().toFile().lastModified()).isEqualTo(OLD_MILLIS);
+    if (hasXattrs) {
+      assertThat((byte[]) Files.getAttribute(stored, "user:checksum")).containsExactly(-1);
+    }
+  }
+
+  @Test
+  void aLocalCopyOverwritesOnlyIfAskedAndReportsEachFailure(@TempDir java.nio.file.Path disk)
+      throws IOException {
+    Path[] sources = {
+      new Path(Files.writeString(disk.resolve("f"), "more").toUri()),
+      new Path(disk.resolve("missing").toUri()),
+      new Path(Files.writeString(disk.resolve("g"), "new").toUri())
+    };
+
+    assertThatThrownBy(() -> files.copyFromLocalFile(true, false, sources, first.getParent()))
+        .hasMessageContaining("already exists")
+        .hasMessageContaining("missing");
+    assertThatThrownBy(() -> files.copyFromLocalFile(true, true, sources, first))
+        .hasMessageContaining("is not a directory");
+
+    assertThat(stored).hasContent("rows");
+    assertThat(stored.resolveSibling("g")).hasContent("new");
+    assertThat(names(disk)).containsExactly("f");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cadastre.hadoop;
 
+import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.server.testing.TestMaster;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /** One master for all tests of this module, with a local directory mounted at {@code /data}. */
-final class HadoopMaster implements BeforeAllCallback {
+public final class HadoopMaster implements BeforeAllCallback {
   /** Everybody is this user, who may do everything. */
   private static final String USER = "admin";
 
@@ -74,6 +75,10 @@ final class HadoopMaster implements BeforeAllCallback {
   /** host:port of its port for gRPC. */
   static String clientAddress() {
     return running.master.address();
+  }
+
+  static MetadataClient client() {
+    return running.master.client();
   }
 
   /** For files of the tests. */

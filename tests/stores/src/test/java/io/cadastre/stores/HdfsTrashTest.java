@@ -15,6 +15,7 @@ import java.util.List;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.fs.FsShell;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
@@ -112,6 +113,23 @@ class HdfsTrashTest {
       paths.add(all.next().getPath().toUri().getPath().replace(lake, "").substring(1));
     }
     return paths;
+  }
+
+  /** No rename leaves a mount, so this is how a file reaches another mount's trash or archive. */
+  @Test
+  void aMoveToAnotherMountKeepsTheTimeAndTheAttributesInHdfs() throws Exception {
+    Path source = new Path(lake, "alice/a");
+    store.setOwner(source, "alice", "staff");
+    store.setXAttr(source, "user.retain", new byte[] {-1});
+    store.setTimes(source, 1_000_000_000_000L, -1);
+    mount();
+    Path target = new Path(lake, "alice/moved");
+
+    as("alice", files -> FileUtil.copy(files, source, files, target, true, client));
+
+    assertThat(store.getXAttr(target, "user.retain")).containsExactly(-1);
+    assertThat(store.getFileStatus(target).getModificationTime()).isEqualTo(1_000_000_000_000L);
+    assertThat(store.exists(source)).isFalse();
   }
 
   @Test

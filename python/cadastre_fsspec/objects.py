@@ -69,7 +69,11 @@ def _parts_may_misread(driver: Any, path: str, size: int) -> bool:
 
 
 def _is_aws(url: str) -> bool:
-    return bool(re.search(r"\.(amazonaws\.com(\.cn)?|api\.aws)$", urlsplit(url).hostname or ""))
+    """Only the hosts of S3 itself, as on the masters. Other hosts of Amazon, such as load balancers, lead to any server."""
+    region = r"[a-z]{2,4}(-[a-z]+)+-[0-9]+"
+    forms = (rf"s3(-accesspoint)?(-fips)?(\.dualstack)?\.{region}", rf"s3(-fips)?\.{region}\.vpce", rf"s3(-external-1|-{region})?",
+             r"s3-accelerate(\.dualstack)?", r"accesspoint\.s3-global")
+    return bool(re.fullmatch(rf"(.+\.)?({'|'.join(forms)})\.amazonaws\.com(\.cn)?", urlsplit(url).hostname or ""))
 
 
 def restore_tags(driver: Any, path: str, tagging: str) -> None:

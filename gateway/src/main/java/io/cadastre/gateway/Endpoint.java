@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
@@ -29,7 +30,6 @@ record Endpoint(
     Map<String, String> reportedRegions) {
   private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]+");
   private static final Pattern AWS_REGION = Pattern.compile("[a-z]{2}(-[a-z]+)+-[0-9]+");
-  private static final Pattern AWS_HOST = Pattern.compile(".*\\.amazonaws\\.com(\\.cn)?");
 
   static Endpoint of(Configuration configuration, Map<String, String> environment) {
     Optional<URI> custom =
@@ -49,7 +49,7 @@ record Endpoint(
     // The region of a host in AWS says nothing about a store that only the gateway's settings name.
     boolean elsewhere =
         !configuration.get(ConfigKeys.GATEWAY_S3_ENDPOINT).isBlank()
-            && !AWS_HOST.matcher(custom.orElseThrow().getHost()).matches();
+            && !AwsHosts.isS3(custom.orElseThrow());
     if (!configuration.isSet(ConfigKeys.GATEWAY_S3_REGION) && !elsewhere) {
       region = hostRegion(environment).filter(name -> isRegion(custom, name)).orElse(region);
     }
@@ -98,11 +98,11 @@ record Endpoint(
 
   /** The service's name in the identity of a mount. */
   String name() {
-    return isAws() ? "aws" : custom.orElseThrow().getAuthority();
+    return custom.map(AwsHosts::serviceName).orElse(AwsHosts.S3);
   }
 
   boolean isAws() {
-    return custom.map(uri -> AWS_HOST.matcher(uri.getHost()).matches()).orElse(true);
+    return custom.map(AwsHosts::isS3).orElse(true);
   }
 
   String region(Mount mount) {

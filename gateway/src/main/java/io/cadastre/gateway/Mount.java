@@ -1,8 +1,11 @@
 package io.cadastre.gateway;
 
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.bucket.AwsHosts;
+import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +33,22 @@ record Mount(MountEntry entry, String bucket, String prefix) {
   boolean isAt(String endpoint) {
     String place =
         entry.getStorePlace().startsWith("s3:") ? entry.getStorePlace() : entry.getRootIdentity();
-    return place.startsWith("s3:" + endpoint + ":" + bucket + "/");
+    Predicate<String> names = service -> place.startsWith("s3:" + service + ":" + bucket + "/");
+    return names.test(AwsHosts.S3)
+        ? endpoint.equals(mistakenService().orElse(AwsHosts.S3))
+        : names.test(endpoint);
+  }
+
+  /** The service of a mount that has AWS as its place only because it is not migrated yet. */
+  private Optional<String> mistakenService() {
+    try {
+      return option("s3.endpoint")
+          .map(URI::create)
+          .filter(url -> url.getHost() != null && AwsHosts.wasMistakenForS3(url))
+          .map(AwsHosts::serviceName);
+    } catch (IllegalArgumentException notUrl) {
+      return Optional.empty();
+    }
   }
 
   Optional<String> option(String name) {

@@ -11,6 +11,7 @@ import io.cadastre.core.config.ConfigurationLoader;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only computes URLs; nothing is sent. */
@@ -83,5 +84,29 @@ class EndpointTest {
       })
   void aWrongUrlNamesItsSetting(String url) {
     assertThatThrownBy(() -> endpoint(url)).hasMessageContaining("cadastre.gateway.s3.endpoint");
+  }
+
+  @ParameterizedTest
+  @CsvFileSource(resources = "/s3-hosts.csv")
+  void onlyTheHostsOfS3AreTrusted(String host, boolean isS3) {
+    Endpoint endpoint = endpoint("https://" + host);
+
+    assertThat(endpoint.isAws()).isEqualTo(isS3);
+    assertThat(endpoint.name()).isEqualTo(isS3 ? "aws" : host);
+  }
+
+  @Test
+  void aMountThatIsNotMigratedYetIsAtTheEndpointOfItsOption() {
+    String balancer = "minio.elb.us-east-1.amazonaws.com:9000";
+    MountEntry.Builder entry =
+        MountEntry.newBuilder().setStoreUri("s3://lake/").setStorePlace("s3:aws:lake/");
+    Mount onAws = Mount.of(entry.build()).orElseThrow();
+    entry.addOptionsBuilder().setName("s3.endpoint").setValue("http://" + balancer);
+    Mount mistaken = Mount.of(entry.build()).orElseThrow();
+
+    assertThat(mistaken.isAt(balancer)).isTrue();
+    assertThat(mistaken.isAt("aws")).isFalse();
+    assertThat(onAws.isAt(balancer)).isFalse();
+    assertThat(onAws.isAt("aws")).isTrue();
   }
 }

@@ -12,6 +12,7 @@ import io.cadastre.server.namespace.upkeep.IncompleteFiles;
 import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.namespace.upkeep.KeyLeaseExpirer;
 import io.cadastre.server.namespace.upkeep.LeaseExpirer;
+import io.cadastre.server.namespace.upkeep.MountMigration;
 import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
@@ -79,6 +80,7 @@ final class LeaderWork {
             configuration.get(ConfigKeys.STORE_CHANGES_MAX),
             configuration.get(ConfigKeys.STORE_CHANGES_LIFE).toMillis()),
         new MountPlaces(ufs.mounted()),
+        new MountMigration(ufs.mounted(), formats::haveOneVersion),
         new EventSources(
             ufs.mounted(),
             syncs.sync(),

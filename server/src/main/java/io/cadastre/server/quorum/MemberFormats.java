@@ -1,9 +1,13 @@
 package io.cadastre.server.quorum;
 
 import io.cadastre.core.api.proto.NodeInfo;
+import io.cadastre.core.version.Build;
 import java.util.Map;
 
-/** Which format levels of the journal all members can read. Thread-safe. */
+/**
+ * Which format levels of the journal all members can read, and whether they run one version.
+ * Thread-safe.
+ */
 public final class MemberFormats {
   private final MemberInfos members;
   private final int own;
@@ -26,5 +30,12 @@ public final class MemberFormats {
       return 0;
     }
     return infos.values().stream().mapToInt(NodeInfo::getFormatLevel).reduce(own, Math::min);
+  }
+
+  /** Whether every member has just reported this master's version. Waits for the network. */
+  public boolean haveOneVersion() {
+    Map<String, NodeInfo> infos = members.ask();
+    return infos.size() >= members.others()
+        && infos.values().stream().allMatch(info -> info.getVersion().equals(Build.VERSION));
   }
 }

@@ -20,6 +20,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import io.cadastre.journal.record.proto.JournalEntry;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.transaction.Failpoints;
@@ -188,6 +189,11 @@ public final class InProcessMaster {
     try (AppliedView view = lifecycle.current().journal().view()) {
       return Optional.of(question.apply(view));
     }
+  }
+
+  /** Journals records that no operation would plan. This master must be the leader. */
+  public void journal(List<JournalRecord> records) {
+    MasterInside.journal(lifecycle.current(), records);
   }
 
   /** How it says that it is, over HTTP. */

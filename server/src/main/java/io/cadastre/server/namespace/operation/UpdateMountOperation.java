@@ -51,6 +51,8 @@ public final class UpdateMountOperation implements Operation {
 
   private static final String QUEUE = QUEUE_OPTIONS + "queue";
 
+  private static final String ENDPOINT = "s3.endpoint";
+
   /** Decides which keys of a bucket are entries. */
   private static final String HIDE_MARKERS = "s3.hide.folder.markers";
 
@@ -243,6 +245,7 @@ public final class UpdateMountOperation implements Operation {
       String notice = "";
       try (UnderFileSystem store =
           stores.openUnmounted(row.getStoreUri(), options, mounts.byId(mountId))) {
+        refuseMistakenRoot(store, options);
         if (!asks) {
           return effect(row, others);
         }
@@ -253,7 +256,7 @@ public final class UpdateMountOperation implements Operation {
         if (request.getAcceptRoot()) {
           row.setRootIdentity(store.rootIdentity(deadline));
         } else if (request.getActivate()) {
-          requireSameRoot(store.rootIdentity(deadline));
+          requireSameRoot(store, store.rootIdentity(deadline));
         }
         StorePlace place = MountedFileSystems.place(store, options, deadline);
         row.setPlaceRealm(place.realm()).setPlacePath(place.path());
@@ -274,6 +277,21 @@ public final class UpdateMountOperation implements Operation {
       return new Effect(effect.records(), effect.done().toBuilder().setNotice(notice).build());
     }
 
+    /** Otherwise a new endpoint could pass for one that an earlier release has misnamed. */
+    private void refuseMistakenRoot(UnderFileSystem store, List<MountOption> options) {
+      Map<String, String> values = new LinkedHashMap<>();
+      options.forEach(option -> values.put(option.name(), option.value()));
+      boolean moves = changes(mounts.byId(mountId).orElseThrow(), values, ENDPOINT);
+      Optional<String> found = store.correctedIdentity(row.getRootIdentity());
+      if (moves && found.isPresent() && !request.getAcceptRoot()) {
+        throw new MetadataException(
+                ErrorCode.STORE_ROOT_CHANGED,
+                "The mount was not changed: its root is recorded as a bucket of AWS, and this endpoint is another service. If it has the same data, add --accept-root")
+            .with("known", row.getRootIdentity())
+            .with("found", found.get());
+      }
+    }
+
     private void checkEvents(List<MountOption> options, StoreDeadline deadline) {
       try {
         stores.checkEvents(row.getStoreUri(), options, deadline);
@@ -284,8 +302,8 @@ public final class UpdateMountOperation implements Operation {
     }
 
     /** Said here, where somebody can tell, and not by the first access. */
-    private void requireSameRoot(String found) {
-      if (!found.equals(row.getRootIdentity())) {
+    private void requireSameRoot(UnderFileSystem store, String found) {
+      if (!store.isSameRoot(row.getRootIdentity(), found)) {
         throw new MetadataException(
                 ErrorCode.STORE_ROOT_CHANGED,
                 "The store's root is not the one that was backed up. If it has the same data, run"

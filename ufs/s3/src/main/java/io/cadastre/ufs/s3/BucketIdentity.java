@@ -1,8 +1,9 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StorePlace;
-import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 final class BucketIdentity {
   private static final long CHECKED_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final int LONGEST = 512;
-  private static final String AWS = "aws";
 
   private final S3Bucket bucket;
   private final String endpoint;
@@ -29,7 +29,7 @@ final class BucketIdentity {
 
   /** Names whom requests with these options go to. */
   static String endpoint(S3Options options) {
-    return options.aws() ? AWS : options.endpoint().map(URI::getAuthority).orElse(AWS);
+    return options.endpoint().map(AwsHosts::serviceName).orElse(AwsHosts.S3);
   }
 
   /** Like {@link #endpoint}, but includes an endpoint that this host's configuration names. */
@@ -58,10 +58,22 @@ final class BucketIdentity {
         : Integer.toHexString(root.hashCode()) + ":" + root.substring(root.length() - LONGEST + 16);
   }
 
-  /** Version 0.1.0 took an endpoint that the host names for AWS. */
   boolean isSame(String mounted, String now) {
-    return mounted.equals(now)
-        || (bucket.options().foundEndpoint() && now.equals(identity) && mounted.equals(of(AWS)));
+    return mounted.equals(now) || corrected(mounted).equals(Optional.of(now));
+  }
+
+  /**
+   * The identity of a mount that an earlier release took for AWS. Version 0.1.0 did that if only
+   * the master's host named the endpoint, and versions up to 0.3.0 for every host below
+   * amazonaws.com.
+   */
+  Optional<String> corrected(String mounted) {
+    S3Options options = bucket.options();
+    boolean mistaken =
+        options.foundEndpoint()
+            ? !options.aws()
+            : options.endpoint().filter(AwsHosts::wasMistakenForS3).isPresent();
+    return mistaken && mounted.equals(of(AwsHosts.S3)) ? Optional.of(identity) : Optional.empty();
   }
 
   String get(StoreDeadline deadline) {

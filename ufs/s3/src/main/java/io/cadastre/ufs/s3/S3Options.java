@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.core.bucket.KeyOrder;
 import io.cadastre.core.config.ByteSizeType;
 import io.cadastre.core.config.DurationType;
@@ -361,9 +362,7 @@ record S3Options(
 
   /** Whether requests go to AWS itself, whose behaviour is known. */
   boolean aws() {
-    return endpoint.isEmpty()
-        || endpoint.get().getHost().endsWith(".amazonaws.com")
-        || endpoint.get().getHost().endsWith(".amazonaws.com.cn");
+    return endpoint.map(AwsHosts::isS3).orElse(true);
   }
 
   KeyOrder.Trust rangeTrust() {

@@ -101,6 +101,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public Optional<String> correctedIdentity(String mounted) {
+    return identity.corrected(mounted);
+  }
+
+  @Override
   public StoreLookup status(String path, StoreDeadline deadline) {
     return status(path, () -> lookup.find(path, deadline));
   }

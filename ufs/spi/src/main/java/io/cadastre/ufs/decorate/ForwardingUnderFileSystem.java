@@ -15,6 +15,7 @@ import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -277,6 +278,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   @Override
   public boolean isSameRoot(String mounted, String now) {
     return store.isSameRoot(mounted, now);
+  }
+
+  @Override
+  public Optional<String> correctedIdentity(String mounted) {
+    return store.correctedIdentity(mounted);
   }
 
   @Override

@@ -73,6 +73,17 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Returns the root's true identity, if an earlier release has journaled one that mistakes this
+   * store for another service. The leader then replaces it, and compares all entries of the mount
+   * again. {@link #isSameRoot} must accept both identities. No I/O.
+   *
+   * @param mounted the identity that was journaled with the mount
+   */
+  default Optional<String> correctedIdentity(String mounted) {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the root's location under a name that is the same for every URI, host and mount that
    * reaches the same data. May contact the store's machine.
    *

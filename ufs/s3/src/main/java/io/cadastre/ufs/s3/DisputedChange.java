@@ -47,7 +47,7 @@ final class DisputedChange {
         there
             .map(
                 made ->
-                    ObjectStatus.of(key, made).size() != 0
+                    (made.contentLength() != null && made.contentLength() != 0)
                         || !RequestStamp.of(made).value().isEmpty())
             .orElse(now.file() == null);
     if (!others) {

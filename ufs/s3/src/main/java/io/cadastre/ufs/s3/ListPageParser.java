@@ -8,7 +8,6 @@ import io.cadastre.ufs.s3.xml.StaxElements;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.net.URLDecoder;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -23,8 +22,8 @@ import javax.xml.stream.XMLStreamException;
  * complete {@code ListBucketResult} is an error, never an empty page. Used once, by one thread.
  */
 final class ListPageParser {
-  /** Holds 1,000 keys of the maximum length, if few of their bytes are encoded. */
-  private static final int MAX_PLAIN_BYTES = 2 << 20;
+  /** More than twice what 1,000 keys of the maximum length take if every byte is escaped. */
+  private static final int MAX_PAGE_BYTES = 16 << 20;
 
   private static final String ROOT = "ListBucketResult";
 
@@ -52,20 +51,19 @@ final class ListPageParser {
    *     XMLStreamException#getNestedException cause} if the body could not be read
    */
   static ListPage parse(InputStream body) throws XMLStreamException {
-    byte[] start;
+    byte[] page;
     try {
-      start = body.readNBytes(MAX_PLAIN_BYTES);
+      page = body.readNBytes(MAX_PAGE_BYTES + 1);
     } catch (IOException e) {
       throw new XMLStreamException(e);
     }
-    InputStream again = new ByteArrayInputStream(start);
-    if (start.length == MAX_PLAIN_BYTES) {
-      return parse(new StaxElements(new SequenceInputStream(again, body)));
+    if (page.length > MAX_PAGE_BYTES) {
+      throw malformed("it is longer than " + MAX_PAGE_BYTES + " bytes");
     }
     try {
-      return parse(new PlainElements(start));
+      return parse(new PlainElements(page));
     } catch (XMLStreamException unusual) {
-      return parse(new StaxElements(again));
+      return parse(new StaxElements(new ByteArrayInputStream(page)));
     }
   }
 
@@ -107,7 +105,7 @@ final class ListPageParser {
 
   private void object() throws XMLStreamException {
     String key = null;
-    long size = 0;
+    long size = -1;
     String etag = "";
     Instant modified = null;
     String storageClass = "";
@@ -129,16 +127,23 @@ final class ListPageParser {
     if (key == null) {
       throw malformed("an object has no key");
     }
+    if (size < 0) {
+      throw malformed("the object '" + key + "' has no valid size");
+    }
     objects.add(new ObjectStatus(key, size, etag, modified, storageClass));
   }
 
   private void commonPrefix() throws XMLStreamException {
+    int before = prefixes.size();
     for (String name = elements.nextChild(); name != null; name = elements.nextChild()) {
       if (name.equals("Prefix")) {
         prefixes.add(elements.text());
       } else {
         elements.skip();
       }
+    }
+    if (prefixes.size() == before) {
+      throw malformed("a common prefix has no name");
     }
   }
 

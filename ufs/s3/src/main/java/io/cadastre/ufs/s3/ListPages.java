@@ -11,6 +11,7 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.Abortable;
 
 /**
  * Takes the pages of listings off the wire before the SDK reads them: it makes a tree and then
@@ -49,7 +50,7 @@ final class ListPages implements ExecutionInterceptor {
 
   private static ListPage read(InputStream body) {
     try (body) {
-      return ListPageParser.parse(body);
+      return parse(body);
     } catch (XMLStreamException e) {
       // A body that breaks off is asked for again, one that is no listing is not.
       if (e.getNestedException() instanceof IOException cut) {
@@ -60,6 +61,18 @@ final class ListPages implements ExecutionInterceptor {
               + e.getMessage().replace("\n", ", "));
     } catch (IOException e) {
       throw SdkClientException.create("The store's response cannot be read", e);
+    }
+  }
+
+  private static ListPage parse(InputStream body) throws XMLStreamException {
+    try {
+      return ListPageParser.parse(body);
+    } catch (XMLStreamException e) {
+      // Closing would read the rest, which may have no end.
+      if (body instanceof Abortable connection) {
+        connection.abort();
+      }
+      throw e;
     }
   }
 }

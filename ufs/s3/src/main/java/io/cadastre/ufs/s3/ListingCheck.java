@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,6 +50,9 @@ final class ListingCheck {
 
   /** Two keys that are neither in key order nor in that of a tree walk; null if there are none. */
   private String disorder;
+
+  /** A file that is listed without an ETag; null if there is none. */
+  private String withoutEtag;
 
   private boolean cutOff;
 
@@ -111,6 +115,13 @@ final class ListingCheck {
     }
     if (fault.isPresent()) {
       return Finding.failed(fault.get(), remedy());
+    }
+    if (disorder == null && withoutEtag != null) {
+      return Finding.warning(
+          "The store lists "
+              + bucket.uri(withoutEtag)
+              + " without an ETag, so only its size and time can show a change, and no request can require its version",
+          "Write objects through the S3 API, or enable ETags in the store");
     }
     return disorder == null
         ? Finding.ok(
@@ -233,7 +244,10 @@ final class ListingCheck {
           disorder = "'" + previous + "' before '" + key + "'";
         }
         previous = key;
-        long size = object.size() == null ? 0 : object.size();
+        if (!key.endsWith("/") && Objects.toString(object.eTag(), "").isEmpty()) {
+          withoutEtag = key;
+        }
+        long size = Objects.requireNonNullElse(object.size(), -1L);
         if (!bucket.options().hides(new ObjectStatus(key, size, "", null, ""))) {
           found.put(key.substring(prefix.length()), object.eTag() + " " + object.lastModified());
         }

@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.UploadPartCopyRequest;
+import software.amazon.awssdk.services.s3.model.UploadPartCopyResponse;
 
 /**
  * The requests of a multipart copy. An upload is invisible until it is completed, so an earlier
@@ -41,15 +42,17 @@ final class MultipartCopier {
               headers,
               deadline,
               limits ->
-                  bucket
-                      .client()
-                      .createMultipartUpload(
-                          request ->
-                              request
-                                  .bucket(bucket.name())
-                                  .key(copy.key())
-                                  .overrideConfiguration(limits))
-                      .uploadId());
+                  S3Errors.required(
+                      bucket
+                          .client()
+                          .createMultipartUpload(
+                              request ->
+                                  request
+                                      .bucket(bucket.name())
+                                      .key(copy.key())
+                                      .overrideConfiguration(limits))
+                          .uploadId(),
+                      "UploadId"));
       ObjectStatus source = copy.source();
       return new Upload(copy.key(), id, source.etag(), method.partBytes(source.size()), List.of());
     } catch (UfsException e) {
@@ -61,7 +64,11 @@ final class MultipartCopier {
   String copyPart(ObjectStatus source, Upload upload, int number, StoreDeadline deadline) {
     long from = (number - 1) * upload.partBytes();
     long bytes = Math.min(upload.partBytes(), source.size() - from);
-    String range = "bytes=" + from + "-" + (from + bytes - 1);
+    // AWS allows a range only if the source has more than 5 MB.
+    String range =
+        bytes == source.size() && bucket.options().aws()
+            ? null
+            : "bytes=" + from + "-" + (from + bytes - 1);
     try {
       return SourceCondition.send(
           bucket,
@@ -84,16 +91,21 @@ final class MultipartCopier {
                 source.key(),
                 deadline,
                 limits ->
-                    bucket
-                        .client()
-                        .uploadPartCopy(
-                            request.overrideConfiguration(method.forCopyOf(bytes, limits)).build())
-                        .copyPartResult()
-                        .eTag());
+                    etagOf(
+                        bucket
+                            .client()
+                            .uploadPartCopy(
+                                request
+                                    .overrideConfiguration(method.forCopyOf(bytes, limits))
+                                    .build())));
           });
     } catch (UfsException e) {
       throw e.beforeChange();
     }
+  }
+
+  private static String etagOf(UploadPartCopyResponse response) {
+    return S3Errors.required(response.copyPartResult().eTag(), "ETag");
   }
 
   /**

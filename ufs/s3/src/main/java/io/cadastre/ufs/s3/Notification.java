@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Parses a bucket's event notifications: those of S3, MinIO and Ceph, also in an SNS envelope, and
@@ -20,6 +21,7 @@ final class Notification {
   private static final String TEST = "s3:TestEvent";
   private static final String KEY = "key";
   private static final int MAX_ENVELOPES = 3;
+  private static final Pattern REMOVAL = Pattern.compile("ObjectRemoved|Expiration|Object Deleted");
 
   private Notification() {}
 
@@ -27,7 +29,7 @@ final class Notification {
    * Something has happened to an object.
    *
    * @param path its key as a path, or as much of that as can be one
-   * @param fileOnly whether the path is the whole key
+   * @param fileOnly whether the path is the whole key, and the event says what became of it
    */
   record Told(String bucket, String path, Scope scope, boolean fileOnly) {
     /** The change in the bucket of this name at an endpoint. */
@@ -48,12 +50,12 @@ final class Notification {
       Map<?, ?> body = object(read, "the message");
       if (body.get("Records") instanceof List<?> records) {
         Set<Told> told = new LinkedHashSet<>();
-        records.forEach(record -> told.add(record(object(record, "a record"))));
+        records.forEach(record -> told.addAll(record(object(record, "a record"))));
         return told;
       } else if (TEST.equals(body.get("Event"))) {
         return Set.of();
       } else if (body.get("detail") instanceof Map<?, ?> detail) {
-        return bridged(String.valueOf(body.get("detail-type")), detail);
+        return bothWays(detail, String.valueOf(body.get("detail-type")));
       } else if (body.get("Message") instanceof String inner) {
         read = JsonReader.read(inner);
       } else {
@@ -64,33 +66,49 @@ final class Notification {
   }
 
   /** S3 and MinIO encode the key like a form, with a plus sign for a space. Ceph does not. */
-  private static Told record(Map<?, ?> record) {
+  private static Set<Told> record(Map<?, ?> record) {
     Map<?, ?> s3 = object(record.get("s3"), "s3");
-    String name = String.valueOf(record.get("eventName"));
-    boolean removed = name.contains("ObjectRemoved") || name.contains("Expiration");
-    String key = text(object(s3.get("object"), "object").get(KEY), KEY);
-    boolean encoded = !"ceph:s3".equals(record.get("eventSource"));
-    return told(s3, encoded ? URLDecoder.decode(key, StandardCharsets.UTF_8) : key, removed);
+    String event = String.valueOf(record.get("eventName"));
+    String key = keyOf(s3);
+    return switch (String.valueOf(record.get("eventSource"))) {
+      case "aws:s3", "minio:s3" ->
+          Set.of(told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event));
+      case "ceph:s3" -> Set.of(told(s3, key, event));
+      default -> bothWays(s3, event);
+    };
   }
 
-  /** EventBridge has keys as they are; one that looks encoded is taken both ways. */
-  private static Set<Told> bridged(String type, Map<?, ?> detail) {
-    boolean removed = type.contains("Deleted");
-    String key = text(object(detail.get("object"), "object").get(KEY), KEY);
+  /** For EventBridge and unknown senders: a key that looks encoded may or may not be. */
+  private static Set<Told> bothWays(Map<?, ?> s3, String event) {
+    String key = keyOf(s3);
     Set<Told> told = new LinkedHashSet<>();
-    told.add(told(detail, key, removed));
+    told.add(told(s3, key, event));
     try {
-      told.add(told(detail, URLDecoder.decode(key, StandardCharsets.UTF_8), removed));
+      told.add(told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event));
     } catch (IllegalArgumentException e) {
       // It was not encoded.
     }
     return told;
   }
 
-  private static Told told(Map<?, ?> s3, String key, boolean removed) {
+  private static String keyOf(Map<?, ?> s3) {
+    return text(object(s3.get("object"), "object").get(KEY), KEY);
+  }
+
+  /**
+   * An event that is neither a creation nor a removal may still have removed the object and its
+   * directories.
+   */
+  private static Told told(Map<?, ?> s3, String key, String event) {
     String bucket = text(object(s3.get("bucket"), "bucket").get("name"), "name");
     String path = path(key);
-    return new Told(bucket, path, removed ? Scope.REMOVED : Scope.ENTRY, path.equals(key));
+    boolean removed = REMOVAL.matcher(event).find();
+    boolean created = !removed && event.contains("Created");
+    return new Told(
+        bucket,
+        path,
+        created ? Scope.ENTRY : Scope.REMOVED,
+        (created || removed) && path.equals(key));
   }
 
   /** As much of a key as is a path. A slash at its end stands for a directory. */

@@ -23,7 +23,7 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
   /** S3's limit for the names and values of an object's user metadata. */
   private static final int MAX_METADATA_BYTES = 2_048;
 
-  private static final String STORAGE_CLASS = "x-amz-storage-class";
+  static final String STORAGE_CLASS = "x-amz-storage-class";
   private static final String LOCK = "x-amz-object-lock-";
   private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
   private static final Set<String> CONTENT =
@@ -72,7 +72,10 @@ record ObjectHeaders(Map<String, String> settings, Map<String, String> metadata,
       settings.remove(LOCK + "retain-until-date");
     }
     metadata.put(RequestStamp.HEADER, stamp.value());
-    boolean complete = original.missingMeta() == null || original.missingMeta() == 0;
+    // A response without a length describes decoded contents, so it may lack Content-Encoding.
+    boolean complete =
+        (original.missingMeta() == null || original.missingMeta() == 0)
+            && original.contentLength() != null;
     return new ObjectHeaders(
         settings, complete && canBeSent(metadata) ? metadata : Map.of(), tagsOf(original));
   }

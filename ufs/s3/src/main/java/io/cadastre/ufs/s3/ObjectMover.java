@@ -97,7 +97,9 @@ final class ObjectMover {
     String etag = copy(source, request, headers, deadline);
     StampedObject there = readAfterChange(destination, deadline);
     ObjectStatus copy = there.status();
-    boolean ours = there.stamp().equals(request.stamp()) || copy.etag().equals(etag);
+    boolean ours =
+        there.stamp().equals(request.stamp())
+            || (copy.condition() != null && copy.etag().equals(etag));
     try {
       if (copy.size() != file.size()) {
         throw wrongCopy(copy, "has " + copy.size() + " bytes instead of " + file.size());

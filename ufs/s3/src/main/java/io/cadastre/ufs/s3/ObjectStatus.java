@@ -22,10 +22,40 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
   /** Bounds the journal record of a marker. An ETag of AWS has at most 40 characters. */
   private static final int MAX_SERVED_ETAG = 80;
 
+  /** Every response of OpenStack Swift has this header. */
+  private static final String SWIFT_HEADER = "x-trans-id";
+
+  /**
+   * Whether HEAD describes the object as a listing would. A store or proxy that decompresses or
+   * compresses an object omits its length or ETag, or makes the ETag weak. Swift rounds the time up
+   * only in HEAD.
+   */
+  static boolean isExact(HeadObjectResponse object) {
+    return object.contentLength() != null
+        && hasStrongEtag(object)
+        && object.lastModified() != null
+        && object.sdkHttpResponse().firstMatchingHeader(SWIFT_HEADER).isEmpty();
+  }
+
+  private static boolean hasStrongEtag(HeadObjectResponse object) {
+    return !text(object.eTag()).isEmpty() && !object.eTag().startsWith("W/");
+  }
+
+  /** Whether HEAD has seen another version than this listed one, as far as it says. */
+  boolean contradicts(HeadObjectResponse object) {
+    if (hasStrongEtag(object) && !etag.isEmpty()) {
+      return !etag.replace("\"", "").equals(object.eTag().replace("\"", ""));
+    }
+    return modified != null
+        && object.lastModified() != null
+        && Math.abs(modified.getEpochSecond() - object.lastModified().getEpochSecond()) > 1;
+  }
+
+  /** The response must have a length; see {@link S3Lookup#describe}. */
   static ObjectStatus of(String key, HeadObjectResponse object) {
     return new ObjectStatus(
         key,
-        object.contentLength() == null ? 0 : object.contentLength(),
+        object.contentLength(),
         text(object.eTag()),
         object.lastModified(),
         text(object.storageClassAsString()));
@@ -65,15 +95,7 @@ record ObjectStatus(String key, long size, String etag, Instant modified, String
   UfsStatus toFile(String name) {
     long mtimeMillis = modified == null ? 0 : modified.getEpochSecond() * 1_000;
     return new UfsStatus(
-        name,
-        UfsStatus.Kind.FILE,
-        Math.max(0, size),
-        mtimeMillis,
-        "",
-        "",
-        FILE_MODE,
-        fingerprint(),
-        "");
+        name, UfsStatus.Kind.FILE, size, mtimeMillis, "", "", FILE_MODE, fingerprint(), "");
   }
 
   /**

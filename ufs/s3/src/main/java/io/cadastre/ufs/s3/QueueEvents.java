@@ -42,6 +42,9 @@ final class QueueEvents implements StoreEvents {
   /** After the first messages others are gathered for so long. */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** The shortest retention that SQS allows. It applies if a queue does not report its own. */
+  private static final String MIN_RETENTION_SECONDS = "60";
+
   private static final int MAX_SHOWN = 100;
 
   private final QueueOptions queue;
@@ -79,7 +82,8 @@ final class QueueEvents implements StoreEvents {
         attributes -> {
           keptSeconds =
               Long.parseLong(
-                  attributes.getOrDefault(QueueAttributeName.MESSAGE_RETENTION_PERIOD, "345600"));
+                  attributes.getOrDefault(
+                      QueueAttributeName.MESSAGE_RETENTION_PERIOD, MIN_RETENTION_SECONDS));
           redrives = !attributes.getOrDefault(QueueAttributeName.REDRIVE_POLICY, "").isEmpty();
         });
   }

@@ -12,11 +12,15 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -35,6 +39,8 @@ import software.amazon.awssdk.utils.Md5Utils;
  * change is UNKNOWN if any attempt may have been executed. Thread-safe; blocks.
  */
 final class S3Bucket implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(S3Bucket.class);
+
   /** The deadline and `s3.retries.max` end the retries; the latter is at most 20. */
   private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(25), 20);
 
@@ -47,6 +53,7 @@ final class S3Bucket implements AutoCloseable {
   private final RequestMeter meter;
   private final String prefix;
   private final KeyOrder order;
+  private final AtomicBoolean warnedOfStorageClass = new AtomicBoolean();
   private volatile boolean closed;
 
   /** A listed key that is in a directory, while the store's order is unknown. */
@@ -217,7 +224,8 @@ final class S3Bucket implements AutoCloseable {
     }
   }
 
-  private Optional<HeadObjectResponse> headOnce(String key, StoreDeadline deadline) {
+  /** As {@link #head}, for a caller that sends a listing after a refusal. */
+  Optional<HeadObjectResponse> headOnce(String key, StoreDeadline deadline) {
     try {
       return Optional.of(
           send(
@@ -321,9 +329,36 @@ final class S3Bucket implements AutoCloseable {
   /**
    * Sends a request that creates an object, with these headers and the mount's encryption and ACL.
    *
+   * <p>MinIO reports the remote tier of an object as its storage class, and refuses that name in a
+   * request. The new object then gets the default class, as with MinIO's own client.
+   *
    * @throws UfsException as {@link #change}
    */
   <T> T write(
+      String action,
+      String key,
+      Map<String, String> headers,
+      StoreDeadline deadline,
+      Function<AwsRequestOverrideConfiguration, T> request) {
+    try {
+      return writeExactly(action, key, headers, deadline, request);
+    } catch (UfsException e) {
+      Map<String, String> others = new HashMap<>(headers);
+      String storageClass = others.remove(ObjectHeaders.STORAGE_CLASS);
+      if (storageClass == null || options.aws() || !S3Errors.isInvalidStorageClass(e)) {
+        throw e;
+      }
+      if (!warnedOfStorageClass.getAndSet(true)) {
+        LOG.warn(
+            "The store refuses the storage class {} for a copy, so such copies get its default class: {}",
+            storageClass,
+            uri(key));
+      }
+      return writeExactly(action, key, others, deadline, request);
+    }
+  }
+
+  private <T> T writeExactly(
       String action,
       String key,
       Map<String, String> headers,

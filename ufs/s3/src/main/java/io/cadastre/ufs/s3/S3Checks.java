@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.StepPosition.Upload;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.Finding;
@@ -13,6 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -218,34 +220,26 @@ final class S3Checks {
   }
 
   private Finding partCopy(StoreDeadline deadline) {
-    scratch.put("part-source", deadline);
-    String source = scratch.key("part-source");
-    String key = scratch.key("part");
-    String upload = scratch.beginUpload("part", deadline);
+    String etag = Objects.toString(scratch.put("part-source", deadline), "");
+    ObjectStatus source =
+        new ObjectStatus(scratch.key("part-source"), ScratchObjects.BYTES, etag, null, "");
+    Upload upload =
+        new Upload(
+            scratch.key("part"),
+            scratch.beginUpload("part", deadline),
+            etag,
+            source.size(),
+            List.of());
     try {
-      bucket.change(
-          "copy a part of",
-          source,
-          deadline,
-          limits ->
-              bucket
-                  .client()
-                  .uploadPartCopy(
-                      copy ->
-                          copy.sourceBucket(bucket.name())
-                              .sourceKey(source)
-                              .destinationBucket(bucket.name())
-                              .destinationKey(key)
-                              .uploadId(upload)
-                              .partNumber(1)
-                              .overrideConfiguration(limits)));
+      new MultipartCopier(bucket, new CopyMethod(bucket, new ObjectAttachments(bucket)))
+          .copyPart(source, upload, 1, deadline);
       return Finding.ok("The endpoint copies in parts; the speed of large copies is not checked");
     } catch (UfsException e) {
       if (e.kind() != Kind.UNSUPPORTED && !S3Errors.isInvalidArgument(e)) {
         throw e;
       }
       return Finding.warning(
-          "The endpoint has no UploadPartCopy, so the rename of a large object can time out",
+          "The endpoint has no UploadPartCopy with a range and a condition, so the rename of a large object can time out",
           "Raise s3.request.timeout and cadastre.master.ufs.deadline if you rename large objects");
     }
   }

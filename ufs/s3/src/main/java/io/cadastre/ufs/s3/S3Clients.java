@@ -1,11 +1,14 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.error.MetadataException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkRequest;
@@ -26,6 +29,7 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
@@ -171,6 +175,10 @@ final class S3Clients {
     private static final int LONGEST_ERROR = 8 << 10;
     private static final String ERROR = "<Error";
 
+    /** After an error that names no object, {@link BatchDeleter} deletes each one by itself. */
+    private static final String UNCONFIRMED =
+        "<DeleteResult><Error><Key/><Code>Unconfirmed</Code></Error></DeleteResult>";
+
     @Override
     public SdkHttpResponse modifyHttpResponse(
         Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
@@ -182,13 +190,36 @@ final class S3Clients {
       return hidden ? response.toBuilder().statusCode(INTERNAL_ERROR).build() : response;
     }
 
+    /** A quiet DeleteObjects names only its failures, so any other body would pass for success. */
+    @Override
+    public Optional<InputStream> modifyHttpResponseContent(
+        Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+      if (!(context.request() instanceof DeleteObjectsRequest)
+          || !context.httpResponse().isSuccessful()) {
+        return context.responseBody();
+      }
+      InputStream body = context.responseBody().orElseGet(InputStream::nullInputStream);
+      byte[] start = start(body);
+      String text = new String(start, StandardCharsets.UTF_8);
+      return Optional.of(
+          text.contains("<Delete") || text.contains(ERROR)
+              ? new SequenceInputStream(new ByteArrayInputStream(start), body)
+              : new ByteArrayInputStream(UNCONFIRMED.getBytes(StandardCharsets.UTF_8)));
+    }
+
     private static boolean hasNoBody(SdkRequest request) {
       return request instanceof PutObjectRequest || request instanceof DeleteObjectRequest;
     }
 
+    /** A web page comes from a proxy that has not passed the request on. */
     private static boolean isError(InputStream body) {
+      String text = new String(start(body), StandardCharsets.UTF_8);
+      return text.contains(ERROR) || text.toLowerCase(Locale.ROOT).contains("<html");
+    }
+
+    private static byte[] start(InputStream body) {
       try {
-        return new String(body.readNBytes(LONGEST_ERROR), StandardCharsets.UTF_8).contains(ERROR);
+        return body.readNBytes(LONGEST_ERROR);
       } catch (IOException e) {
         throw SdkClientException.create("The store's response was cut off", e);
       }

@@ -11,6 +11,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
  * The one table from what the SDK throws to kinds. What is not in it is UNKNOWN, which is always
@@ -127,6 +128,17 @@ final class S3Errors {
         : Kind.UNKNOWN;
   }
 
+  /**
+   * Returns a part of a successful response. Call it within the request, whose outcome is unknown
+   * without that part.
+   */
+  static <T> T required(T value, String name) {
+    if (value == null) {
+      throw SdkClientException.create("The store's response has no " + name);
+    }
+    return value;
+  }
+
   /** The store's error code; empty if it has sent none. */
   static String code(UfsException failure) {
     return failure.getCause() instanceof AwsServiceException e ? code(e) : "";
@@ -231,5 +243,9 @@ final class S3Errors {
     return failure.kind() == Kind.REFUSED
         && failure.getCause() instanceof AwsServiceException e
         && code(e).equals("InvalidArgument");
+  }
+
+  static boolean isInvalidStorageClass(UfsException failure) {
+    return failure.kind() == Kind.REFUSED && code(failure).equals("InvalidStorageClass");
   }
 }

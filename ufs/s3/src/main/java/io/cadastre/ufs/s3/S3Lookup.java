@@ -10,6 +10,7 @@ import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /**
  * Looks up one path. A file is an object at its key. A directory exists if any key begins with the
@@ -78,7 +79,7 @@ final class S3Lookup {
       return new Found(path, null, true);
     }
     if (file.isEmpty()) {
-      file = bucket.head(key, deadline).map(head -> ObjectStatus.of(key, head));
+      file = bucket.head(key, deadline).flatMap(head -> describe(key, head, deadline));
     }
     return noDirectory(path, file);
   }
@@ -87,14 +88,38 @@ final class S3Lookup {
   Found findFile(String path, StoreDeadline deadline) {
     String key = bucket.keyOf(path);
     try {
-      return noDirectory(path, bucket.head(key, deadline).map(head -> ObjectStatus.of(key, head)));
+      Optional<HeadObjectResponse> head = bucket.headOnce(key, deadline);
+      if (head.stream().allMatch(ObjectStatus::isExact)) {
+        return noDirectory(path, head.map(exact -> ObjectStatus.of(key, exact)));
+      }
     } catch (UfsException e) {
       // HEAD needs the right to read the object, and the customer's key if it has one.
-      if (e.kind() == Kind.DENIED || e.kind() == Kind.REFUSED) {
-        return find(path, deadline);
+      if (e.kind() != Kind.DENIED && e.kind() != Kind.REFUSED) {
+        throw e;
       }
-      throw e;
     }
+    return find(path, deadline);
+  }
+
+  /**
+   * The object that HEAD has found. If the response is not exact, a listing describes the object.
+   *
+   * @return empty if neither says how long the object is, because it has been deleted since
+   * @throws UfsException UNAVAILABLE if the object was overwritten between the two requests
+   */
+  Optional<ObjectStatus> describe(String key, HeadObjectResponse head, StoreDeadline deadline) {
+    if (ObjectStatus.isExact(head)) {
+      return Optional.of(ObjectStatus.of(key, head));
+    }
+    Optional<ObjectStatus> listed = object(key, deadline);
+    if (listed.isPresent() && listed.get().contradicts(head)) {
+      throw new UfsException(
+          Kind.UNAVAILABLE, bucket.uri(key) + " changed while it was being read");
+    }
+    // Some stores find keys that they do not list; see DirectoryEntries.
+    return listed.isEmpty() && head.contentLength() != null
+        ? Optional.of(ObjectStatus.of(key, head))
+        : listed;
   }
 
   private Found noDirectory(String path, Optional<ObjectStatus> file) {

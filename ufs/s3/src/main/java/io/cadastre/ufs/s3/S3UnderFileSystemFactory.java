@@ -17,8 +17,8 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
   private static final String SCHEME = "s3";
   private static final String BUCKET_NAME = "[A-Za-z0-9][A-Za-z0-9._-]{1,254}";
 
-  /** Ends the names of directory buckets, whose listings have no order. */
-  private static final String DIRECTORY_BUCKET = "--x-s3";
+  /** The names of directory buckets and of their access points, whose listings have no order. */
+  private static final String DIRECTORY_BUCKET = ".*--xa?-s3";
 
   /** Called by {@link java.util.ServiceLoader}. */
   public S3UnderFileSystemFactory() {}
@@ -74,7 +74,7 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
       throw MetadataException.invalid(
           "store URI", "'" + location + "' has no bucket; expected s3://bucket/prefix");
     }
-    if (bucket.endsWith(DIRECTORY_BUCKET)) {
+    if (bucket.matches(DIRECTORY_BUCKET)) {
       throw MetadataException.invalid(
           "store URI",
           "'"

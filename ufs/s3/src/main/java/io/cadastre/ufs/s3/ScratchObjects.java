@@ -29,6 +29,9 @@ final class ScratchObjects {
   /** Not empty, so that a read has something to decrypt. */
   private static final byte[] CONTENT = {'x'};
 
+  /** The size of each object that {@link #put} writes. */
+  static final int BYTES = CONTENT.length;
+
   /** MinIO lists the versions of `a/x` only when those of `a` are gone. */
   private static final int VERSION_ROUNDS = 2;
 

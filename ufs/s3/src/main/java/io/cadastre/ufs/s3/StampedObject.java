@@ -17,7 +17,11 @@ record StampedObject(ObjectStatus status, HeadObjectResponse head) {
     try {
       return bucket
           .head(key, deadline)
-          .map(head -> new StampedObject(ObjectStatus.of(key, head), head));
+          .flatMap(
+              head ->
+                  new S3Lookup(bucket)
+                      .describe(key, head, deadline)
+                      .map(status -> new StampedObject(status, head)));
     } catch (UfsException e) {
       throw e.beforeChange();
     }

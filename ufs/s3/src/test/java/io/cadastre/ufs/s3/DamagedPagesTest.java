@@ -192,7 +192,7 @@ class DamagedPagesTest {
 
   @Test
   void aPageThatLacksEntriesInItsMiddleIsRefused() {
-    String entry = "<Contents><Key>k</Key></Contents>";
+    String entry = "<Contents><Key>k</Key><Size>1</Size></Contents>";
     assertThatThrownBy(() -> parse(HEAD + "<KeyCount>3</KeyCount>" + entry + entry + TAIL))
         .isInstanceOf(XMLStreamException.class)
         .hasMessageContaining("it contains 2 entries but declares 3");
@@ -208,8 +208,8 @@ class DamagedPagesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "<a>", "<a b='c'>", "<Contents><Key>", "<Contents><Key>k</Key></Contents>", "&lt;", "x",
-            "<!---->",
+        "<a>", "<a b='c'>", "<Contents><Key>", "<Contents><Key>k</Key><Size>1</Size></Contents>",
+            "&lt;", "x", "<!---->",
         "<?a b?>", "<![CDATA[x]]>", "</a>", "<a xmlns:b='c'/>", "<Contents><Key>&amp;", "<", "\n"
       })
   void whatIsRepeatedWithoutEndTakesNoMoreMemoryThanItsLengthExplains(String scrap) {

@@ -13,6 +13,7 @@ import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What buckets, policies, gateways and the master's environment ask of a client. */
@@ -266,5 +270,61 @@ class EndpointsTest {
   void anUnderscoreInTheHostIsNamed() {
     assertThatThrownBy(() -> S3Options.endpoint(S3Options.ENDPOINT, "http://stack_minio:9000"))
         .hasMessageContaining("underscore");
+  }
+
+  @ParameterizedTest
+  @CsvFileSource(resources = "/s3-hosts.csv")
+  void onlyTheHostsOfS3AreTrusted(String host, boolean isS3) {
+    S3Options options =
+        S3Options.of(UfsSettings.of(Map.of("s3.endpoint", "https://" + host + ":443")), "s3");
+
+    assertThat(options.aws()).isEqualTo(isS3);
+    assertThat(BucketIdentity.endpoint(options)).isEqualTo(isS3 ? "aws" : host + ":443");
+  }
+
+  /** Opening a store sends nothing, so these names are only parsed. */
+  @ParameterizedTest
+  @CsvSource({
+    "minio.elb.us-east-1.amazonaws.com, true",
+    "s3.us-east-1.amazonaws.com, false",
+    "minio.example, false"
+  })
+  void onlyAMountThatWasMistakenForAwsGetsANewIdentity(String host, boolean mistaken) {
+    String own = "s3:" + host + ":bucket/root/";
+    try (UnderFileSystem store =
+        S3Server.open("root", S3Server.options(URI.create("https://" + host)))) {
+      assertThat(store.correctedIdentity("s3:aws:bucket/root/"))
+          .isEqualTo(mistaken ? Optional.of(own) : Optional.empty());
+      assertThat(store.isSameRoot("s3:aws:bucket/root/", own)).isEqualTo(mistaken);
+      assertThat(store.correctedIdentity("s3:aws:bucket/other/")).isEmpty();
+      assertThat(store.correctedIdentity(own)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"auto", "on"})
+  void anObjectInARemoteTierIsRenamedToTheDefaultClass(String conditions) {
+    Map<String, String> tier = Map.of(StoredAttributes.STORAGE_CLASS, "WARM");
+    bucket.write("root/d/f", new byte[1], tier);
+    bucket.write("root/d/empty", new byte[0], tier);
+    bucket.write("root/d/g", new byte[1], tier);
+    bucket.write(
+        "root/d/reduced",
+        new byte[1],
+        Map.of(StoredAttributes.STORAGE_CLASS, "REDUCED_REDUNDANCY"));
+    refuse(
+        request -> "WARM".equals(request.header(StoredAttributes.STORAGE_CLASS)),
+        Answer.error(400, "InvalidStorageClass"));
+
+    try (UnderFileSystem store = server.open("root", Map.of("s3.conditions", conditions))) {
+      store.rename("d/f", "f", null, soon());
+      store.rename("d/empty", "empty", null, soon());
+      store.rename("d", "e", null, soon());
+    }
+
+    assertThat(bucket.contents(""))
+        .containsOnlyKeys("root/f", "root/empty", "root/e/", "root/e/g", "root/e/reduced");
+    assertThat(bucket.object("root/e/reduced").orElseThrow().attributes().storageClass())
+        .isEqualTo("REDUCED_REDUNDANCY");
   }
 }

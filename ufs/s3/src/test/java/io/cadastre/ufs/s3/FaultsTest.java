@@ -323,7 +323,10 @@ class FaultsTest {
         List.of("cheap", "LIST", "LIST=", "LIST=-1", "LIST=NaN", "LIST=1,LIST=2")) {
       assertRefused("s3.prices", prices, "LIST=0.005,HEAD=0.0004");
     }
-    for (String uri : new String[] {"s3:///x", "s3://b ad/x", "s3://fast--euw1-az1--x-s3/"}) {
+    for (String uri :
+        new String[] {
+          "s3:///x", "s3://b ad/x", "s3://fast--euw1-az1--x-s3/", "s3://point--euw1-az1--xa-s3/"
+        }) {
       assertThatThrownBy(() -> new UnderFileSystems().open(uri, UfsSettings.of(Map.of())))
           .as(uri)
           .isInstanceOf(MetadataException.class)

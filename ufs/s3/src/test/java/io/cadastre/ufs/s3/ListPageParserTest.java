@@ -55,7 +55,7 @@ class ListPageParserTest {
                     <StorageClass>GLACIER</StorageClass>
                     <RestoreStatus><IsRestoreInProgress>false</IsRestoreInProgress></RestoreStatus>
                   </Contents>
-                  <Contents><Key><![CDATA[a/<b>]]>&amp;c</Key></Contents>
+                  <Contents><Key><![CDATA[a/<b>]]>&amp;c</Key><Size>0</Size></Contents>
                   <CommonPrefixes><Prefix>a/d/</Prefix></CommonPrefixes>
                   <CommonPrefixes><Prefix>a/e/</Prefix></CommonPrefixes></ListBucketResult>
                 """);
@@ -90,7 +90,8 @@ class ListPageParserTest {
     List<String> parts = List.of("a", "%", "%3D", "%7f", "%2", "%25", "+", "%C3%BC", "%80", "-1");
     for (int i = 0; i < 5_000; i++) {
       String key = random.ints(4, 0, parts.size()).mapToObj(parts::get).collect(joining());
-      String xml = "<EncodingType>url</EncodingType>" + object("<Key>" + key + "</Key>");
+      String xml =
+          "<EncodingType>url</EncodingType>" + object("<Key>" + key + "</Key><Size>1</Size>");
       String expected;
       try {
         expected = URLDecoder.decode(key, StandardCharsets.UTF_8);
@@ -105,7 +106,15 @@ class ListPageParserTest {
   @Test
   void aPageOfSeveralMegabytesIsReadWhole() throws XMLStreamException {
     String key = "%C3%BC".repeat(512);
-    assertThat(page(object("<Key>" + key + "</Key>").repeat(1_000)).objects()).hasSize(1_000);
+    assertThat(page(object("<Key>" + key + "</Key><Size>1</Size>").repeat(1_000)).objects())
+        .hasSize(1_000);
+  }
+
+  @Test
+  void aPageWithoutBoundsIsRefused() {
+    assertThatThrownBy(() -> page(" ".repeat(16 << 20)))
+        .isInstanceOf(XMLStreamException.class)
+        .hasMessageContaining("is longer than");
   }
 
   @Test
@@ -123,7 +132,7 @@ class ListPageParserTest {
     "2026-11-29T10:15:30+02:00, 2026-11-29T08:15:30Z"
   })
   void timesAreReadToTheSecond(String written, Instant meant) throws XMLStreamException {
-    String key = "<Key>k</Key><LastModified>" + written + "</LastModified>";
+    String key = "<Key>k</Key><Size>1</Size><LastModified>" + written + "</LastModified>";
     assertThat(page(object(key)).objects().get(0).modified()).isEqualTo(meant);
   }
 
@@ -138,7 +147,7 @@ class ListPageParserTest {
         ""
       })
   void whatIsNoTimeIsRefused(String written) {
-    String key = "<Key>k</Key><LastModified>" + written + "</LastModified>";
+    String key = "<Key>k</Key><Size>1</Size><LastModified>" + written + "</LastModified>";
     assertThatThrownBy(() -> page(object(key)))
         .isInstanceOf(XMLStreamException.class)
         .hasMessageContaining("invalid time '" + written + "'");
@@ -155,9 +164,14 @@ class ListPageParserTest {
         HEAD + "<Contents><Key>a</Key></Contents>",
         HEAD + "<Contents><Key>a</Key>" + TAIL,
         HEAD + "<Contents><Size>1</Size></Contents>" + TAIL,
+        HEAD + "<Contents><Key>a</Key></Contents>" + TAIL,
+        HEAD + "<Contents><Key>a</Key><Size>-1</Size></Contents>" + TAIL,
+        HEAD + "<CommonPrefixes/>" + TAIL,
         HEAD + "<Contents><Key>a<b/></Key></Contents>" + TAIL,
         HEAD + "<Contents><Key>a</Key><Size>x</Size></Contents>" + TAIL,
-        HEAD + "<EncodingType>url</EncodingType><Contents><Key>%x</Key></Contents>" + TAIL,
+        HEAD
+            + "<EncodingType>url</EncodingType><Contents><Key>%x</Key><Size>1</Size></Contents>"
+            + TAIL,
         HEAD + TAIL + "<more/>",
         HEAD + "</ListBucketResult>",
         HEAD + "<IsTruncated>perhaps</IsTruncated></ListBucketResult>",

@@ -99,4 +99,12 @@ class QueueLossesTest {
     assertThat(events.warning().orElseThrow()).contains("remove the redrive policy");
     assertThat(aws.requests("GetQueueAttributes").get(0).body()).contains("RedrivePolicy");
   }
+
+  @Test
+  void aQueueThatDoesNotReportItsRetentionHasTheShortestOne() {
+    aws.answer("GetQueueAttributes", 200, "{}");
+
+    assertThat(receiveOneOfAge(Duration.ofMinutes(2)).gap().orElseThrow())
+        .contains("keeps messages for 60 s");
+  }
 }

@@ -301,4 +301,31 @@ class S3ChecksTest {
     assertThat(server.bucket.contents("")).isEmpty();
     assertThat(server.bucket.openUploads()).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"x-amz-copy-source-if-match", "x-amz-copy-source-range"})
+  void aPartIsCopiedWithTheHeadersOfARename(String unsupported) {
+    server.between(
+        (request, store) ->
+            request.operation() == BucketOperation.COPY_PART && request.header(unsupported) != null
+                ? Answer.error(501, "NotImplemented")
+                : store.get());
+
+    assertThat(check(true).get("part copy").status()).isEqualTo(Status.WARNING);
+  }
+
+  @Test
+  void aListingWithoutEtagsIsAWarning() {
+    fill(1);
+    server.between(
+        (request, store) -> {
+          Answer answer = store.get();
+          String body = new String(answer.body(), StandardCharsets.UTF_8);
+          return request.operation() == BucketOperation.LIST_OBJECTS
+              ? Answer.of(200, body.replaceAll("<ETag>.*?</ETag>", ""))
+              : answer;
+        });
+
+    assertThat(check(false).get("listing").detail()).contains("lake/logs/0 without an ETag");
+  }
 }

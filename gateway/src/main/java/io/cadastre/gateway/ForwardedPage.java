@@ -77,7 +77,8 @@ final class ForwardedPage {
                     : request.relay().thenApply(relayed -> false));
   }
 
-  private static ListedPage<Xml> parse(byte[] body, ListQuery query) {
+  /** Refuses the same incomplete pages as the masters, because a client would trust the result. */
+  static ListedPage<Xml> parse(byte[] body, ListQuery query) {
     try {
       Xml page = Xml.parse(body, "ListBucketResult");
       UnaryOperator<String> decode =
@@ -86,10 +87,17 @@ final class ForwardedPage {
               : text -> text;
       List<Entry<Xml>> listed = new ArrayList<>();
       for (Xml common : page.children("CommonPrefixes")) {
-        listed.add(new Entry<>(decode.apply(common.text("Prefix")), null));
+        listed.add(new Entry<>(decode.apply(required(common, "Prefix")), null));
       }
       for (Xml object : page.children("Contents")) {
-        listed.add(new Entry<>(decode.apply(object.text("Key")), object));
+        required(object, "Size");
+        listed.add(new Entry<>(decode.apply(required(object, "Key")), object));
+      }
+      String declared = page.text("KeyCount").strip();
+      // Some stores count only objects.
+      if (!declared.isEmpty() && listed.size() < Long.parseLong(declared)) {
+        throw new IllegalArgumentException(
+            "it contains " + listed.size() + " entries but declares " + declared);
       }
       // Some stores normalize the prefix.
       listed.removeIf(entry -> !entry.key().startsWith(query.prefix()));
@@ -98,6 +106,14 @@ final class ForwardedPage {
     } catch (S3Error | IllegalArgumentException e) {
       throw S3Error.unavailable("The store sent an invalid listing: " + e.getMessage());
     }
+  }
+
+  private static String required(Xml entry, String field) {
+    String text = entry.text(field);
+    if (text.isEmpty()) {
+      throw new IllegalArgumentException("an entry has no " + field);
+    }
+    return text;
   }
 
   private CompletableFuture<Boolean> accept(ListedPage<Xml> page) {

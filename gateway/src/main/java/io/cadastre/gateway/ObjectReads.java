@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -150,7 +151,7 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
 
   /** Compares two ages, so the clocks of the store and the cluster need not agree. */
   private static boolean isStalePlan(S3Call call, KeyStatus listed, HttpResponse response) {
-    if (!listed.hasShown() || !isResized(call, listed.getShown().getSize(), response)) {
+    if (!listed.hasShown() || !mayBeResized(call, listed, response)) {
       return false;
     }
     Long modified = response.headers().getTimeMillis("last-modified");
@@ -160,7 +161,18 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
         || now - modified + DATE_ERROR_MILLIS >= listed.getShown().getAgeMillis();
   }
 
-  private static boolean isResized(S3Call call, long listedSize, HttpResponse response) {
+  /** A replacement whose length the store does not report may have any length. */
+  private static boolean mayBeResized(S3Call call, KeyStatus listed, HttpResponse response) {
+    int status = response.status().code();
+    return isResized(call, listed.getShown().getSize(), response)
+        || ((status == 200 || status == 206)
+            && totalLength(call, response).isEmpty()
+            && listed.hasEntry()
+            && isReplaced(call, listed.getEntry(), response));
+  }
+
+  /** The length of the whole object; empty if the response does not say. */
+  private static OptionalLong totalLength(S3Call call, HttpResponse response) {
     int status = response.status().code();
     boolean whole =
         status == 200
@@ -171,10 +183,15 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
             response
                 .headers()
                 .get("content-range", whole ? response.headers().get("content-length", "") : ""));
-    if (total.matches()) {
-      return Long.parseLong(total.group(1)) != listedSize;
+    return total.matches() ? OptionalLong.of(Long.parseLong(total.group(1))) : OptionalLong.empty();
+  }
+
+  private static boolean isResized(S3Call call, long listedSize, HttpResponse response) {
+    OptionalLong total = totalLength(call, response);
+    if (total.isPresent()) {
+      return total.getAsLong() != listedSize;
     }
-    if (status != 416) {
+    if (response.status().code() != 416) {
       return false;
     }
     Matcher start =
@@ -196,7 +213,8 @@ record ObjectReads(Mounts mounts, Store store, Metrics metrics) {
     };
   }
 
+  /** A proxy that compresses a response makes its ETag weak. */
   private static String unquoted(String etag) {
-    return etag.replace("\"", "");
+    return etag.substring(etag.startsWith("W/") ? 2 : 0).replace("\"", "");
   }
 }

@@ -126,8 +126,12 @@ final class StoreRequest {
 
   /** Whether the store cannot apply this request in the future. */
   boolean isSettled() {
-    // A 5xx may come from a proxy, while the store behind it still works on the request.
-    return !finished || (responseRead && response.status().code() < 500);
+    return !finished || (responseRead && isFinal(response.status().code()));
+  }
+
+  /** The other statuses may come from a proxy, while the store still works on the request. */
+  private static boolean isFinal(int status) {
+    return status < 500 && status != 408 && status != 429;
   }
 
   private CompletableFuture<Void> send(HttpContent content) {

@@ -42,8 +42,8 @@ final class QueueEvents implements StoreEvents {
   /** After the first messages others are gathered for so long. */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The shortest retention that SQS allows. It applies if a queue does not report its own. */
-  private static final String MIN_RETENTION_SECONDS = "60";
+  /** For a queue that reports no retention: a restart is not a gap, but a longer outage is. */
+  private static final String UNKNOWN_RETENTION_SECONDS = "600";
 
   private static final int MAX_SHOWN = 100;
 
@@ -83,7 +83,7 @@ final class QueueEvents implements StoreEvents {
           keptSeconds =
               Long.parseLong(
                   attributes.getOrDefault(
-                      QueueAttributeName.MESSAGE_RETENTION_PERIOD, MIN_RETENTION_SECONDS));
+                      QueueAttributeName.MESSAGE_RETENTION_PERIOD, UNKNOWN_RETENTION_SECONDS));
           redrives = !attributes.getOrDefault(QueueAttributeName.REDRIVE_POLICY, "").isEmpty();
         });
   }

@@ -101,10 +101,10 @@ class QueueLossesTest {
   }
 
   @Test
-  void aQueueThatDoesNotReportItsRetentionHasTheShortestOne() {
+  void aQueueThatDoesNotReportItsRetentionIsTrustedOnlyBriefly() {
     aws.answer("GetQueueAttributes", 200, "{}");
 
-    assertThat(receiveOneOfAge(Duration.ofMinutes(2)).gap().orElseThrow())
-        .contains("keeps messages for 60 s");
+    assertThat(receiveOneOfAge(Duration.ofMinutes(20)).gap().orElseThrow())
+        .contains("keeps messages for 600 s");
   }
 }

@@ -8,7 +8,9 @@ import io.cadastre.core.api.proto.Rename;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.record.FormatVersion;
@@ -50,7 +52,8 @@ final class LocalReplica implements AutoCloseable {
   private final PathResolver resolver;
   private final Caller caller = Caller.system("bench");
   private final InodeIdAllocator ids = new InodeIdAllocator(InodeRow.ROOT_ID + 1);
-  private final KeyHistory keys = new KeyHistory();
+  private final KeyHistory keys =
+      new KeyHistory(KeyHistory.MAX_BYTES, TimeSource.system(), new Metrics());
   private long index;
 
   LocalReplica() throws IOException {

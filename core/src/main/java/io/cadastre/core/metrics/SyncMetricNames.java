@@ -149,6 +149,13 @@ public interface SyncMetricNames {
               "With many evictions and few hits, raise"
                   + " `cadastre.master.metadata.sync.absent.cache.max.entries`.")
           .help("Paths that were evicted because the cache of absent paths was full.");
+  MetricName KEY_HISTORY_FORGOTTEN =
+      SYNC.counter("cadastre.keys.history.forgotten", "kind")
+          .unit("entries")
+          .advice(
+              "If it rises while the gateway refuses correct plans as stale, raise the masters'"
+                  + " heap.")
+          .help("Pages, resizes and writes that the leader's full history of keys has forgotten.");
   MetricName SYNC_TASKS_RUNNING =
       SYNC.gauge("cadastre.sync.tasks.running")
           .unit("loads")

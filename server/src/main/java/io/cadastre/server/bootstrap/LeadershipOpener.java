@@ -26,6 +26,7 @@ import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.transaction.InodeIdAllocator;
+import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.OpenIntents;
@@ -56,6 +57,7 @@ final class LeadershipOpener {
   private final MasterParts parts;
   private final FatalHandler fatal;
   private final LockMetrics lockMetrics;
+  private final Metrics metrics;
 
   /**
    * @param admission throws a MetadataException while writes are to be refused
@@ -71,6 +73,7 @@ final class LeadershipOpener {
       MasterParts parts,
       FatalHandler fatal) {
     this.journal = journal;
+    this.metrics = metrics;
     this.parts = parts;
     this.fatal = fatal;
     this.configuration = configuration;
@@ -174,7 +177,8 @@ final class LeadershipOpener {
             clock,
             new InodeIdAllocator(nextInodeId),
             new OperationTable(configuration.get(ConfigKeys.OPERATIONS_LIFE).toMillis(), admission),
-            backPressure);
+            backPressure,
+            new KeyHistory(KeyHistory.MAX_BYTES, TimeSource.system(), metrics));
     if (!initialised) {
       initialise(leadership);
     }

@@ -27,6 +27,7 @@ import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyFreshness;
 import io.cadastre.server.sync.keys.KeyPath;
 import io.cadastre.server.sync.keys.KeyWalk;
+import io.cadastre.server.transaction.KeyHistory.Servable;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.PathResolver;
@@ -87,16 +88,17 @@ final class KeyReads {
       return status;
     }
     Optional<Resolution> file = places.stream().map(access::checkRead).toList().get(0);
+    long nowMillis = pass.nowMillis(view);
     KeyFreshness freshness =
-        syncs.freshness(pass.leadership(), access, request.getSync(), pass.nowMillis(view));
+        syncs.freshness(pass.leadership(), access, request.getSync(), nowMillis);
     if (file.isEmpty()) {
       return status;
     }
-    boolean servable = !syncs.isStale(mount) && freshness.mayHaveServed(mount, file.get());
+    Servable servable = freshness.servable(mount, file.get(), syncs.isStale(mount));
     if (pass.leadership() != null && !WriteLeases.isHeld(view, file.get().path())) {
       pass.leadership()
           .keys()
-          .shown(call.caller().user(), file.get(), servable)
+          .shown(call.caller().user(), file.get(), servable, nowMillis)
           .ifPresent(
               shown ->
                   status
@@ -104,7 +106,7 @@ final class KeyReads {
                       .setSize(shown.size())
                       .setAgeMillis(shown.age().toMillis()));
     }
-    if (servable) {
+    if (servable == Servable.NOW) {
       InodeBody body = file.get().body();
       status.setEntry(
           KeyWalk.entry(
@@ -227,10 +229,9 @@ final class KeyReads {
       List<KeyPath> places = KeyPath.of(view, mount, request.getPrefix());
       List<Optional<Resolution>> tops = places.stream().map(access::checkList).toList();
       if (!isProbe() && !request.hasAfter() && places.get(0).rest().isEmpty()) {
-        leadership
-            .keys()
-            .began(
-                call.caller().user(), places.get(0).directory(), request.getDelimiter().isEmpty());
+        boolean recursive = request.getDelimiter().isEmpty();
+        tops.get(0)
+            .ifPresent(top -> leadership.keys().began(call.caller().user(), top.id(), recursive));
       }
       KeyPage.Builder page =
           obstacle(view, places.get(0))
@@ -283,7 +284,7 @@ final class KeyReads {
         KeyPage.Builder page = walk.run(prefix, top.get());
         due = walk.due();
         if (page.getOutcome() == KeyPage.Outcome.SERVED && !isProbe()) {
-          leadership.keys().served(call.caller().user(), walk.entered());
+          walk.addTo(leadership.keys(), call.caller().user());
         }
         return page;
       }

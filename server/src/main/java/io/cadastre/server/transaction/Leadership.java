@@ -32,7 +32,7 @@ public final class Leadership implements AutoCloseable {
   private final BackPressure backPressure;
   private final OpenIntents intents = new OpenIntents();
   private final InFlightOperations inFlight = new InFlightOperations(intents);
-  private final KeyHistory keys = new KeyHistory();
+  private final KeyHistory keys;
   private final ReadOnlyGate readOnly;
   private volatile boolean closed;
 
@@ -44,7 +44,9 @@ public final class Leadership implements AutoCloseable {
       ClusterClock clock,
       InodeIdAllocator ids,
       OperationTable operations,
-      BackPressure backPressure) {
+      BackPressure backPressure,
+      KeyHistory keys) {
+    this.keys = keys;
     this.backPressure = backPressure;
     this.journal = journal;
     this.term = term;

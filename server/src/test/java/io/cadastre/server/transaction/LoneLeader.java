@@ -93,7 +93,8 @@ final class LoneLeader implements AutoCloseable {
             clock,
             new InodeIdAllocator(InodeRow.ROOT_ID + 1),
             new OperationTable(TimeUnit.HOURS.toMillis(1), () -> {}),
-            new BackPressure(TimeSource.system(), new Metrics()));
+            new BackPressure(TimeSource.system(), new Metrics()),
+            new KeyHistory(KeyHistory.MAX_BYTES, TimeSource.system(), new Metrics()));
     JournalRecord init =
         JournalRecord.newBuilder()
             .setInitCluster(

@@ -261,4 +261,39 @@ class S3KeyPagesTest extends AbstractKeysTest {
     mountKeys("/m");
     assertFails(ErrorCode.NOT_FOUND, keys.list(KeyQuery.of("")));
   }
+
+  /** Makes a file longer in the bucket, and returns its known length. */
+  private long lengthen(String key) {
+    write(ROOT + key, "x".repeat(100));
+    return client.getStatus("/m/" + key).value().getSize();
+  }
+
+  @Test
+  void aLaterPageExcusesOnlyTheFilesThatItShows() {
+    startWith("t/a", "t/b", "t/c", "t/d");
+    load("/m", ALL);
+    long listed = lengthen("t/a");
+    lengthen("t/d");
+    KeyQuery query = KeyQuery.of("t/").withLimit(3);
+    assertThat(keys.list(query).join().getOutcome()).isEqualTo(Outcome.SERVED);
+    load("/m", ALL.withForce(true));
+    assertThat(page(query.withAfter("t/c")).getOutcome()).isEqualTo(Outcome.SERVED);
+
+    assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(listed);
+    assertThat(keys.status("t/d").join().getShown().getSize()).isEqualTo(100);
+  }
+
+  @Test
+  void aSyncAfterAFailoverDoesNotHideAStalePage() {
+    startWith("t/a");
+    load("/m", ALL);
+    long listed = lengthen("t/a");
+    assertThat(keys.list(KeyQuery.of("t/")).join().getOutcome()).isEqualTo(Outcome.SERVED);
+    restart();
+    load("/m", ALL.withForce(true));
+    assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(listed);
+
+    awaitOutcome("t/", Outcome.SERVED);
+    assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(100);
+  }
 }

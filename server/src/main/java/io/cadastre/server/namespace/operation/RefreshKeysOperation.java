@@ -51,14 +51,14 @@ final class RefreshKeysOperation implements Operation {
     KeyHistory history = context.keys();
     long size = file.body().getSize();
     // After a sync, the row has the new length, and the history must keep the old one.
-    if (history.shown(user, file, true).stream().allMatch(shown -> shown.size() == size)) {
-      history.resized(file.id(), size, true);
+    if (history.shown(user, file, KeyHistory.Servable.NOW, context.nowMillis()).stream()
+        .allMatch(shown -> shown.size() == size)) {
+      history.resized(file.parentId(), file.id(), size);
     }
     List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
     if (request.getStalePlan()) {
-      int depth = history.jobRoot(user, key.directory(), key.mount().path()).depth();
-      records.addAll(
-          EvidenceRule.outdatedSubtree(context.view(), file.directories().get(depth).id(), 0));
+      long jobRoot = history.jobRoot(user, file, key.mount().path());
+      records.addAll(EvidenceRule.outdatedSubtree(context.view(), jobRoot, 0));
     }
     return records;
   }

@@ -21,6 +21,7 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.transaction.KeyHistory.Servable;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.WriteLeases;
 import java.util.List;
@@ -163,16 +164,20 @@ public record KeyFreshness(
     return state(above.get(above.size() - 1).id()).removalIndex() > path.markIndex();
   }
 
-  /** Whether a page can have shown this file, and no change of it has been announced since. */
-  public boolean mayHaveServed(MountPoint mount, Resolution file) {
+  /** When a page can have shown this file. */
+  public Servable servable(MountPoint mount, Resolution file, boolean staleMount) {
+    Query listing = new Query(file.path().parent(), SyncDepth.CHILDREN, options);
+    if (freshness.rules().read(view, listing).map(KeyFreshness::isAlwaysDue).orElse(true)) {
+      return Servable.NEVER;
+    }
+    return !staleMount && isCurrent(mount, file) ? Servable.NOW : Servable.EARLIER;
+  }
+
+  /** Whether the file's directory was listed exactly, and no change of it was announced since. */
+  private boolean isCurrent(MountPoint mount, Resolution file) {
     KeyMark mark = freshness.marks().keys(view, file.parentId(), KeyRows.of(view, file.parentId()));
     return mark.getStateIndex() > 0
         && !mark.getInexact()
-        && !isAlwaysDue(
-            freshness
-                .rules()
-                .read(view, new Query(file.path().parent(), SyncDepth.CHILDREN, options))
-                .orElseThrow())
         && !file.body().getIncomplete()
         && !WriteLeases.isHeld(view, file.path())
         && !freshness.marks().isInvalid(view, file, mount.path());

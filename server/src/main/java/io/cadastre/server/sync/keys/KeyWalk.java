@@ -9,6 +9,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
+import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,8 @@ public final class KeyWalk {
   private final ListKeys request;
   private final KeyPage.Builder page = KeyPage.newBuilder();
   private final List<KeyFreshness.Due> due = new ArrayList<>(0);
-  private final List<NamespacePath> entered = new ArrayList<>();
+  private final List<Long> entered = new ArrayList<>();
+  private final List<KeyHistory.PageFile> files = new ArrayList<>();
   private KeyPage.Outcome outcome = KeyPage.Outcome.SERVED;
   private long room;
   private String last = "";
@@ -72,9 +74,9 @@ public final class KeyWalk {
     return due;
   }
 
-  /** The directories whose entries the page shows. */
-  public List<NamespacePath> entered() {
-    return entered;
+  /** Notes a served page in the history. */
+  public void addTo(KeyHistory history, String user) {
+    history.served(user, entered, files, !request.hasAfter());
   }
 
   private void enter(NamespacePath path, long id, KeyCursor.Range range) {
@@ -87,7 +89,7 @@ public final class KeyWalk {
     } else if (verdict.outcome() != KeyPage.Outcome.SERVED) {
       giveUp(verdict.outcome());
     } else {
-      entered.add(path);
+      entered.add(id);
       String key = range.directory();
       if (verdict.mark().hasMarker()
           && range.namePrefix().isEmpty()
@@ -131,6 +133,7 @@ public final class KeyWalk {
     } else if (take(key)) {
       EntryBlock block = file.block();
       int i = file.index();
+      files.add(new KeyHistory.PageFile(file.id(), block.get(Column.SIZE, i)));
       page.addObjects(
           entry(
               key,

@@ -91,7 +91,7 @@ final class DecisionRecords {
       InodeBody.Builder known = InodeRow.body(row).toBuilder();
       if (pending.directory().mount().isBucket()
           && known.getSize() != Decider.size(update.status())) {
-        context.leadership().keys().resized(update.inodeId(), known.getSize(), false);
+        context.leadership().keys().resized(directoryId, update.inodeId(), known.getSize());
       }
       if (known.getSize() != update.status().size()
           || InodeRow.mtimeMillis(row) != update.status().mtimeMillis()) {

@@ -6,6 +6,7 @@ import io.cadastre.core.config.SecretReference;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.secret.Redactor;
 import io.cadastre.core.secret.ResolvedSecrets;
+import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.ufs.spi.SecretOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -48,7 +49,10 @@ final class KnownSecrets {
    */
   Redactor forLogs() {
     List<String> secrets = remembered();
-    mountOptions.get().forEach(option -> addOption(option.name(), option.value(), secrets));
+    for (MountOption option : mountOptions.get()) {
+      addOption(option.name(), option.value(), secrets);
+      secrets.addAll(WebhookSecrets.read(List.of(option)).values());
+    }
     configuration
         .get(ConfigKeys.BACKUP_OPTIONS)
         .forEach((name, value) -> addOption(name, value, secrets));

@@ -128,7 +128,7 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   private OpenStore wrapped(MountPoint mount) {
-    MountLimits limits = MountLimits.of(SecretOptions.resolve(mount.options()));
+    MountLimits limits = MountLimits.of(resolve(mount.options()));
     UnderFileSystem store =
         new ObservedUnderFileSystem(
             openCounted(mount.storeUri(), mount.options(), cause -> sent.accept(mount, cause)),
@@ -172,9 +172,7 @@ public final class MountedFileSystems implements AutoCloseable {
         mount.options().stream()
             .filter(one -> one.name().equals(UfsSettings.REQUESTS_CONCURRENCY))
             .toList();
-    return MountLimits.of(SecretOptions.resolve(option))
-        .concurrency()
-        .orElse(settings.threadsPerMount());
+    return MountLimits.of(resolve(option)).concurrency().orElse(settings.threadsPerMount());
   }
 
   public int maxEventSources() {
@@ -183,7 +181,7 @@ public final class MountedFileSystems implements AutoCloseable {
 
   Optional<StoreEvents> openEvents(String uri, List<MountOption> options) {
     try {
-      return registry.openEvents(uri, settings(SecretOptions.resolve(options)));
+      return registry.openEvents(uri, settings(resolve(options)));
     } catch (MetadataException e) {
       throw SecretOptions.explained(e, options);
     }
@@ -193,8 +191,14 @@ public final class MountedFileSystems implements AutoCloseable {
    * Checks that a new mount's event source is readable, if its options configure one.
    *
    * @throws io.cadastre.ufs.spi.UfsException if it is not
+   * @throws MetadataException if the secrets of its webhook have a problem
    */
   public void checkEvents(String uri, List<MountOption> options, StoreDeadline deadline) {
+    try {
+      WebhookSecrets.read(options).check();
+    } catch (MetadataException e) {
+      throw SecretOptions.explained(e, options);
+    }
     openEvents(uri, options)
         .ifPresent(
             events -> {
@@ -222,9 +226,17 @@ public final class MountedFileSystems implements AutoCloseable {
             "options",
             deadline -> {
               openUnmounted(uri, options, Optional.empty()).close();
-              valid.set(settings(SecretOptions.resolve(options)));
+              valid.set(settings(resolve(options)));
               return Finding.ok("The options are valid, and the leader can read their secrets");
             });
+    if (opens && options.stream().anyMatch(WebhookSecrets::isOption)) {
+      run.check(
+          "webhook",
+          deadline -> {
+            WebhookSecrets.read(options).check();
+            return Finding.ok("The leader can read the webhook's secrets, and all are valid");
+          });
+    }
     if (opens) {
       registry.check(uri, valid.get().withSent(ofCommand(mount)), run);
     }
@@ -238,7 +250,7 @@ public final class MountedFileSystems implements AutoCloseable {
   public Optional<String> accessPolicy(String uri, List<MountOption> options, boolean writable) {
     List<MountOption> open =
         options.stream().filter(option -> !SecretOptions.isSecret(option.name())).toList();
-    return registry.accessPolicy(uri, settings(SecretOptions.resolve(open)), writable);
+    return registry.accessPolicy(uri, settings(resolve(open)), writable);
   }
 
   private static boolean sameStore(MountPoint one, MountPoint other) {
@@ -255,7 +267,7 @@ public final class MountedFileSystems implements AutoCloseable {
    */
   public UnderFileSystem openUnmounted(
       String uri, List<MountOption> options, Optional<MountPoint> mount) {
-    MountLimits.of(SecretOptions.resolve(options));
+    MountLimits.of(resolve(options));
     return new DeadlineUnderFileSystem(openCounted(uri, options, ofCommand(mount)), 2);
   }
 
@@ -270,11 +282,10 @@ public final class MountedFileSystems implements AutoCloseable {
 
   private UnderFileSystem openCounted(
       String uri, List<MountOption> options, Consumer<RequestCause> listener) {
-    return SecretOptions.areInFiles(options)
+    return SecretOptions.areInFiles(ofStore(options))
         ? RekeyedStore.open(
-            () -> SecretOptions.resolve(options),
-            resolved -> openCounted(uri, options, resolved, listener))
-        : openCounted(uri, options, SecretOptions.resolve(options), listener);
+            () -> resolve(options), resolved -> openCounted(uri, options, resolved, listener))
+        : openCounted(uri, options, resolve(options), listener);
   }
 
   /** For a store that does not count its own requests, each call counts as one. */
@@ -294,6 +305,19 @@ public final class MountedFileSystems implements AutoCloseable {
     }
   }
 
+  /** A store learns whether a webhook is set, but does not depend on the webhook's secrets. */
+  private static Map<String, String> resolve(List<MountOption> options) {
+    Map<String, String> resolved = new HashMap<>(SecretOptions.resolve(ofStore(options)));
+    if (options.stream().anyMatch(WebhookSecrets::isOption)) {
+      resolved.put(MountOption.WEBHOOK_SECRET, SecretOptions.HIDDEN);
+    }
+    return resolved;
+  }
+
+  private static List<MountOption> ofStore(List<MountOption> options) {
+    return options.stream().filter(option -> !WebhookSecrets.isOption(option)).toList();
+  }
+
   private UfsSettings settings(Map<String, String> resolved) {
     return UfsSettings.of(MountLimits.others(resolved))
         .withListingSortMemoryBytes(settings.sortMemoryBytes())
@@ -308,7 +332,7 @@ public final class MountedFileSystems implements AutoCloseable {
    */
   public static StorePlace place(
       UnderFileSystem store, List<MountOption> options, StoreDeadline deadline) {
-    return store.place(deadline).named(SecretOptions.resolve(options));
+    return store.place(deadline).named(resolve(options));
   }
 
   /**

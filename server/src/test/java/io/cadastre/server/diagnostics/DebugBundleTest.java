@@ -136,6 +136,8 @@ class DebugBundleTest {
   @Test
   void noSecretThatReachedTheLogIsInTheBundle() throws IOException {
     mountOptions.add(secretInFile("mounted", "never-read-by-this-process"));
+    Path rotating = Files.writeString(directory.resolve("two"), "first-of-the-webhook # new\n");
+    mountOptions.add(new MountOption(MountOption.WEBHOOK_SECRET, "file:" + rotating));
     SecretOptions.resolve(List.of(secretInFile("unmounted", "read-before-an-unmount")));
     Configuration configuration =
         Configuration.defaults()
@@ -144,6 +146,7 @@ class DebugBundleTest {
     List<String> secrets =
         List.of(
             "never-read-by-this-process",
+            "first-of-the-webhook",
             "read-before-an-unmount",
             "in%2Fthe-uri",
             "in/the-uri",

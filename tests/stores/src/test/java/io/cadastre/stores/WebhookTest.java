@@ -7,7 +7,9 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.S3Server;
 import java.net.http.HttpClient;
@@ -207,5 +209,39 @@ class WebhookTest {
                     "s3://" + S3Server.BUCKET + "/plain",
                     Map.of("s3.events.secret", NEXT)))
         .hasMessageContaining("must not be written to the journal");
+  }
+
+  @Test
+  void aCommentIsNoSecretAndAnInvalidLineIsReported() throws Exception {
+    String event = event("ceph:s3", "some/root/d/old");
+    Files.writeString(secrets, "# replaced in March\n# " + SECRET + "\nhunter2\n" + NEXT + "\n");
+    for (String word : List.of(SECRET, "#", "March", "hunter2")) {
+      assertThat(post("/events/m", word, event).statusCode()).as(word).isEqualTo(401);
+    }
+    assertThat(post("/events/m", NEXT, event).statusCode()).isEqualTo(200);
+    assertThat(master.http("/health"))
+        .contains("STORE_EVENTS_INCOMPLETE", "/m: ", "a line is invalid")
+        .doesNotContain("hunter2");
+
+    Files.writeString(secrets, "# replaced in March\n" + NEXT + "\n");
+    assertThat(post("/events/m", NEXT, event).statusCode()).isEqualTo(200);
+    assertThat(master.http("/health")).doesNotContain("STORE_EVENTS_INCOMPLETE");
+  }
+
+  @Test
+  void aMissingSecretFileStopsOnlyTheEvents() throws Exception {
+    Files.delete(secrets);
+    master.restart();
+    client = master.client();
+    bucket.write("d/new", 1);
+    client.loadMetadata("/m/d", LoadOptions.DEFAULT.withForce(true), progress -> {});
+
+    assertThat(names("/m/d")).containsExactly("new", "old");
+    assertThat(post("/events/m", SECRET, event("ceph:s3", "some/root/d/old")).statusCode())
+        .isEqualTo(401);
+    assertThat(client.checkMount(MountCheckRequest.ofMount("/m")).value().getChecksList())
+        .filteredOn(check -> check.getStatus() == MountCheck.Status.FAILED)
+        .extracting(MountCheck::getName)
+        .containsExactly("webhook");
   }
 }

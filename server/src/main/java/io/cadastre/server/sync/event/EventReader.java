@@ -14,6 +14,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
@@ -201,7 +202,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
         named()
             .setPosition(batch.position())
             .setChanges(known.getChanges() + batch.changes().size())
-            .setWarning(events.warning().orElse(""))
+            .setWarning(events.warning().or(this::secretsProblem).orElse(""))
             .setClusterMillis(now);
     if (!untaken) {
       next.clearProblem().clearProblemMillis();
@@ -243,6 +244,15 @@ final class EventReader implements LeaderTask, AutoCloseable {
       count(batch);
     }
     return taken;
+  }
+
+  private Optional<String> secretsProblem() {
+    return mounts.stream()
+        .flatMap(
+            mount ->
+                WebhookSecrets.read(mount.options()).problem().stream()
+                    .map(problem -> mount.path() + ": " + problem.getMessage()))
+        .findFirst();
   }
 
   private void count(StoreEvents.Batch batch) {

@@ -8,11 +8,9 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.mount.InactiveMounts;
+import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
-import io.cadastre.ufs.spi.SecretOptions;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +33,10 @@ public final class Webhooks {
     readers.values().removeIf(reader::equals);
   }
 
-  /** Completes when the changes are journaled. */
+  /**
+   * Completes when the changes are journaled. Reads the secrets each time, so that a changed file
+   * takes effect immediately.
+   */
   public CompletableFuture<Void> receive(
       Leadership leadership, PushEvents request, long deadlineNanos) {
     NamespacePath path = NamespacePath.of(request.getPath());
@@ -44,7 +45,7 @@ public final class Webhooks {
       mount =
           view.mounts()
               .at(path)
-              .filter(found -> hasSecret(found, request.getSecret()))
+              .filter(found -> WebhookSecrets.read(found.options()).accepts(request.getSecret()))
               .orElseThrow(
                   () ->
                       new MetadataException(
@@ -73,27 +74,5 @@ public final class Webhooks {
                       ErrorCode.BUSY, "The changes were not journaled in time; send them again")
                   : MetadataExceptions.unwrap(failure);
             });
-  }
-
-  /** Reads the secrets each time, so that a changed file takes effect immediately. */
-  private static boolean hasSecret(MountPoint mount, String sent) {
-    List<MountOption> option =
-        mount.options().stream()
-            .filter(one -> one.name().equals(MountOption.WEBHOOK_SECRET))
-            .toList();
-    String secrets;
-    try {
-      secrets = SecretOptions.resolve(option).getOrDefault(MountOption.WEBHOOK_SECRET, "");
-    } catch (MetadataException unreadable) {
-      // `fs check-mount` names the cause, which the sender must not see.
-      return false;
-    }
-    boolean found = false;
-    for (String secret : secrets.strip().split("\\s+", -1)) {
-      found |=
-          MessageDigest.isEqual(
-              sent.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8));
-    }
-    return found && !sent.isEmpty();
   }
 }

@@ -16,7 +16,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * The notifications that a bucket sends to one mount's webhook. They wait here until they are
@@ -26,8 +25,6 @@ import java.util.stream.Stream;
 final class WebhookEvents implements StoreEvents {
   /** Bounds the heap at about 20 MB. More are refused, and the sender retries them. */
   private static final int MAX_WAITING_CHANGES = 10_000;
-
-  private static final int MIN_SECRET_LENGTH = 16;
 
   /** No mount has this endpoint, so such a change is counted and invalidates nothing. */
   private static final String OUTSIDE = "outside the webhook's mount";
@@ -51,28 +48,17 @@ final class WebhookEvents implements StoreEvents {
   }
 
   /**
-   * Whether the settings enable a webhook.
+   * Whether the settings enable a webhook. The master checks its secrets.
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
   static boolean isEnabled(UfsSettings settings) {
-    Optional<String> secrets = settings.option(MountOption.WEBHOOK_SECRET);
-    String field = "option " + MountOption.WEBHOOK_SECRET;
-    if (secrets.isPresent() && settings.option(QueueOptions.QUEUE).isPresent()) {
-      throw MetadataException.invalid(field, "cannot be combined with " + QueueOptions.QUEUE);
-    }
-    // Such a secret needs no escaping in a URL, a header or a shell.
-    String word = "[\\w.~+/=-]{" + MIN_SECRET_LENGTH + ",}";
-    if (!secrets.stream()
-        .flatMap(text -> Stream.of(text.strip().split("\\s+")))
-        .allMatch(secret -> secret.matches(word))) {
+    boolean enabled = settings.option(MountOption.WEBHOOK_SECRET).isPresent();
+    if (enabled && settings.option(QueueOptions.QUEUE).isPresent()) {
       throw MetadataException.invalid(
-          field,
-          "expected secrets of at least "
-              + MIN_SECRET_LENGTH
-              + " letters and digits, one on each line; `openssl rand -hex 32` prints one");
+          "option " + MountOption.WEBHOOK_SECRET, "cannot be combined with " + QueueOptions.QUEUE);
     }
-    return secrets.isPresent();
+    return enabled;
   }
 
   @Override

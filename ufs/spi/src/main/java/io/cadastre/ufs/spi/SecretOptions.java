@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Handles secret mount options. They are journaled only as references, which each master resolves,
@@ -82,9 +81,6 @@ public final class SecretOptions {
     try {
       String secret = SecretReference.of(reference).read();
       ResolvedSecrets.remember(secret);
-      if (name.equals(MountOption.WEBHOOK_SECRET)) {
-        Stream.of(secret.strip().split("\\s+")).forEach(ResolvedSecrets::remember);
-      }
       return secret;
     } catch (IOException | IllegalArgumentException e) {
       throw new MetadataException(

@@ -1,0 +1,39 @@
+package io.cadastre.server.mount;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WebhookSecretsTest {
+  private static final String OLD = "old-secret-0123456789";
+  private static final String NEW = "new+secret/0123456789=";
+
+  private static WebhookSecrets parse(String text) {
+    return WebhookSecrets.parse(text.replace("OLD", OLD).replace("NEW", NEW));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"OLD\nNEW", "OLD\rNEW", " OLD \r\n\r\n\"NEW\"", "OLD NEW"})
+  void severalSecretsAreValid(String text) {
+    assertThat(parse(text).values()).containsExactly(OLD, NEW);
+    assertThat(parse(text).problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"# OLD\nNEW", "#OLD\nNEW", "NEW\n; OLD", "NEW # replaces OLD"})
+  void aCommentHasNoSecret(String text) {
+    assertThat(parse(text).values()).containsExactly(NEW);
+    assertThat(parse(text).problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"// OLD\nNEW", "NEW\nrevoked: OLD", "hunter2\nNEW"})
+  void anInvalidLineHasNoSecretAndIsReportedWithoutItsText(String text) {
+    assertThat(parse(text).values()).containsExactly(NEW);
+    assertThat(parse(text).problem().orElseThrow())
+        .hasMessageContaining("a line is invalid")
+        .message()
+        .doesNotContain(OLD, "hunter2");
+  }
+}

@@ -1,33 +1,25 @@
 package io.cadastre.cli.base;
 
+import io.cadastre.core.config.ConfigurationLoader;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.file.PendingFile;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeMap;
 
 /** Small properties files that the CLI keeps itself, in UTF-8, replaced as a whole. */
 public final class PropertiesFile {
   private PropertiesFile() {}
 
+  /** Parses as a master does, because people edit the configuration files of a local cluster. */
   public static Map<String, String> read(Path file) {
-    try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      Properties properties = new Properties();
-      properties.load(reader);
-      Map<String, String> values = new TreeMap<>();
-      properties.stringPropertyNames().forEach(name -> values.put(name, read(properties, name)));
-      return values;
-    } catch (IOException | IllegalArgumentException e) {
-      throw CliFailure.local("Cannot read " + file + ": " + e.getMessage(), e);
+    try {
+      return ConfigurationLoader.written(file);
+    } catch (MetadataException e) {
+      throw CliFailure.local(e.getMessage(), e);
     }
-  }
-
-  private static String read(Properties properties, String name) {
-    return properties.getProperty(name).strip();
   }
 
   /** Writes the lines in the order of the map, through a temporary file beside it. */

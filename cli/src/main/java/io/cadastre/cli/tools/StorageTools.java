@@ -5,7 +5,6 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.JournalTools;
 import io.cadastre.cli.base.JournalTools.Figures;
-import io.cadastre.cli.base.PropertiesFile;
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.journal.raft.storage.NodeIdentity;
@@ -32,8 +31,7 @@ public final class StorageTools implements JournalTools {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    String node = PropertiesFile.read(file).getOrDefault("node", "");
-    NodeIdentity identity = NodeIdentity.load(storageDir, node);
+    NodeIdentity identity = NodeIdentity.read(storageDir);
     return Optional.of(
         new Identity(identity.clusterId(), identity.nodeName(), identity.incarnation()));
   }

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files of a local cluster: what is written, and what is refused. */
 final class LocalStateTest {
@@ -56,6 +58,27 @@ final class LocalStateTest {
     assertThat(PropertiesFile.read(directory().master("m1").configFile()))
         .containsEntry(current, "2h")
         .doesNotContainKey(former);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void anEditedConfigurationIsReadAsTheMasterReadsIt(String charset) throws IOException {
+    Files.createDirectories(directory().path());
+    LocalState state =
+        setup().create(LocalState.plan(CLUSTER, 1, 20_000), Map.of(), Optional.empty());
+    Path file = directory().master("m1").configFile();
+    String edited = "\ufeff" + Files.readString(file) + "; cadastre.master.calls.max=1\r\n";
+    Files.write(file, edited.getBytes(charset));
+
+    setup().change(state, Map.of("cadastre.master.operations.ttl", "2h"));
+
+    assertThat(PropertiesFile.read(file)).containsEntry("cadastre.master.name", "m1").hasSize(5);
+  }
+
+  @Test
+  void aKeyThatIsSetTwiceIsNotResolvedByARewrite() throws IOException {
+    Path file = Files.writeString(temporary.resolve("edited"), "a=1\na=2\n");
+    assertThatThrownBy(() -> PropertiesFile.read(file)).hasMessageContaining("sets a twice");
   }
 
   @Test

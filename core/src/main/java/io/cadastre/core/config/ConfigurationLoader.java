@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Builds a {@link Configuration} from the properties file and from {@code -D} overrides, and
@@ -73,6 +74,29 @@ public final class ConfigurationLoader {
           WrittenText.stripped(argument.substring(2, equals)), argument.substring(equals + 1));
     }
     return overrides;
+  }
+
+  /**
+   * Returns the entries of a file as they are written, for a program that rewrites it. Checks
+   * neither keys nor values.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if the file cannot be read, or if rewriting it would
+   *     hide a mistake
+   */
+  public static Map<String, String> written(Path file) {
+    Map<String, String> values = new TreeMap<>();
+    for (PropertiesReader.Entry entry : entries(file)) {
+      String name = WrittenText.stripped(entry.key());
+      String place = "; " + file + ":" + entry.line();
+      if (!entry.swallowed().isEmpty()) {
+        throw unreadable(file, "has a single backslash; write it twice" + place, null);
+      }
+      if (values.put(name, WrittenText.stripped(entry.value())) != null) {
+        throw unreadable(
+            file, "sets " + WrittenText.visible(name) + " twice; remove one of them" + place, null);
+      }
+    }
+    return values;
   }
 
   private void readFile(Path file) {

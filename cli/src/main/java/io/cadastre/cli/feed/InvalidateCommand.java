@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,6 +66,11 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
   private List<String> paths = List.of();
 
   private final List<String> batch = new ArrayList<>();
+
+  /** Other readings of the batch's entries. They are not counted, and their errors not reported. */
+  private final List<String> guesses = new ArrayList<>();
+
+  private boolean warnedOfColumns;
   private int batchChars;
   private long invalidated;
 
@@ -85,7 +92,7 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
       if (path.equals(STANDARD_INPUT)) {
         read(client, new BufferedInputStream(context().environment().input()));
       } else {
-        add(client, path);
+        add(client, path, PathReadings::ofArgument);
       }
     }
     flush(client);
@@ -98,9 +105,16 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
   /** Sends what it has whenever the input pauses, so that it can follow a log. */
   private void read(MetadataClient client, InputStream input) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
+    int previous = 0;
     for (int next = input.read();
         next >= 0 || line.size() > 0;
         next = next < 0 ? next : input.read()) {
+      if (!nulls && previous == '\r' && next == '/') {
+        // A carriage return alone ends a line only before a path, because a name may contain one.
+        addLine(client, line.toByteArray());
+        line.reset();
+      }
+      previous = next;
       if (next < 0 || next == (nulls ? 0 : '\n')) {
         addLine(client, line.toByteArray());
         line.reset();
@@ -122,7 +136,7 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
       // A byte order mark, and the end of a Windows line.
       String path = nulls ? text : text.replaceAll("^\uFEFF|\r$", "");
       if (!path.isBlank()) {
-        add(client, path);
+        add(client, path, nulls ? unused -> PathReadings.LITERAL : PathReadings::ofLine);
       }
     } catch (CharacterCodingException e) {
       report(
@@ -132,9 +146,10 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
     }
   }
 
-  private void add(MetadataClient client, String path) {
+  private void add(MetadataClient client, String path, Function<String, PathReadings> readings) {
     try {
       batch.add(new NamespacePathConverter().convert(path).toString());
+      guess(path, readings.apply(path));
     } catch (TypeConversionException e) {
       report(new MetadataException(ErrorCode.INVALID_PATH, e.getMessage()));
     }
@@ -144,27 +159,59 @@ public final class InvalidateCommand extends RepeatedCommand<String> {
     }
   }
 
+  /** Invalidating a path needlessly costs only a sync. */
+  private void guess(String path, PathReadings readings) {
+    for (String other : readings.others()) {
+      try {
+        guesses.add(new NamespacePathConverter().convert(other).toString());
+        batchChars += other.length();
+      } catch (TypeConversionException notAPath) {
+        // The entry cannot have meant this.
+      }
+    }
+    if (readings.hasColumns() && !warnedOfColumns) {
+      warnedOfColumns = true;
+      output()
+          .warn(
+              "'"
+                  + output().name(path)
+                  + "' may have several columns, so both the whole text and each column that is a"
+                  + " path are invalidated, in all such entries. Pass one path per line, or use -0"
+                  + " for literal names");
+    }
+  }
+
   private void flush(MetadataClient client) {
-    if (!batch.isEmpty()) {
-      send(client, List.copyOf(batch));
+    invalidated += send(client, batch, this::report);
+    for (int from = 0; from < guesses.size(); from += FrameLimits.MAX_INVALIDATED_PATHS) {
+      int to = Math.min(guesses.size(), from + FrameLimits.MAX_INVALIDATED_PATHS);
+      send(client, guesses.subList(from, to), refused -> {});
     }
     batch.clear();
+    guesses.clear();
     batchChars = 0;
   }
 
-  /** A call takes all of its paths or none, so a refused one is halved to find the cause. */
-  private void send(MetadataClient client, List<String> some) {
+  /**
+   * A call takes all of its paths or none, so a refused one is halved to find the cause.
+   *
+   * @return the number of accepted paths
+   */
+  private int send(MetadataClient client, List<String> some, Consumer<MetadataException> refused) {
     try {
-      client.invalidate(some, recursive);
-      invalidated += some.size();
+      if (!some.isEmpty()) {
+        client.invalidate(some, recursive);
+      }
+      return some.size();
     } catch (MetadataException e) {
       if (!OF_ONE_PATH.contains(e.code())) {
         throw e;
       } else if (some.size() == 1) {
-        report(e);
+        refused.accept(e);
+        return 0;
       } else {
-        send(client, some.subList(0, some.size() / 2));
-        send(client, some.subList(some.size() / 2, some.size()));
+        return send(client, some.subList(0, some.size() / 2), refused)
+            + send(client, some.subList(some.size() / 2, some.size()), refused);
       }
     }
   }

@@ -65,6 +65,28 @@ final class DoubtfulInputTest {
         .contains("has no unit and is read as milliseconds");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "fs mount --option exclude=a --option exclude=b /a s3://b, --option exclude",
+    "fs update-mount --option exclude=a --option=exclude=b /a, --option exclude",
+    "path-conf set /a SETTING=1s SETTING=2s, SETTING",
+    "-DSETTING=1s fs find /a -D SETTING=2s, -D SETTING",
+    "fs find /a -DSETTING=1s -DSETTING=2s, -D SETTING"
+  })
+  void aNameWithTwoValuesGetsOneWarning(String line, String name) throws Exception {
+    String setting = "cadastre.user.file.metadata.sync.interval";
+    Result result = runAgainstAMaster(line.replace("SETTING", setting));
+    assertThat(result.exit()).as(result.err()).isZero();
+    assertThat(result.err())
+        .containsOnlyOnce("Warning: " + name.replace("SETTING", setting) + " is given more than");
+  }
+
+  @Test
+  void aNameWithTheSameValueTwiceGetsNoWarning() throws Exception {
+    assertThat(runAgainstAMaster("fs update-mount --option exclude=a --option exclude=a /a").err())
+        .isEmpty();
+  }
+
   @Test
   void aBareNumberThatWouldDeleteBackupsIsRefused() throws Exception {
     Result result = runAgainstAMaster("journal prune TMP --keep 604800 --yes");

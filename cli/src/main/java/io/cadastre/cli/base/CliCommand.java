@@ -21,6 +21,7 @@ public abstract class CliCommand implements Callable<Integer> {
   @Override
   public final Integer call() throws Exception {
     output().warnInJson(json());
+    RepeatedNames.warnings(spec).forEach(output()::warn);
     if (context().options().timeout() != null) {
       BareNumbers.durationWarning(context().options().timeout(), "--timeout", usualTimeout())
           .ifPresent(output()::warn);

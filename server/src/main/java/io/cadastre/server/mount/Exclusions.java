@@ -7,6 +7,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,17 @@ public record Exclusions(List<String> patterns) {
   /** Every listed name is compared with each pattern. */
   private static final int MAX_PATTERNS = 100;
 
+  private static final Pattern LINE_END = Pattern.compile("\\R");
+  private static final Pattern SEPARATOR = Pattern.compile("[,;\\r\\n]");
+  private static final Pattern BLANK = Pattern.compile("(?U)[\\s\\p{Cntrl}]");
+
+  /** Needs the space, because #recycle is a common name. */
+  private static final Pattern COMMENT = Pattern.compile("(?U)[\\s\\p{Cf}]*#+\\s.*");
+
+  /** Not every dollar sign counts: $RECYCLE.BIN and *_$folder$ are common names. */
+  private static final Pattern REGULAR_EXPRESSION =
+      Pattern.compile("^\\^|[\\\\|]|\\.\\+|^[^$]+\\$$");
+
   public Exclusions {
     patterns = List.copyOf(patterns);
   }
@@ -32,11 +44,48 @@ public record Exclusions(List<String> patterns) {
   }
 
   /**
-   * Parses the value of the option.
+   * Returns the value to store for a typed one, which may be the lines of a file.
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
-  public static Exclusions parse(String text) {
+  public static String stored(String typed) {
+    String text =
+        String.join(
+            ",",
+            TypedText.split(typed, LINE_END).stream()
+                .filter(line -> !line.isBlank() && !COMMENT.matcher(line).matches())
+                .toList());
+    for (String item : TypedText.items(text)) {
+      if (!TypedText.isQuoted(item) && BLANK.matcher(item).find()) {
+        throw notOneName(item);
+      }
+    }
+    parse(text);
+    return text;
+  }
+
+  /** Warnings about a stored value whose names are literal, but were probably not meant so. */
+  public static List<String> doubts(String text) {
+    List<String> items = TypedText.items(text);
+    List<String> doubts = new ArrayList<>();
+    for (String item : items) {
+      if (TypedText.isQuoted(item)) {
+        if (item.equals(text.strip()) && SEPARATOR.matcher(item).find()) {
+          doubts.add(item + " is one name; remove the quotes if it is a list");
+        }
+      } else if (item.startsWith("!")) {
+        doubts.add(item + " is a literal name, and makes no exception from other names");
+      } else if (REGULAR_EXPRESSION.matcher(item).find()) {
+        doubts.add(item + " is not read as a regular expression; only * is a wildcard");
+      } else if (item.endsWith("/")) {
+        doubts.add(item + " also excludes files of that name");
+      }
+    }
+    return doubts.stream().map(doubt -> "Option " + MountOption.EXCLUDE + ": " + doubt).toList();
+  }
+
+  /** Must accept every value that any release has stored. */
+  private static Exclusions parse(String text) {
     List<String> patterns = new ArrayList<>();
     for (String item : TypedText.items(text)) {
       String name = TypedText.unquoted(item);
@@ -48,10 +97,7 @@ public record Exclusions(List<String> patterns) {
                 + "' is not a name; expected names without a slash, such as .snapshot,_temporary,.Trash*");
       }
       if (!TypedText.isQuoted(item) && pattern.chars().anyMatch(c -> " ?[{\"'".indexOf(c) >= 0)) {
-        throw invalid(
-            "separate names by commas, and use only * as a wildcard; put "
-                + item
-                + " in quotes if it is one literal name");
+        throw notOneName(item);
       }
       patterns.add(pattern);
     }
@@ -59,6 +105,13 @@ public record Exclusions(List<String> patterns) {
       throw invalid("expected at most " + MAX_PATTERNS + " names");
     }
     return new Exclusions(patterns);
+  }
+
+  private static MetadataException notOneName(String item) {
+    return invalid(
+        "separate names by commas, and use only * as a wildcard; put "
+            + item
+            + " in quotes if it is one literal name");
   }
 
   private static MetadataException invalid(String why) {

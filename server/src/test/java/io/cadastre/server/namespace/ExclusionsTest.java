@@ -38,8 +38,12 @@ class ExclusionsTest {
     users.close();
   }
 
-  private void exclude(String names) {
-    admin.updateMount("/m", MountChanges.NONE.withSet(Map.of("exclude", names)));
+  /** Returns the warnings. */
+  private String exclude(String names) {
+    return admin
+        .updateMount("/m", MountChanges.NONE.withSet(Map.of("exclude", names)))
+        .value()
+        .getNotice();
   }
 
   private long files() {
@@ -82,9 +86,47 @@ class ExclusionsTest {
     assertThat(users.store.exists("d")).isFalse();
   }
 
+  @Test
+  void aDirectoryWithOnlyExcludedEntriesIsNotSaidToNeedASync() {
+    users.store.write("e/.snapshot/file", 1);
+    exclude(".snapshot");
+    users.load();
+    admin.createDirectory("/m/new");
+    for (Runnable refused :
+        List.<Runnable>of(
+            () -> admin.delete("/m/e", DeleteOptions.DEFAULT),
+            () -> admin.rename("/m/new", "/m/e", true))) {
+      assertThat(failure(refused::run))
+          .hasMessageContaining("the mount excludes (.snapshot)")
+          .hasMessageNotContaining("load-metadata");
+    }
+  }
+
+  @Test
+  void namesMayBeTheLinesOfAFile() {
+    users.store.write("#recycle/file", 1);
+    assertThat(
+            exclude(
+                "\ufeff# the filer's own\r\n.snapshot\r\n\r\n#recycle\r*.tmp*,\n\"my notes\"\n"))
+        .isEmpty();
+    assertThat(files()).isEqualTo(1);
+  }
+
+  @Test
+  void aLiteralNameThatLooksLikeSomethingElseGetsAWarning() {
+    Map.of(
+            "\".snapshot,_temporary\"", "remove the quotes",
+            "*.tmp,!keep.tmp", "!keep.tmp is a literal name",
+            ".*\\.tmp", "regular expression",
+            "^tmp", "regular expression",
+            "cache/", "also excludes files")
+        .forEach((names, warning) -> assertThat(exclude(names)).contains("exclude", warning));
+    assertThat(exclude("$RECYCLE.BIN,*_$folder$,.*.crc,'!x',\"a,b\"")).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(
-      strings = {"d/.snapshot", "*", "..", ".snapshot _temporary", "*.{tmp,bak}", "part-?"})
+      strings = {"d/.snapshot", "*", "..", ".snapshot _temporary", "a\tb", "*.{tmp,bak}", "part-?"})
   void aValueThatWouldNotMeanWhatItSaysIsRefused(String names) {
     assertThat(failure(() -> exclude(names))).hasMessageContaining("option exclude");
   }

@@ -69,7 +69,7 @@ public final class MountOperation implements Operation {
     for (var option : request.getOptionsList()) {
       MountOwnership.checkOption(option.getName(), option.getValue());
       SecretOptions.check(option.getName(), option.getValue());
-      options.add(new MountOption(option.getName(), option.getValue()));
+      options.add(MountRules.stored(option.getName(), option.getValue()));
     }
   }
 
@@ -86,10 +86,7 @@ public final class MountOperation implements Operation {
   @Override
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "mount a store");
-    options.forEach(
-        option ->
-            MountRules.checkExclusions(
-                option.name(), option.value(), context.view().formatLevel()));
+    MountRules.checkExclusions(options, context.view().formatLevel());
     if (setsOwnership()) {
       MountOwnership.requireLevel(context.view().formatLevel());
     }
@@ -252,7 +249,7 @@ public final class MountOperation implements Operation {
           Done.newBuilder()
               .setInodeId(InodeRow.id(row))
               .setChanged(true)
-              .setNotice(notice)
+              .setNotice(MountRules.notice(options, notice))
               .setAccess(ownerless ? MountOwnership.describe(target, InodeRow.body(row)) : "")
               .build());
     }

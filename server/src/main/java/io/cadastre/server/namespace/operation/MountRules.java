@@ -13,6 +13,8 @@ import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What mounts forbid. Stateless. */
 final class MountRules {
@@ -61,23 +63,44 @@ final class MountRules {
   }
 
   /**
-   * Checks a mount option that is being set, if it is the one for exclusions.
+   * Returns the value to store for a mount option that is being set.
    *
-   * @throws MetadataException INVALID_ARGUMENT or UNSUPPORTED
+   * @throws MetadataException INVALID_ARGUMENT
    */
-  static void checkExclusions(String name, String value, long formatLevel) {
-    if (name.equals(MountOption.EXCLUDE)) {
-      Exclusions.parse(value);
-      if (formatLevel < FormatVersion.EXCLUSIONS) {
-        throw new MetadataException(
-            ErrorCode.UNSUPPORTED,
-            "The option "
-                + name
-                + " needs format level "
-                + FormatVersion.EXCLUSIONS
-                + "; upgrade all masters first");
-      }
+  static MountOption stored(String name, String typed) {
+    return new MountOption(
+        name, name.equals(MountOption.EXCLUDE) ? Exclusions.stored(typed) : typed);
+  }
+
+  /** Adds the doubts about options that are being set to a store's notice, which may be empty. */
+  static String notice(List<MountOption> set, String ofStore) {
+    return Stream.concat(
+            exclusions(set).flatMap(names -> Exclusions.doubts(names).stream()), Stream.of(ofStore))
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining(". "));
+  }
+
+  /**
+   * Checks that the cluster supports the exclusions among options that are being set.
+   *
+   * @throws MetadataException UNSUPPORTED
+   */
+  static void checkExclusions(List<MountOption> set, long formatLevel) {
+    if (formatLevel < FormatVersion.EXCLUSIONS && exclusions(set).findAny().isPresent()) {
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED,
+          "The option "
+              + MountOption.EXCLUDE
+              + " needs format level "
+              + FormatVersion.EXCLUSIONS
+              + "; upgrade all masters first");
     }
+  }
+
+  private static Stream<String> exclusions(List<MountOption> options) {
+    return options.stream()
+        .filter(option -> option.name().equals(MountOption.EXCLUDE))
+        .map(MountOption::value);
   }
 
   /**

@@ -59,6 +59,7 @@ public final class UpdateMountOperation implements Operation {
   private final NamespacePath path;
   private final UpdateMount request;
   private final MountedFileSystems stores;
+  private final List<MountOption> set = new ArrayList<>();
 
   public UpdateMountOperation(UpdateMount request, MountedFileSystems stores) {
     this.stores = stores;
@@ -67,6 +68,7 @@ public final class UpdateMountOperation implements Operation {
     for (var option : request.getSetOptionsList()) {
       SecretOptions.check(option.getName(), option.getValue());
       MountOwnership.checkOption(option.getName(), option.getValue());
+      set.add(MountRules.stored(option.getName(), option.getValue()));
     }
   }
 
@@ -88,15 +90,10 @@ public final class UpdateMountOperation implements Operation {
     if (setsInheritance()) {
       MountOwnership.requireLevel(context.view().formatLevel());
     }
-    request
-        .getSetOptionsList()
-        .forEach(
-            option ->
-                MountRules.checkExclusions(
-                    option.getName(), option.getValue(), context.view().formatLevel()));
+    MountRules.checkExclusions(set, context.view().formatLevel());
     Map<String, String> options = new LinkedHashMap<>();
     mount.options().forEach(option -> options.put(option.name(), option.value()));
-    request.getSetOptionsList().forEach(option -> options.put(option.getName(), option.getValue()));
+    set.forEach(option -> options.put(option.name(), option.value()));
     for (String name : request.getRemoveOptionsList()) {
       if (options.remove(name) == null) {
         throw MetadataException.invalid("remove_options", "the mount has no option " + name);
@@ -158,7 +155,7 @@ public final class UpdateMountOperation implements Operation {
       return new Plan.ThroughStore(
           new RootLook(context.view().mounts(), mount.mountId(), row, asks, invalidation));
     }
-    StoreChange.Effect effect = effect(row, invalidation);
+    StoreChange.Effect effect = effect(row, invalidation, "");
     return new Plan.Commit(effect.records(), effect.done());
   }
 
@@ -184,10 +181,13 @@ public final class UpdateMountOperation implements Operation {
     return !options.getOrDefault(name, "").equals(before);
   }
 
-  private static StoreChange.Effect effect(PutMount.Builder row, List<JournalRecord> others) {
+  private StoreChange.Effect effect(
+      PutMount.Builder row, List<JournalRecord> others, String notice) {
     List<JournalRecord> records = new ArrayList<>(others);
     records.add(Records.of(row.build()));
-    return new StoreChange.Effect(records, Done.newBuilder().setChanged(true).build());
+    return new StoreChange.Effect(
+        records,
+        Done.newBuilder().setChanged(true).setNotice(MountRules.notice(set, notice)).build());
   }
 
   /** Asks the store whether its root may be mounted so, and which root that is. */
@@ -247,7 +247,7 @@ public final class UpdateMountOperation implements Operation {
           stores.openUnmounted(row.getStoreUri(), options, mounts.byId(mountId))) {
         refuseMistakenRoot(store, options);
         if (!asks) {
-          return effect(row, others);
+          return effect(row, others, "");
         }
         if (setsInheritance()) {
           MountOwnership.requireNoOwners(store);
@@ -273,8 +273,7 @@ public final class UpdateMountOperation implements Operation {
       if (asksForEvents()) {
         checkEvents(options, deadline);
       }
-      Effect effect = effect(row, others);
-      return new Effect(effect.records(), effect.done().toBuilder().setNotice(notice).build());
+      return effect(row, others, notice);
     }
 
     /** Otherwise a new endpoint could pass for one that an earlier release has misnamed. */

@@ -5,7 +5,6 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.IntentProgress;
@@ -138,19 +137,10 @@ final class DeleteChange implements StoreChange {
         path);
   }
 
-  private MetadataException notEmpty() {
-    MetadataException error = FencedStore.notEmptyInStore(path);
-    mount
-        .mount()
-        .option(MountOption.EXCLUDE)
-        .ifPresent(names -> error.with("never loaded, because the mount excludes them", names));
-    return error;
-  }
-
   private MetadataException error(UfsException e) {
     return switch (e.kind()) {
       case PRECONDITION -> FencedStore.changedInStore(path);
-      case NOT_EMPTY -> notEmpty();
+      case NOT_EMPTY -> FencedStore.notEmptyInStore(path, mount.mount());
       default -> FencedStore.error(e);
     };
   }

@@ -3,6 +3,7 @@ package io.cadastre.server.namespace.through;
 import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.OpenIntent;
@@ -18,6 +19,7 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -233,12 +235,21 @@ final class FencedStore {
         path);
   }
 
-  static MetadataException notEmptyInStore(Object path) {
-    return stale(
-        ErrorCode.NOT_EMPTY,
-        "The directory in the store has entries that are not in the namespace",
-        "-F",
-        path);
+  static MetadataException notEmptyInStore(Object path, MountPoint mount) {
+    String text = "The directory in the store has entries that are not in the namespace";
+    Optional<String> excluded = mount.option(MountOption.EXCLUDE);
+    if (excluded.isEmpty()) {
+      return stale(ErrorCode.NOT_EMPTY, text, "-F", path);
+    }
+    // Without the mark that makes clients advise a sync.
+    return new MetadataException(
+            ErrorCode.NOT_EMPTY,
+            text
+                + ". No sync loads the names that the mount excludes ("
+                + excluded.get()
+                + "), so delete those in the store. A sync loads any others: "
+                + path)
+        .with("path", path);
   }
 
   static MetadataException unreadable(StoreLookup.Unknown unknown) {

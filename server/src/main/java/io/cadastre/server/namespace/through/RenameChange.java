@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -173,7 +174,7 @@ final class RenameChange implements StoreChange {
               .with("path", source);
         }
       }
-      throw store.failure(error(e, intent));
+      throw store.failure(error(e, intent, from.mount()));
     }
   }
 
@@ -189,19 +190,19 @@ final class RenameChange implements StoreChange {
     return !intent.getBefore(1).equals(StoreState.ABSENT);
   }
 
-  static MetadataException error(UfsException e, OpenIntentOrBuilder intent) {
+  static MetadataException error(UfsException e, OpenIntentOrBuilder intent, MountPoint mount) {
     return switch (e.kind()) {
       case ABSENT -> gone(intent.getPaths(0));
-      case EXISTS -> destinationTaken(intent);
+      case EXISTS -> destinationTaken(intent, mount);
       case PRECONDITION -> FencedStore.changedInStore(intent.getPaths(0));
       default -> FencedStore.error(e);
     };
   }
 
-  private static MetadataException destinationTaken(OpenIntentOrBuilder intent) {
+  private static MetadataException destinationTaken(OpenIntentOrBuilder intent, MountPoint mount) {
     String path = intent.getPaths(1);
     if (intent.getBefore(1).startsWith(StoreState.DIRECTORY)) {
-      return FencedStore.notEmptyInStore(path);
+      return FencedStore.notEmptyInStore(path, mount);
     }
     return replaces(intent)
         ? FencedStore.changedInStore(path)

@@ -2,6 +2,7 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.IntentProgress.Phase;
@@ -227,9 +228,9 @@ final class RenameSteps extends SubtreeSteps {
   }
 
   @Override
-  MetadataException error(UfsException e) {
+  MetadataException error(UfsException e, MountPoint mount) {
     return progress.getPhase() == Phase.CHECKING
-        ? RenameChange.error(e, intent())
+        ? RenameChange.error(e, intent(), mount)
         : FencedStore.error(e);
   }
 

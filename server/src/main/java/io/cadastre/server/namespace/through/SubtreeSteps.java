@@ -142,10 +142,10 @@ abstract class SubtreeSteps implements Steps {
       stepped.mayArriveUntil(e.mayArriveUntilNanos());
       return failed(
           call,
-          e.getCause() instanceof UfsException cause ? error(cause) : asError(e),
+          e.getCause() instanceof UfsException cause ? error(cause, mount.get()) : asError(e),
           cancelledBy);
     } catch (UfsException e) {
-      return failed(call, error(e), cancelledBy);
+      return failed(call, error(e, mount.get()), cancelledBy);
     } catch (MetadataException e) {
       return failed(call, e, cancelledBy);
     } catch (RuntimeException | Error e) {
@@ -161,7 +161,7 @@ abstract class SubtreeSteps implements Steps {
   }
 
   /** A failure of the store, as the caller sees it. */
-  MetadataException error(UfsException e) {
+  MetadataException error(UfsException e, MountPoint mount) {
     return FencedStore.error(e);
   }
 

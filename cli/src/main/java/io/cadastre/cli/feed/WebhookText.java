@@ -23,7 +23,7 @@ public final class WebhookText {
       Any master accepts them, so prefer a load balancer's address. Set SECRET to the mount's secret first.
       For MinIO, where ALIAS is its alias in mc:
         mc admin config set ALIAS notify_webhook:%2$s endpoint=%1$s auth_token="$SECRET" queue_dir=/var/lib/minio/events
-        mc admin service restart ALIAS
+        mc admin service restart --json ALIAS
         mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --event put,delete%4$s
       For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects):
         topic=$(aws --endpoint-url "$RGW" sns create-topic --name %2$s --query TopicArn --output text \\

@@ -32,6 +32,16 @@ public final class ClassArchive {
   private static final int FIRST_JAVA_WITH_PROFILES = 25;
   private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(10);
 
+  /**
+   * Java 25 runs the machine code of an AOT cache on any CPU, and crashes if that lacks an
+   * instruction (JDK-8388703). A later Java may drop the diagnostic option.
+   */
+  private static final List<String> WITHOUT_MACHINE_CODE =
+      List.of(
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTAdapterCaching");
+
   private final List<Path> jars = new ArrayList<>();
   private final String classPath;
   private final Optional<Path> file;
@@ -161,22 +171,8 @@ public final class ClassArchive {
       deleteOlder(target);
       work = Files.createTempDirectory(target.getParent(), ".master-");
       Path made = work.resolve("made" + extension());
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of("-Xmx256m", "-XX:+UseParallelGC"));
-      if (!aot) {
-        // A class data archive has no profiles, so the optimizing compiler would only take time.
-        command.add("-XX:TieredStopAtLevel=1");
-      }
-      command.addAll(MasterJvm.accessOptions(Runtime.version().feature()));
-      command.add((aot ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + made);
-      command.add("-Djava.io.tmpdir=" + work);
-      command.add("-Dcadastre.logs.dir=" + work);
-      command.addAll(options);
-      command.addAll(List.of("-cp", classPath, REHEARSAL_MAIN));
-      command.addAll(aot ? List.of("--listings") : List.of());
       Process rehearsal =
-          new ProcessBuilder(command)
+          new ProcessBuilder(rehearsal(options, made))
               .redirectErrorStream(true)
               .redirectOutput(work.resolve("out.log").toFile())
               .start();
@@ -191,6 +187,23 @@ public final class ClassArchive {
     } finally {
       delete(work);
     }
+  }
+
+  /** The command that makes an archive. It keeps its other files in the same directory. */
+  List<String> rehearsal(List<String> options, Path made) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx256m", "-XX:+UseParallelGC"));
+    command.addAll(MasterJvm.accessOptions(Runtime.version().feature()));
+    command.add((aot ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + made);
+    // A class data archive has no profiles, so the optimizing compiler would only take time.
+    command.addAll(aot ? WITHOUT_MACHINE_CODE : List.of("-XX:TieredStopAtLevel=1"));
+    command.add("-Djava.io.tmpdir=" + made.getParent());
+    command.add("-Dcadastre.logs.dir=" + made.getParent());
+    command.addAll(options);
+    command.addAll(List.of("-cp", classPath, REHEARSAL_MAIN));
+    command.addAll(aot ? List.of("--listings") : List.of());
+    return command;
   }
 
   /** Archives of other JVMs and of earlier libraries, and markers of timeouts. */

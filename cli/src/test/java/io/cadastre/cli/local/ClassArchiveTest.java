@@ -53,6 +53,12 @@ class ClassArchiveTest {
   }
 
   @Test
+  void anAotCacheIsMadeWithoutMachineCode() {
+    assertThat(new ClassArchive(jar.toString(), "sharing", true).rehearsal(List.of(), jar))
+        .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-cp");
+  }
+
+  @Test
   void itIsMadeAnewForOtherContentOfTheSameSizeAndTime() throws IOException {
     made();
     Files.write(jar, new byte[] {9});

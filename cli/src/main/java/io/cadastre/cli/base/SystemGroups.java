@@ -18,17 +18,17 @@ record SystemGroups(IdCommand id, Output output) {
     try {
       return id.groups(user);
     } catch (IOException e) {
-      // A host without `id`.
-      return List.of();
+      return without("failed to look up", user);
     } catch (TimeoutException e) {
-      output.note(
-          "Warning: `id` timed out while looking up the groups of "
-              + user
-              + "; continuing without them");
-      return List.of();
+      return without("timed out while looking up", user);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CliFailure(ExitCodes.INTERRUPTED, "Interrupted", e);
     }
+  }
+
+  private List<String> without(String failure, String user) {
+    output.warn("`id` " + failure + " the groups of " + user + "; continuing without them");
+    return List.of();
   }
 }

@@ -47,10 +47,14 @@ final class SystemGroupsTest {
   void anUnknownUserHasNone() throws IOException {
     assertThat(groups("exit 1")).isEmpty();
     assertThat(err.toString(StandardCharsets.UTF_8)).isEmpty();
-    assertThat(
-            new SystemGroups(new IdCommand(directory + "/none", Duration.ofSeconds(60)), null)
-                .of("bob"))
-        .isEmpty();
+  }
+
+  @Test
+  void aMissingIdIsNotTakenForAUserWithoutGroups() {
+    IdCommand missing = new IdCommand(directory + "/none", Duration.ofSeconds(60));
+    Output output = new Output(new ByteArrayOutputStream(), err, false);
+    assertThat(new SystemGroups(missing, output).of("bob")).isEmpty();
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("the groups of bob");
   }
 
   @Test

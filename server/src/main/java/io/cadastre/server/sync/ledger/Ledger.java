@@ -44,6 +44,10 @@ public final class Ledger implements AutoCloseable {
   /** Bounds the directories whose deletes wait to be dropped, and the remembered replacements. */
   private static final int MAX_IDS = 10_000;
 
+  // Both bounds shrink with the memory for deletes.
+  private final int maxDeferredMarks;
+  private final int maxIds;
+
   private final SyncContext context;
   private final SyncTarget target;
   private final DeleteCollector deletes;
@@ -63,6 +67,9 @@ public final class Ledger implements AutoCloseable {
   private final Map<Long, Doubt> doubts = new TreeMap<>();
   private final Set<Long> replaced = new HashSet<>();
 
+  /** Replaced entries that two pages can show. Like the doubts, they are a few for each page. */
+  private final Set<Long> atEdges = new HashSet<>();
+
   /** A known entry that a page lacks, although another page may have it as the other kind. */
   public record Doubt(NamespacePath path, long directoryId) {}
 
@@ -72,6 +79,9 @@ public final class Ledger implements AutoCloseable {
   public Ledger(SyncContext context, SyncTarget target, AppliedView view) {
     this.context = context;
     this.target = target;
+    this.maxDeferredMarks =
+        Math.min(MAX_DEFERRED_MARKS, context.settings().deletesInMemory() * 5 / 2);
+    this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
     this.recordsSkipped = SkippedEntries.areRecorded(view);
     this.marksKeys = KeyLeases.areChangesRecorded(view, target.mount());
@@ -104,7 +114,14 @@ public final class Ledger implements AutoCloseable {
 
   /** An entry needs no lookup, because a page has its name. False if another page had it too. */
   public synchronized boolean replaces(long inodeId) {
-    return replaced.size() >= MAX_IDS || replaced.add(inodeId);
+    return replaced.size() < maxIds || atEdges.contains(inodeId)
+        ? replaced.add(inodeId)
+        : !replaced.contains(inodeId);
+  }
+
+  /** Another page may replace this entry too, so its replacement is remembered beyond the bound. */
+  public synchronized void atEdge(long inodeId) {
+    atEdges.add(inodeId);
   }
 
   public synchronized void doubt(long inodeId, Doubt doubt) {
@@ -129,7 +146,7 @@ public final class Ledger implements AutoCloseable {
 
   private synchronized void keep(long directoryId, Predicate<String> names) {
     kept.merge(directoryId, names, Predicate::or);
-    if (kept.size() >= MAX_IDS) {
+    if (kept.size() >= maxIds) {
       dropKept();
     }
   }
@@ -183,7 +200,7 @@ public final class Ledger implements AutoCloseable {
       return;
     }
     synchronized (this) {
-      if (deferred.size() < MAX_DEFERRED_MARKS) {
+      if (deferred.size() < maxDeferredMarks) {
         deferred.add(mark);
       }
     }
@@ -213,6 +230,7 @@ public final class Ledger implements AutoCloseable {
     }
     kept.clear();
     replaced.clear();
+    atEdges.clear();
     writer.finish();
     deferred.forEach(Runnable::run);
     deferred.clear();

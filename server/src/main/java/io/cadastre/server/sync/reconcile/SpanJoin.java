@@ -182,6 +182,7 @@ final class SpanJoin {
     }
     if (status == null && unreadable.contains(name)) {
       if (span.isEdge(name)) {
+        ledger.atEdge(InodeRow.id(row));
         ledger.replaces(InodeRow.id(row));
       }
     } else if (row == null
@@ -290,10 +291,14 @@ final class SpanJoin {
     if (status != null && row != null && !(refresh && decision.isPresent())) {
       unchanged(status, row, decision.isPresent());
     } else if (decision.isPresent()) {
+      boolean replacedAtEdge = decision.get() instanceof SyncDecision.Replace && span.isEdge(name);
+      if (replacedAtEdge) {
+        ledger.atEdge(InodeRow.id(row));
+      }
       if (decision.get().removes()) {
         listed.setHoldsDeletes();
         repeat = true;
-      } else if (decision.get() instanceof SyncDecision.Replace && span.isEdge(name)) {
+      } else if (replacedAtEdge) {
         ledger.replaces(InodeRow.id(row));
       }
       // If the row has changed since the request, the writer decides again.

@@ -117,4 +117,29 @@ class DeleteSpillTest {
       assertThat(sync.client.count("/m").value().getFiles()).isEqualTo(250);
     }
   }
+
+  /** With 10 deletes in memory, a run remembers 5 replacements and 25 marks. */
+  @Test
+  void aRunWithMoreReplacementsAndMarksThanItRemembersLosesNoChange() {
+    try (SyncFixture sync = fixture("1MB")) {
+      for (int d = 0; d < 40; d++) {
+        sync.store.write("many/" + d + "/gone", 1);
+        sync.store.write("many/" + d + "/other", 1);
+      }
+      sync.load("/m", ALL_AGAIN);
+      for (int d = 0; d < 40; d++) {
+        sync.store.remove("many/" + d + "/gone");
+        sync.store.remove("many/" + d + "/other");
+        sync.store.write("many/" + d + "/other/inside", 1);
+      }
+
+      LoadMetadataProgress run = sync.load("/m", ALL_AGAIN);
+      assertThat(List.of(run.getFailed(), run.getDeleted(), run.getReplaced()))
+          .containsExactly(0L, 40L, 40L);
+      for (int d = 0; d < 40; d++) {
+        assertThat(sync.client.exists("/m/many/" + d + "/gone").value()).isFalse();
+        assertThat(sync.client.exists("/m/many/" + d + "/other/inside").value()).isTrue();
+      }
+    }
+  }
 }

@@ -152,6 +152,17 @@ class FeedTest {
   }
 
   @Test
+  void pathsAreRightInMoreDirectoriesThanApplyCaches() {
+    // Each chain of 1,000 directories is one call.
+    String chain = "/d".repeat(1_000) + "/file";
+    IntStream.range(0, 11).forEach(i -> create("/elsewhere/" + i + chain));
+    admin.rename("/elsewhere/0", "/p/f/moved", false);
+    String position = now("/p/f");
+    create("/p/f/moved/d/new", "/elsewhere/10/d/new");
+    assertThat(changes(admin, "/p/f", position)).containsExactly("created /p/f/moved/d/new");
+  }
+
+  @Test
   void aReaderSeesOnlyNamesThatItCouldListThenAndMayListNow() {
     create("/p/f/revoked/secret", "/p/f/opened/kept");
     chmod("/p/f/revoked", 0711);

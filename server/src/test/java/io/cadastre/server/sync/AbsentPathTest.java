@@ -404,6 +404,13 @@ class AbsentPathTest {
       sync.exists("/m/a/missing-99/" + i);
     }
     assertThat(metric("hits_total") + requests() - before).isEqualTo(100);
+
+    int found = 0;
+    for (int i = 0; i < 100; i++) {
+      sync.store.write("a/missing-" + i, 1);
+      found += sync.exists("/m/a/missing-" + i) ? 1 : 0;
+    }
+    assertThat(found).as("the evicted paths are looked up again").isGreaterThanOrEqualTo(90);
   }
 
   private long metric(String name) {

@@ -198,6 +198,30 @@ class InvalidatedPathsTest {
     }
   }
 
+  @Test
+  void anEntryWhoseMarkIsNoLongerRetainedIsInvalidOnlyInOlderViews() {
+    master.with(RATE, "0");
+    startLoaded();
+    long id = client.getStatus("/m/y").value().getId();
+    write("y/new");
+    MarkBuffer buffer = new MarkBuffer(master.leadership(), new Counter());
+    try (AppliedView older = master.view()) {
+      buffer.entry(id, "new", older.stateIndex());
+      buffer.flush();
+      await().until(() -> buffer.waiting() == 0);
+      for (int i = 0; i < 50_000; i++) {
+        buffer.entry(id, "other-" + i, older.stateIndex());
+      }
+      await().until(() -> buffer.waiting() == 0);
+      assertThat(new StaleEntries(older, buffer, id, DirectoryState.read(older, id)).names())
+          .containsExactly("new");
+    }
+    try (AppliedView view = master.view()) {
+      assertThat(new StaleEntries(view, buffer, id, DirectoryState.read(view, id)).names())
+          .isEmpty();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anEntryThatAnotherRunHasComparedIsNotLookedUpAgain(boolean recursive) {

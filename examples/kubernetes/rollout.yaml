@@ -9,14 +9,22 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
+  # With Fail, an API server that has not loaded the budgets yet would refuse the deletes of all callers.
+  failurePolicy: Ignore
   paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
   matchConstraints:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}
   matchConditions:
-    # The controller's user name differs between platforms. Unlike it, kubectl and the garbage collector set a propagation policy.
     - name: by-the-controller
-      expression: "!has(request.options.propagationPolicy) && !has(oldObject.metadata.deletionTimestamp)"
+      expression: >-
+        request.userInfo.username in ["system:serviceaccount:kube-system:statefulset-controller","system:kube-controller-manager"]
+    # For controllers that share a user. The garbage collector and the namespace controller set a propagation policy. Taint eviction,
+    # preemption and the collector of pods mark the pod first.
+    - name: as-in-a-rollout
+      expression: >-
+        !has(request.options.propagationPolicy) && !has(oldObject.metadata.deletionTimestamp)
+        && !(has(oldObject.status.conditions) && oldObject.status.conditions.exists(c, c.type == 'DisruptionTarget' && c.status == 'True'))
   variables:
     - name: budget
       expression: params.status
@@ -44,7 +52,8 @@ metadata:
 spec:
   policyName: cadastre-rollout.default
   validationActions: [Deny]
-  paramRef: {name: cadastre, parameterNotFoundAction: Deny}
+  # The API server looks for the budget before it checks the caller, so Deny would refuse every delete once the budget is gone.
+  paramRef: {name: cadastre, parameterNotFoundAction: Allow}
   matchResources:
     namespaceSelector:
       matchLabels:

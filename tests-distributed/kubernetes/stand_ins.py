@@ -5,6 +5,8 @@ Usage: stand_ins.py API_URL DIRECTORY INSTALLATION
 DIRECTORY has the API server's certificate and token, and the CA that signs every Certificate. The program polls the API server
 until it gets SIGTERM. In a namespace with the label `run-pods`, it runs each container's command as a process with the container's
 environment, user id and volumes, in a root directory that resembles the image. It neither restarts nor limits a container.
+In a namespace with the label `idle-pods`, it runs nothing, and reports each new pod as running but not ready. A node with the label
+`dead` has no kubelet for such pods.
 
 All pods share one loopback interface, so a master listens on 127.0.0.(10 + its ordinal) instead of 0.0.0.0.
 
@@ -251,6 +253,20 @@ def run_pods(namespace: str, running: dict[str, Pod]) -> None:
             api(url + "/status", "PATCH", {"metadata": {"uid": uid}, "status": {"phase": phase, "conditions": [condition]}})
 
 
+def report_idle_pods(namespace: str) -> None:
+    path = f"/api/v1/namespaces/{namespace}/pods"
+    live_nodes = by_name("/api/v1/nodes?labelSelector=!dead")
+    for name, pod in by_name(path).items():
+        if pod["spec"].get("nodeName") not in live_nodes:
+            continue
+        uid = {"uid": pod["metadata"]["uid"]}
+        if "deletionTimestamp" in pod["metadata"]:
+            api(f"{path}/{name}", "DELETE", {"gracePeriodSeconds": 0, "preconditions": uid})
+        elif pod["status"]["phase"] == "Pending":
+            status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]}
+            api(f"{path}/{name}/status", "PATCH", {"metadata": uid, "status": status})
+
+
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     running: dict[str, dict[str, Pod]] = {}
@@ -261,6 +277,8 @@ def main() -> None:
                 for namespace in by_name("/api/v1/namespaces?labelSelector=run-pods"):
                     issue_certificates(namespace)
                     run_pods(namespace, running.setdefault(namespace, {}))
+                for namespace in by_name("/api/v1/namespaces?labelSelector=idle-pods"):
+                    report_idle_pods(namespace)
             except urllib.error.HTTPError as error:
                 # Usually an object changed after it was listed. The next round sees its new state.
                 print(error.url, error.read(), flush=True)

@@ -36,6 +36,9 @@ zoneSpread: preferred
 
 # Holds an upgrade or a restart back while a master is not ready. It needs Kubernetes 1.30, and the right to create admission policies.
 rolloutGuard: true
+# The user of the StatefulSet controller, whose deletes the guard checks. Default: Kubernetes' standard names, or any user if Helm finds
+# no service account statefulset-controller in kube-system.
+rolloutGuardUser: ""
 
 tls:
   # With false, create the Secrets RELEASE-masters and RELEASE-admin yourself, each with tls.crt, tls.key and ca.crt.

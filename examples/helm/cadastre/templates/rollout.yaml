@@ -1,6 +1,14 @@
 {{- if and (ne (toString .Values.rolloutGuard) "false") (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
 {{- $name := .Release.Name }}
-{{- $policy := printf "%s-rollout.%s" $name .Release.Namespace -}}
+{{- $policy := printf "%s-rollout.%s" $name .Release.Namespace }}
+{{- /* The controller's own account, and the usual user of a controller manager without --use-service-account-credentials. */}}
+{{- $users := list "system:serviceaccount:kube-system:statefulset-controller" "system:kube-controller-manager" }}
+{{- if .Values.rolloutGuardUser }}
+  {{- $users = list .Values.rolloutGuardUser }}
+{{- else if and (lookup "v1" "Namespace" "" "kube-system") (not (lookup "v1" "ServiceAccount" "kube-system" "statefulset-controller")) }}
+  {{- /* The controllers share a user whose name is unknown. Without a cluster, as in `helm template`, both lookups are empty. */}}
+  {{- $users = list }}
+{{- end -}}
 # The StatefulSet's controller ignores disruption budgets, and begins a rollout even while another master is down. This policy refuses its
 # delete until the budget allows one. The controller retries.
 apiVersion: admissionregistration.k8s.io/v1
@@ -11,14 +19,24 @@ metadata:
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 spec:
+  # With Fail, an API server that has not loaded the budgets yet would refuse the deletes of all callers.
+  failurePolicy: Ignore
   paramKind: {apiVersion: policy/v1, kind: PodDisruptionBudget}
   matchConstraints:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [DELETE], resources: [pods]}
   matchConditions:
-    # The controller's user name differs between platforms. Unlike it, kubectl and the garbage collector set a propagation policy.
+    {{- with $users }}
     - name: by-the-controller
-      expression: "!has(request.options.propagationPolicy) && !has(oldObject.metadata.deletionTimestamp)"
+      expression: >-
+        request.userInfo.username in {{ toJson . }}
+    {{- end }}
+    # For controllers that share a user. The garbage collector and the namespace controller set a propagation policy. Taint eviction,
+    # preemption and the collector of pods mark the pod first.
+    - name: as-in-a-rollout
+      expression: >-
+        !has(request.options.propagationPolicy) && !has(oldObject.metadata.deletionTimestamp)
+        && !(has(oldObject.status.conditions) && oldObject.status.conditions.exists(c, c.type == 'DisruptionTarget' && c.status == 'True'))
   variables:
     - name: budget
       expression: params.status
@@ -46,7 +64,8 @@ metadata:
 spec:
   policyName: {{ $policy }}
   validationActions: [Deny]
-  paramRef: {name: {{ $name }}, parameterNotFoundAction: Deny}
+  # The API server looks for the budget before it checks the caller, so Deny would refuse every delete once the budget is gone.
+  paramRef: {name: {{ $name }}, parameterNotFoundAction: Allow}
   matchResources:
     namespaceSelector:
       matchLabels:

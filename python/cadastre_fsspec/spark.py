@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import zlib
 from datetime import datetime, timedelta, timezone
 from fnmatch import fnmatchcase
@@ -19,7 +20,7 @@ Offset = dict[str, str]
 Row = tuple[str, str, int, datetime, str]
 
 _CLIENT_OPTIONS = ("masters", "token", "tls_ca", "user", "groups", "sync_interval", "timeout")
-_SOURCE_OPTIONS = ("path", "includeExisting", "maxFilesPerTrigger", "pathGlobFilter")
+_SOURCE_OPTIONS = ("path", "includeExisting", "includeRenamed", "maxFilesPerTrigger", "pathGlobFilter")
 _MAX_FILES = 10_000  # The largest page of a feed.
 _WAIT_SECONDS = 1  # Spark polls an idle source without a pause, and cannot stop it during a wait.
 _EPOCH = datetime.fromtimestamp(0, timezone.utc)
@@ -57,9 +58,8 @@ class _Reader(SimpleDataSourceStreamReader):
         self._pattern = options.get("pathglobfilter", "*")
         if "/" in self._pattern or "{" in self._pattern:
             raise ValueError(f"pathGlobFilter: expected a pattern for file names, with *, ? and [], got {self._pattern!r}")
-        self._existing = options.get("includeexisting", "false").lower()
-        if self._existing not in ("true", "false"):
-            raise ValueError(f"includeExisting: expected true or false, got {self._existing!r}")
+        self._existing = _flag(options, "includeExisting")
+        self._renamed = _flag(options, "includeRenamed")
         limit = options.get("maxfilespertrigger", "1000")
         if not limit.isdecimal() or not 1 <= int(limit) <= _MAX_FILES:
             raise ValueError(f"maxFilesPerTrigger: expected a number from 1 to {_MAX_FILES}, got {limit!r}")
@@ -67,7 +67,7 @@ class _Reader(SimpleDataSourceStreamReader):
 
     def initialOffset(self) -> Offset:
         """The first read replaces this with a position, which Spark then logs even if the batch is empty."""
-        return {"position": "existing" if self._existing == "true" else "now"}
+        return {"position": "existing" if self._existing else "now"}
 
     def read(self, start: Offset) -> tuple[Iterator[Row], Offset]:
         try:
@@ -76,6 +76,11 @@ class _Reader(SimpleDataSourceStreamReader):
             raise PositionExpired(f"The stream would miss files: {error}. Start it with a new checkpoint and includeExisting, and "
                                   "skip the content versions that you have. To survive a longer pause, raise the feed's "
                                   "retention with `cadastre fs feed create --max-age --max-size`") from None
+        except FileNotFoundError as error:
+            if re.search(r"[*?\[{]", self._directory):
+                raise FileNotFoundError(f"{error}. The stream does not expand wildcards in its path. Pass a directory, and select "
+                                        "files with pathGlobFilter or a filter on the column path") from None
+            raise
         warn_once_if_stale(page.get("staleReason", ""))
         if page["position"] == start["position"]:
             return iter([]), start
@@ -97,12 +102,20 @@ class _Reader(SimpleDataSourceStreamReader):
     def _is_new(self, change: Entry) -> bool:
         if "newContents" not in change:
             raise OSError("The masters are older than 0.3.0, so their feeds do not say which files are new; upgrade them")
-        committed = "contentVersion" in change and "oldPath" in change and not self._is_wanted(change["oldPath"])
-        return (change["newContents"] or committed) and self._is_wanted(change["path"])
+        renamed = "contentVersion" in change and "oldPath" in change
+        arrived = renamed and (self._renamed or not self._is_wanted(change["oldPath"]))
+        return (change["newContents"] or arrived) and self._is_wanted(change["path"])
 
     def _is_wanted(self, path: str) -> bool:
         names = path[len(self._directory):].strip("/").split("/")
         return fnmatchcase(names[-1], self._pattern) and not any(map(_is_hidden, names))
+
+
+def _flag(options: Mapping[str, str], name: str) -> bool:
+    value = options.get(name.lower(), "false").lower()
+    if value not in ("true", "false"):
+        raise ValueError(f"{name}: expected true or false, got {value!r}")
+    return value == "true"
 
 
 def _is_hidden(name: str) -> bool:

@@ -44,7 +44,7 @@
           <execution><id>default-compile</id><configuration><release>8</release></configuration></execution>
         </executions>
       </plugin>
-      <!-- tests-hadoop runs this test with the newest Hadoop. -->
+      <!-- tests/hadoop runs this test with the newest Hadoop. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The programs that scripts/test uses beyond a JDK and Maven.
 
-# Debian package -> what is not checked without it. helm, jdk-17, minio and python-env (see python/tests/environment.yml) are not packages.
+# Debian package -> what is not checked without it. helm, jdk-17, minio and python-* are not packages; .ci/run installs them.
 declare -A TEST_TOOLS=(
   [chromium]="the web page in a browser"
   [flake8]="lint of the Python client"
@@ -17,6 +17,8 @@ declare -A TEST_TOOLS=(
   [node-typescript]="types of the web page's scripts"
   [prometheus]="the alert rules and the scrape configurations"
   [python-env]="the Python client with s3fs, fsspec's own suite, the recipes, and the wheel"
+  [python-newest]="the ways to end a write, in the newest Python"
+  [python-oldest]="the ways to end a write, in the oldest supported Python"
   [python3-fsspec]="the Python client with the oldest supported fsspec"
   [python3-pytest]="the Python client with the oldest supported fsspec"
   [python3-yaml]="the Kubernetes manifests"
@@ -41,7 +43,7 @@ python_with() {
 # Where .ci/run and scripts/test --stores install programs.
 TOOLS_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/cadastre
 
-# Prints the program of an S3 server. RealS3 searches the same places in the same order.
+# Prints the program of an S3 server. Tool, in the tests of core, searches the same places in the same order.
 store_program() { # store, the program's path below its installation directory
   local variable=CADASTRE_TEST_${1^^}
   if [ -n "${!variable:-}" ]; then command -v "${!variable}"; else command -v "${2##*/}" || command -v "$TOOLS_CACHE/$1/$2"; fi
@@ -71,7 +73,6 @@ has_tool() {
     chromium) command -v chromium || command -v chromium-browser ;;
     iproute2) command -v ip ;;
     jdk-17) [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>&1) == *'version "17'* ]] ;;
-    jq | lz4) [ -x "/usr/bin/$1" ] ;;
     libc6-dev) [ -e /usr/include/stdio.h ] || gcc -E - <<<'#include <stdio.h>' 2>/dev/null ;;
     minio) store_program minio bin/minio ;;
     node-typescript) command -v tsc ;;
@@ -80,10 +81,15 @@ has_tool() {
       "${CADASTRE_TEST_PYTHON:-python3}" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' \
         duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools 2>/dev/null
       ;;
+    python-newest | python-oldest)
+      local variable=${1^^}
+      variable=CADASTRE_TEST_${variable/-/_}
+      "${!variable:-$TOOLS_CACHE/$1/bin/python}" -c 'import fsspec, pytest' 2>/dev/null
+      ;;
     python3-fsspec | python3-pytest) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
     python3-yaml) python_with yaml ;;
     systemd) command -v systemd-analyze ;;
-    util-linux) [ -x /usr/bin/setpriv ] || [ -x /bin/setpriv ] ;;
+    util-linux) command -v setpriv ;;
     *) command -v "$1" ;;
   esac >/dev/null
 }
@@ -98,5 +104,5 @@ missing_tools() {
 
 # Prints the Debian packages among them.
 missing_packages() {
-  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^minio$/d' -e '/^python-env$/d'
+  missing_tools | sed -e '/^helm$/d' -e '/^jdk-17$/d' -e '/^minio$/d' -e '/^python-/d'
 }

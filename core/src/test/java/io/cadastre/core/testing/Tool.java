@@ -27,6 +27,8 @@ public enum Tool {
   LZ4("lz4"),
   MINIO("minio; scripts/test --stores --store minio installs it"),
   PYTHON("python3"),
+  PYTHON_NEWEST("the newest Python with fsspec and pytest; .ci/run installs it"),
+  PYTHON_OLDEST("the oldest supported Python with fsspec and pytest; .ci/run installs it"),
   PYTHON_ENV("the Python of python/tests/environment.yml, in CADASTRE_TEST_PYTHON"),
   SEAWEEDFS("weed; scripts/test --stores --store seaweedfs installs it"),
   SETPRIV("setpriv, to run as another user");
@@ -87,6 +89,9 @@ public enum Tool {
                   .filter(
                       hasModules(
                           "duckdb fsspec.tests.abstract pip pyarrow pytest s3fs setuptools"));
+          case PYTHON_NEWEST, PYTHON_OLDEST ->
+              inPath(System.getenv().getOrDefault(variable(), installed("bin/python").toString()))
+                  .filter(hasModules("fsspec pytest"));
           case SEAWEEDFS -> server("bin/weed");
           case SETPRIV -> inPath("setpriv");
         };
@@ -94,20 +99,23 @@ public enum Tool {
   }
 
   /** The first of {@code CADASTRE_TEST_NAME}, the program in PATH, and the installed one. */
-  private Stream<Path> server(String installed) {
-    String named = System.getenv("CADASTRE_TEST_" + name());
-    if (named != null) {
-      return inPath(named);
-    }
-    Path program = cache().resolve(name().toLowerCase(Locale.ROOT)).resolve(installed);
-    return Stream.concat(
-        inPath(program.getFileName().toString()), Stream.of(program).filter(Files::isExecutable));
+  private Stream<Path> server(String file) {
+    String named = System.getenv(variable());
+    Path program = installed(file);
+    return named != null
+        ? inPath(named)
+        : inPath(program.getFileName().toString(), program.toString());
   }
 
-  /** Where .ci/run and scripts/test --stores install programs. */
-  private static Path cache() {
-    String home = System.getenv("HOME");
-    return Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", home + "/.cache"), "cadastre");
+  private String variable() {
+    return "CADASTRE_TEST_" + name();
+  }
+
+  /** Where .ci/run and scripts/test --stores install this tool's file. */
+  private Path installed(String file) {
+    String cache =
+        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+    return Path.of(cache, "cadastre", name().toLowerCase(Locale.ROOT).replace('_', '-'), file);
   }
 
   private static Stream<Path> python() {

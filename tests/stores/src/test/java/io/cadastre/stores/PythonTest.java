@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs python/tests against one master with a local mount and two buckets. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
@@ -101,17 +98,19 @@ class PythonTest {
   }
 
   /** The client reads frames and bytecode to tell how a write ends, and both vary by version. */
-  @ParameterizedTest
-  @ValueSource(strings = {"oldest", "newest"})
-  void writesEndAlikeInEverySupportedPython(String version) throws Exception {
-    String variable = "CADASTRE_TEST_PYTHON_" + version.toUpperCase(Locale.ROOT);
-    Map<String, String> environment = System.getenv();
-    String cache = environment.getOrDefault("XDG_CACHE_HOME", environment.get("HOME") + "/.cache");
-    String python =
-        environment.getOrDefault(variable, cache + "/cadastre/python-" + version + "/bin/python");
-    assumeTrue(
-        PythonProcess.has(python, "fsspec pytest"),
-        "Missing tool: set " + variable + " to that supported Python, with fsspec and pytest");
+  @Test
+  @Needs(Tool.PYTHON_OLDEST)
+  void writesEndRightInTheOldestPython() throws Exception {
+    testWrites(Tool.PYTHON_OLDEST.path());
+  }
+
+  @Test
+  @Needs(Tool.PYTHON_NEWEST)
+  void writesEndRightInTheNewestPython() throws Exception {
+    testWrites(Tool.PYTHON_NEWEST.path());
+  }
+
+  private static void testWrites(Path python) throws Exception {
     pytest(
         python,
         "-m",

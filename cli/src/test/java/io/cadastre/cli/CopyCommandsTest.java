@@ -1,5 +1,6 @@
 package io.cadastre.cli;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.cli.CliRunner.Result;
@@ -240,11 +241,11 @@ final class CopyCommandsTest {
     try (FileChannel bytes =
         FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       bytes.write(ByteBuffer.wrap(new byte[] {1, 2, 3}));
-      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> hasFileOfSize(3));
+      Awaitility.await().until(() -> hasFileOfSize(3));
       assertThat(Files.exists(copy)).as("the partial copy has its name").isEqualTo(intoTheStore);
       meanwhile.call();
       cp.destroy();
-      assertThat(cp.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(cp.waitFor(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
       cp.destroyForcibly();
     }

@@ -1,5 +1,6 @@
 package io.cadastre.client;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.CallRequest;
@@ -135,7 +136,7 @@ final class LeaderChangesTest {
 
       int calls = 0;
       for (Future<Integer> writer : writers) {
-        calls += writer.get(40, TimeUnit.SECONDS);
+        calls += writer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       assertThat(calls).as("seed %d", seed).isGreaterThan(CHANGES);
       assertThat(effects).as("seed %d", seed).hasSize(calls + 1);

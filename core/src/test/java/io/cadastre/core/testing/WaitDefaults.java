@@ -7,15 +7,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Awaitility's defaults for the tests of all modules; JUnit finds this extension on the class path.
- * The timeout only ends a test that has failed, so it is long enough for an overloaded machine.
  */
 public final class WaitDefaults implements BeforeAllCallback {
-  private static final long TIMEOUT_SECONDS = Long.getLong("cadastre.test.wait.seconds", 180);
   private static final long MAX_POLL_MILLIS = 100;
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    Awaitility.setDefaultTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));
+    Awaitility.setDefaultTimeout(Waits.TIMEOUT);
     Awaitility.setDefaultPollDelay(Duration.ZERO);
     Awaitility.setDefaultPollInterval((polls, previous) -> pollInterval(polls));
   }

@@ -1,5 +1,6 @@
 package io.cadastre.journal.apply;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -229,7 +230,7 @@ class ApplyEngineTest {
             index++,
             journalEntry(1, operation(Records.create(1, "good", row(20, true), 1)), bad),
             null);
-    assertThat(harness.fatal.get(10, TimeUnit.SECONDS)).isNotNull();
+    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isNotNull();
     assertThat(harness.hash()).isEqualTo(before);
     assertThat(StateHash.of(harness.store)).isEqualTo(before);
     assertThat(harness.engine.applied()).isEqualTo(applied);
@@ -336,14 +337,14 @@ class ApplyEngineTest {
   void anEntryOutOfOrderStopsTheReplica() throws Exception {
     ApplyEngine.Applied applied = harness.engine.applied();
     harness.engine.advance(applied.term(), applied.index());
-    assertThat(harness.fatal.get(10, TimeUnit.SECONDS)).isInstanceOf(ApplyException.class);
+    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ApplyException.class);
   }
 
   @Test
   void anEntryOfANewerFormatStopsTheReplica() throws Exception {
     harness.engine.apply(
         1, index++, JournalEntry.newBuilder().setFormat(2).setPlannedTerm(1).build(), null);
-    assertThat(harness.fatal.get(10, TimeUnit.SECONDS)).hasMessageContaining("release");
+    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("release");
   }
 
   /** The leader's side of an entry, noting what a reader sees when it is told. */
@@ -379,7 +380,7 @@ class ApplyEngineTest {
     JournalEntry late = journalEntry(1, operation(Records.create(1, "late", row(9, true), 1)));
     Pending pending = new Pending(late);
     long at = index++;
-    harness.engine.apply(2, at, late, pending).get(10, TimeUnit.SECONDS);
+    harness.engine.apply(2, at, late, pending).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(pending.told).containsExactly("fenced");
     assertThat(harness.hash()).isEqualTo(before);
     assertThat(harness.engine.applied()).isEqualTo(new ApplyEngine.Applied(2, at));
@@ -409,7 +410,7 @@ class ApplyEngineTest {
                 Records.delete(1, "g", 5, 1)));
     Pending pending = new Pending(entry);
     long at = index++;
-    harness.engine.apply(1, at, entry, pending).get(10, TimeUnit.SECONDS);
+    harness.engine.apply(1, at, entry, pending).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(events).containsExactly("listener " + at + ", readers at " + (at - 1) + ", edges 1");
     assertThat(pending.told).containsExactly("applied 1:" + at + " seen at " + at);
   }
@@ -491,7 +492,7 @@ class ApplyEngineTest {
     try (RocksInodeStore readOnly = RocksInodeStore.openReadOnly(copy, ApplyHarness.SETTINGS)) {
       ApplyEngine engine = new ApplyEngine(readOnly, "ro", ApplyMetrics.NONE, fatal::complete);
       engine.advance(1, index);
-      assertThat(fatal.get(10, TimeUnit.SECONDS)).hasMessageContaining("Cannot write");
+      assertThat(fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("Cannot write");
       assertThat(engine.applied().index()).isEqualTo(index - 1);
       engine.close();
     }

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,7 @@ class AppenderSignalTest {
 
     signal.signal();
 
-    assertThat(wait.get(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(wait.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

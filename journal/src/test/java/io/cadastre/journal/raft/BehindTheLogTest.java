@@ -112,7 +112,7 @@ class BehindTheLogTest {
       outrun(cluster, had);
 
       TestNode back = cluster.start(away.name());
-      await().atMost(TestCluster.PATIENCE).until(() -> back.behind > had);
+      await().until(() -> back.behind > had);
       assertThat(back.applied()).isEqualTo(had);
       TestNode lender =
           cluster.followers().stream().filter(node -> node != back).findFirst().orElseThrow();
@@ -127,7 +127,7 @@ class BehindTheLogTest {
 
       // It can lead, restart and serve others like any other member.
       cluster.leader().journal.transferLeadership(again.name(), 10_000);
-      await().atMost(TestCluster.PATIENCE).until(again::leads);
+      await().until(again::leads);
       cluster.writeMany("led", 20);
       cluster.stop(again.name());
       cluster.start(again.name());
@@ -154,7 +154,7 @@ class BehindTheLogTest {
       TestNode last = cluster.nodes().iterator().next();
 
       TestNode back = cluster.start(away);
-      await().atMost(TestCluster.PATIENCE).until(() -> back.behind > had);
+      await().until(() -> back.behind > had);
       fetch(back, last);
       cluster.stop(away);
       cluster.start(away);

@@ -73,7 +73,7 @@ class ChangingMembersTest {
       assertThat(cluster.node("restarted").journal.hasLostItsVote()).isFalse();
       for (String name : List.of("running", "down", "restarted")) {
         List<String> halts = cluster.node(name).fatal;
-        await(name).atMost(TestCluster.PATIENCE).until(() -> !halts.isEmpty());
+        await(name).until(() -> !halts.isEmpty());
         assertThat(halts).singleElement().asString().contains("was removed from the cluster");
         cluster.stop(name);
       }
@@ -114,7 +114,6 @@ class ChangingMembersTest {
       assertThat(voters(cluster)).hasSize(3);
       // Who joined can be elected at once: it need not connect to the others first.
       await()
-          .atMost(TestCluster.PATIENCE)
           .until(
               () ->
                   cluster.nodes().stream()

@@ -112,7 +112,7 @@ class DamageTest {
   private StateHash assertStarts() {
     TestNode node = cluster.start("m1");
     try {
-      await().atMost(TestCluster.PATIENCE).until(node::leads);
+      await().until(node::leads);
       assertThat(node.fatal).isEmpty();
       return node.hash();
     } finally {

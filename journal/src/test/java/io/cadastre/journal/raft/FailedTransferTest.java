@@ -52,7 +52,6 @@ class FailedTransferTest {
 
       // The first attempts may fail sooner, while the leader reconnects.
       await()
-          .atMost(TestCluster.PATIENCE)
           .untilAsserted(
               () ->
                   assertThatThrownBy(

@@ -50,19 +50,18 @@ class FollowerAtLogStartTest {
       cluster.writeMany("b", 200);
       cluster.converge();
       long last = follower.applied();
-      await().atMost(TestCluster.PATIENCE).until(() -> commitOf(next, follower.name()) == last);
+      await().until(() -> commitOf(next, follower.name()) == last);
       cluster.stop(follower.name());
       if (storeIsOlderThanItsLog) {
         replace(follower.storage.resolve("store"), olderStore);
       }
 
       leader.journal.transferLeadership(next.name(), 10_000);
-      await().atMost(TestCluster.PATIENCE).until(next::leads);
+      await().until(next::leads);
       cluster.writeMany("c", 100);
       cluster.converge();
       next.journal.checkpoint();
       await()
-          .atMost(TestCluster.PATIENCE)
           .untilAsserted(() -> assertThat(next.journal.logStartIndex()).isBetween(2L, last));
 
       TestNode back = cluster.start(follower.name());

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -171,7 +172,7 @@ class GoldenFormatTest {
         LogSegments.read(segment, entry -> apply(engine, entry));
       }
       engine.afterAll(() -> done.complete(null));
-      done.get(30, TimeUnit.SECONDS);
+      done.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       engine.close();
       assertThat(fatal).isNotDone();
       assertThat(StateHash.of(store)).isEqualTo(recorded);
@@ -198,7 +199,7 @@ class GoldenFormatTest {
     try (TestCluster cluster =
         new TestCluster(directory, 1).with(s -> at(s, group, storage.resolve("raft")))) {
       TestNode node = cluster.start("m1");
-      await().atMost(TestCluster.PATIENCE).until(node::leads);
+      await().until(node::leads);
       assertThat(node.hash()).isEqualTo(recorded);
       cluster.nextId(1_000_000);
       cluster.writeMany("new", 3);
@@ -280,7 +281,7 @@ class GoldenFormatTest {
         new TestCluster(directory.resolve("made"), 1)
             .with(s -> at(s, group, made.resolve("raft")))) {
       TestNode node = cluster.start("m1");
-      await().atMost(TestCluster.PATIENCE).until(node::leads);
+      await().until(node::leads);
       for (PlannedOperation operation : upgradedHistory(group)) {
         assertThat(cluster.write(operation).get()).isEqualTo("applied");
       }
@@ -620,7 +621,7 @@ class GoldenFormatTest {
         new TestCluster(directory, 1)
             .with(s -> at(s, identity.groupId(), storage.resolve("raft")))) {
       TestNode node = cluster.start("m1");
-      await().atMost(TestCluster.PATIENCE).until(node::leads);
+      await().until(node::leads);
       assertThat(node.hash()).isEqualTo(recorded);
     }
   }

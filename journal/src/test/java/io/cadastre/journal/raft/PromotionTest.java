@@ -33,7 +33,7 @@ class PromotionTest {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-      await().atMost(TestCluster.PATIENCE).until(() -> waits(member));
+      await().until(() -> waits(member));
     }
   }
 

@@ -146,7 +146,6 @@ class RaftJournalTest {
       cluster.converge();
       TestNode leader = cluster.leader();
       await()
-          .atMost(TestCluster.PATIENCE)
           .until(
               () -> {
                 cluster.writeMany("d" + System.nanoTime(), 1);
@@ -191,7 +190,6 @@ class RaftJournalTest {
       TestNode node = cluster.leader();
       cluster.writeOneByOne("a", 500);
       await()
-          .atMost(TestCluster.PATIENCE)
           .until(() -> node.journal.snapshotIndex() > 200 && node.journal.logStartIndex() > 100);
       StateHash before = cluster.converge();
       cluster.stop("m1");
@@ -221,7 +219,7 @@ class RaftJournalTest {
             .startAll()) {
       cluster.writeMany("a", 3);
       TestNode node = cluster.leader();
-      await().atMost(TestCluster.PATIENCE).until(() -> node.journal.snapshotIndex() >= 1);
+      await().until(() -> node.journal.snapshotIndex() >= 1);
     }
     try (TestCluster cluster =
         new TestCluster(directory.resolve("bytes"), 1)
@@ -229,7 +227,7 @@ class RaftJournalTest {
             .startAll()) {
       cluster.writeMany("a", 100);
       TestNode node = cluster.leader();
-      await().atMost(TestCluster.PATIENCE).until(() -> node.journal.snapshotIndex() >= 1);
+      await().until(() -> node.journal.snapshotIndex() >= 1);
     }
   }
 
@@ -242,10 +240,10 @@ class RaftJournalTest {
       TestNode target = cluster.followers().get(0);
       cluster.converge();
       old.journal.transferLeadership(target.name(), 5_000);
-      await().atMost(TestCluster.PATIENCE).until(target::leads);
-      await().atMost(TestCluster.PATIENCE).until(() -> !old.leads());
+      await().until(target::leads);
+      await().until(() -> !old.leads());
       assertThat(old.journal.mayServe()).isFalse();
-      await().atMost(TestCluster.PATIENCE).until(() -> old.journal.leader().equals(target.name()));
+      await().until(() -> old.journal.leader().equals(target.name()));
       assertThatThrownBy(() -> writer.submit(new TestCluster.Outcome(cluster.create("late"))))
           .isInstanceOfSatisfying(
               MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
@@ -268,9 +266,9 @@ class RaftJournalTest {
       cluster.converge();
       first.journal.transferLeadership(second.name(), 20_000);
       assertThat(first.journal.isLeaseSuspended()).isFalse();
-      await().atMost(TestCluster.PATIENCE).until(second::leads);
+      await().until(second::leads);
       second.journal.transferLeadership(first.name(), 20_000);
-      await().atMost(TestCluster.PATIENCE).until(first::leads);
+      await().until(first::leads);
       await().until(first.journal::mayServe);
     }
   }
@@ -282,7 +280,6 @@ class RaftJournalTest {
       long term = first.journal.leadingTerm();
       first.journal.stepDown("a test wants it");
       await()
-          .atMost(TestCluster.PATIENCE)
           .until(() -> cluster.leader().journal.leadingTerm() > term);
       cluster.writeMany("a", 5);
       cluster.converge();
@@ -300,7 +297,7 @@ class RaftJournalTest {
   void aLeaderWithoutQuorumMayNotServe() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
       TestNode leader = cluster.leader();
-      await().atMost(TestCluster.PATIENCE).until(leader.journal::mayServe);
+      await().until(leader.journal::mayServe);
       cluster.followers().stream().map(TestNode::name).toList().forEach(cluster::stop);
       long alone = System.nanoTime();
       await()
@@ -338,7 +335,7 @@ class RaftJournalTest {
       try (TestCluster other =
           new TestCluster(directory.resolve("other"), 2).with(s -> withFirstMember(s, own))) {
         TestNode stranger = other.start("m2");
-        await().atMost(TestCluster.PATIENCE).until(() -> stranger.elections() > 0);
+        await().until(() -> stranger.elections() > 0);
         cluster.writeMany("a", 50);
         assertThat(leader.journal.leadingTerm()).isEqualTo(term);
         assertThat(stranger.journal.leadingTerm()).isZero();

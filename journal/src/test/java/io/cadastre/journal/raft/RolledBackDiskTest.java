@@ -112,7 +112,7 @@ class RolledBackDiskTest {
     rollBack();
 
     TestNode back = cluster.start(old);
-    await().atMost(TestCluster.PATIENCE).until(() -> back.behind > 0);
+    await().until(() -> back.behind > 0);
     assertThat(back.journal.condition()).isEqualTo(MemberCondition.ROLLED_BACK);
     BehindTheLogTest.fetch(back, cluster.node(other));
     cluster.stop(old);
@@ -139,7 +139,7 @@ class RolledBackDiskTest {
     cluster.writeOneByOne("later", 12);
 
     TestNode witness = cluster.start(leader);
-    await().atMost(TestCluster.PATIENCE).until(() -> !witness.fatal.isEmpty());
+    await().until(() -> !witness.fatal.isEmpty());
     String missing = "acknowledged entries " + (common + 1) + " to " + last + " are missing";
     assertThat(witness.fatal).singleElement().asString().contains(missing, "Keep this storage");
     assertThat(TestCluster.has(witness, "precious2")).isTrue();
@@ -210,7 +210,6 @@ class RolledBackDiskTest {
     cluster.converge();
     long applied = cluster.node(old).applied();
     await()
-        .atMost(TestCluster.PATIENCE)
         .until(
             () ->
                 positionsAt(member).all().stream()
@@ -219,7 +218,6 @@ class RolledBackDiskTest {
 
   private void awaitRolledBackAndNoLeader(TestNode... candidates) {
     await()
-        .atMost(TestCluster.PATIENCE)
         .until(() -> cluster.node(old).journal.condition() == MemberCondition.ROLLED_BACK);
     cluster.assertElectsNobody(candidates);
   }
@@ -228,7 +226,6 @@ class RolledBackDiskTest {
     cluster.leader();
     cluster.converge();
     await()
-        .atMost(TestCluster.PATIENCE)
         .until(() -> cluster.node(old).journal.condition() == MemberCondition.HEALTHY);
     cluster.assertHealthy();
   }

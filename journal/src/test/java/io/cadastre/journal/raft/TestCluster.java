@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,6 @@ import java.util.stream.Stream;
 /** Real members of one cluster in this process, on loopback ports. */
 @Slow("starts a Raft group")
 final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /** Longer than the pauses of a busy machine, which would else change the leader. */
   static final Duration ELECTION_TIMEOUT_MIN = Duration.ofSeconds(1);
@@ -81,7 +81,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     String get() {
-      return told.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+      return told.orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
   }
 
@@ -324,7 +324,7 @@ final class TestCluster implements AutoCloseable {
   /** Waits until all running members have applied the same index, and compares them. */
   StateHash converge() {
     await()
-        .atMost(PATIENCE)
+        .atMost(Waits.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .until(
             () -> {

@@ -199,7 +199,7 @@ class CheckpointTransferTest {
               slow);
 
       CompletableFuture<CheckpointManifest> done = fetching(fetcher);
-      await().atMost(Duration.ofMinutes(2)).until(() -> slow.requests().get() > 0);
+      await().until(() -> slow.requests().get() > 0);
       int requestsToStuck = stuck.requests().get();
       done.join();
 

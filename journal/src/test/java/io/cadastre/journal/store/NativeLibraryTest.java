@@ -1,5 +1,6 @@
 package io.cadastre.journal.store;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,7 +55,7 @@ class NativeLibraryTest {
             .redirectErrorStream(true)
             .redirectOutput(out.toFile())
             .start();
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     String said = Files.readString(out);
     assertThat(process.exitValue()).as(said).isZero();
     List<String> lines = said.lines().toList();

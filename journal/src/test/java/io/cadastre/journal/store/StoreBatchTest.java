@@ -1,5 +1,6 @@
 package io.cadastre.journal.store;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -231,7 +232,7 @@ class StoreBatchTest {
       }
       assertThat(closing).isNotDone();
     }
-    closing.get(10, TimeUnit.SECONDS);
+    closing.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     open();
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.journal.testing;
 
+import io.cadastre.core.testing.Waits;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -14,7 +15,7 @@ public final class Rendezvous {
   public void arrive() {
     missing.countDown();
     try {
-      if (!missing.await(2, TimeUnit.MINUTES)) {
+      if (!missing.await(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new AssertionError(missing.getCount() + " concurrent calls are missing");
       }
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.cadastre.journal.tools;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.testing.Needs;
@@ -79,7 +80,7 @@ class JournalBackupTest {
             .redirectErrorStream(true)
             .start();
     String output = new String(shell.getInputStream().readAllBytes());
-    assertThat(shell.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(shell.waitFor(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(output.strip()).isEqualTo(hash + "  -");
     assertThat(shell.exitValue()).isZero();
   }

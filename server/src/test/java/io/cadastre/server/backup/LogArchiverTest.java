@@ -108,7 +108,6 @@ class LogArchiverTest {
         LogArchiver second = archiver(repositories, group, master)) {
       master.client().createDirectory("/first");
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
       first.runOnce(master.leadership());
       long hole = archive.newest().orElseThrow().last() + 1;
@@ -117,7 +116,6 @@ class LogArchiverTest {
           (request, path) -> {
             if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
               await()
-                  .atMost(TestMaster.PATIENCE)
                   .until(() -> archive.newest().orElseThrow().first() > hole);
               throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
             }
@@ -156,11 +154,11 @@ class LogArchiverTest {
       assertThat(archiver.isFarBehind()).isFalse();
 
       grow(master, 3);
-      await().atMost(TestMaster.PATIENCE).until(archiver::isFarBehind);
+      await().until(archiver::isFarBehind);
 
       // The backlog starts a round long before the interval has passed.
       archiver.runOnce(master.leadership());
-      await().atMost(TestMaster.PATIENCE).until(() -> !archiver.isFarBehind());
+      await().until(() -> !archiver.isFarBehind());
       assertThat(archiver.gaps()).isZero();
     }
   }

@@ -43,7 +43,7 @@ class RestoredNeighboursTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await().atMost(TestMaster.PATIENCE).until(condition);
+    Awaitility.await().until(condition);
   }
 
   private Said run(TestMaster master, String command) {

@@ -181,7 +181,6 @@ class BadMembersTest extends RunningMaster {
             PlantedBug.NONE);
     try {
       await()
-          .atMost(TestMaster.PATIENCE)
           .untilAsserted(
               () ->
                   shell

@@ -169,9 +169,9 @@ class MountStateTest {
     shell.run("fs", "load-metadata", "-R", "-F", "/lake").succeeds();
     assertThat(causes()).containsExactlyInAnyOrder("change", "read", "command");
     shell.run("fs", "invalidate", "/lake/d1/f").succeeds();
-    await().atMost(TestMaster.PATIENCE).until(() -> causes().contains("event"));
+    await().until(() -> causes().contains("event"));
     client.setPolicy("/lake/d2", Map.of(SCHEDULE, "1s"));
-    await().atMost(TestMaster.PATIENCE).until(() -> causes().contains("schedule"));
+    await().until(() -> causes().contains("schedule"));
   }
 
   private Set<String> causes() {
@@ -200,7 +200,6 @@ class MountStateTest {
             "more than with the bare store")
         .doesNotContain("loaded so far");
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(master.http("/metrics"))
@@ -211,7 +210,6 @@ class MountStateTest {
 
     client.unmount("/lake");
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> !master.http("/metrics").contains("cadastre_mount_"));
   }
 
@@ -233,14 +231,12 @@ class MountStateTest {
     client.setPolicy("/lake", Map.of(SCHEDULE, "1s"));
 
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(shell.run("health", "--json").succeeds().out())
                     .contains("MOUNT_WASTEFUL", "/lake", "a sync schedule. Lengthen it"));
     client.unsetPolicy("/lake", List.of());
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> !shell.run("health", "--json").out().contains("MOUNT_WASTEFUL"));
   }
 }

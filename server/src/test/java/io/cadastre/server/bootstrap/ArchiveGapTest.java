@@ -38,7 +38,7 @@ class ArchiveGapTest {
             .start()) {
       MetadataClient client = master.client();
       client.createDirectory("/d");
-      await().atMost(TestMaster.PATIENCE).until(() -> !RecoveryWindow.of(repository).isEmpty());
+      await().until(() -> !RecoveryWindow.of(repository).isEmpty());
 
       Path away = Files.move(place, directory.resolve("away"));
       byte[] large = new byte[30_000];
@@ -53,7 +53,6 @@ class ArchiveGapTest {
 
       long last = client.createDirectory("/e").served().stateIndex();
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(
               () ->
                   RecoveryWindow.of(repository).stream()

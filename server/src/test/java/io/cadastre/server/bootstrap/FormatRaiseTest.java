@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 class FormatRaiseTest {
   private static final Path FIRST_FORMAT =
       Path.of("../journal/src/test/resources/format-1/storage");
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir Path directory;
   private final List<Integer> ports = FreePorts.find(3);
@@ -60,7 +59,7 @@ class FormatRaiseTest {
               throw new AssertionError(reason, cause);
             },
             PlantedBug.NONE);
-    await().atMost(PATIENCE).until(() -> master.leadingTerm() > 0);
+    await().until(() -> master.leadingTerm() > 0);
     return master;
   }
 
@@ -72,7 +71,7 @@ class FormatRaiseTest {
   void theLevelIsRaisedOnceEveryMemberReadsTheNewOne() {
     InProcessMaster master = start(Map.of());
     try {
-      await().atMost(PATIENCE).until(() -> level(master) == FormatVersion.LEVEL);
+      await().until(() -> level(master) == FormatVersion.LEVEL);
     } finally {
       master.kill();
     }
@@ -82,7 +81,7 @@ class FormatRaiseTest {
   void theExistingEntriesAreCountedAfterTheRaise() {
     InProcessMaster master = start(Map.of());
     try {
-      await().atMost(PATIENCE).until(() -> master.look(AppliedView::hasTotals).orElseThrow());
+      await().until(() -> master.look(AppliedView::hasTotals).orElseThrow());
       assertThat(master.look(TotalsWalk::differences)).contains(List.of());
       assertThat(master.look(view -> view.totals(InodeRow.ROOT_ID).files()).orElseThrow())
           .isPositive();
@@ -97,7 +96,7 @@ class FormatRaiseTest {
     InProcessMaster master = start(Map.of(ConfigKeys.JOURNAL_FORMAT_RAISE.name(), "false"));
     try {
       // The leader's tasks run as soon as it leads; in the other test that takes some milliseconds.
-      await().during(Duration.ofSeconds(1)).atMost(PATIENCE).until(() -> level(master) == 1);
+      await().during(Duration.ofSeconds(1)).until(() -> level(master) == 1);
       assertThat(master.look(view -> TotalsCounter.state(view, 0)))
           .contains("not available before format level 5");
     } finally {

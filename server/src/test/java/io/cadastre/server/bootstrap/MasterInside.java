@@ -1,5 +1,6 @@
 package io.cadastre.server.bootstrap;
 
+import io.cadastre.core.testing.Waits;
 import com.codahale.metrics.Gauge;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.MetricNames;
@@ -133,7 +134,7 @@ public final class MasterInside {
             applied.completeExceptionally(new IllegalStateException("the term is over"));
           }
         });
-    applied.orTimeout(10, TimeUnit.SECONDS).join();
+    applied.orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /** The gate of its background writes. */

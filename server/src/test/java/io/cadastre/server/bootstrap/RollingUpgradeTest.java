@@ -110,7 +110,7 @@ class RollingUpgradeTest {
     assertThat(restarted).containsExactlyInAnyOrder("m1", "m2", "m3");
     for (int member = 0; member < MasterCluster.SIZE; member++) {
       int each = member;
-      await().atMost(MasterCluster.PATIENCE).until(() -> level(each) == FormatVersion.LEVEL);
+      await().until(() -> level(each) == FormatVersion.LEVEL);
     }
     answered("cross-cluster", "join", "--as", "london").succeeds();
     client.createDirectory("/mount/after");
@@ -196,7 +196,6 @@ class RollingUpgradeTest {
   /** Runs a command again if an election, which a busy machine can cause, left it unanswered. */
   private Said answered(String... arguments) {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .failFast(() -> assertThat(cluster.halted()).isEmpty())
         .until(() -> shell.run(arguments), said -> !NO_ANSWER.contains(said.exit()));
   }

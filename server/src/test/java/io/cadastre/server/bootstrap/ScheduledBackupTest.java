@@ -31,7 +31,6 @@ class ScheduledBackupTest {
 
   private static void awaitConfirmed(Repository repository, int count) {
     await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () ->
                 repository.backups().stream()
@@ -60,7 +59,6 @@ class ScheduledBackupTest {
     Repository repository = new Repository(new DirectoryFiles(place));
     long last = live.get(live.size() - 1).getIndex();
     await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () ->
                 RecoveryWindow.of(repository).stream()
@@ -91,12 +89,10 @@ class ScheduledBackupTest {
       AdminClient admin = master.client().admin();
       awaitConfirmed(new Repository(new DirectoryFiles(Path.of(place))), 1);
       await()
-          .atMost(MasterCluster.PATIENCE)
           .ignoreExceptionsInstanceOf(MetadataException.class)
           .untilAsserted(() -> admin.startBackup(master.address(), place, Map.of()));
 
       await()
-          .atMost(Duration.ofSeconds(100))
           .until(() -> !admin.backup(master.address()).getState().equals("WAITING"));
     }
   }

@@ -94,7 +94,7 @@ class BlockCacheTest {
     assertThat(list("/m/t", ListOptions.DEFAULT).get(0).getSyncedMillis()).isZero();
 
     sync.client.getStatus("/m/t/a", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
-    await().atMost(TestMaster.PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    await().until(() -> sync.master.marksWaiting() == 0);
 
     assertThat(list("/m/t", ListOptions.DEFAULT).get(0).getSyncedMillis()).isPositive();
   }

@@ -1,5 +1,6 @@
 package io.cadastre.server.cache;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.inode.InodeRow;
@@ -68,7 +69,7 @@ class DirectoryFactsTest {
       engine.addListener(cache);
       for (LogEntry entry : RandomJournal.log(1, ENTRIES)) {
         if (entry.entry() != null) {
-          engine.apply(entry.term(), entry.index(), entry.entry(), null).get(1, TimeUnit.MINUTES);
+          engine.apply(entry.term(), entry.index(), entry.entry(), null).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
           views.add(engine.view());
           List<AppliedView> shuffled = new ArrayList<>(views);
           Collections.shuffle(shuffled, random);

@@ -75,7 +75,6 @@ class MemberBehindTheLogTest {
 
   private static void awaitFetch(InProcessMaster master) {
     await()
-        .atMost(MasterCluster.PATIENCE)
         .until(() -> state(master).matches("fetching [1-9][0-9]? %"));
   }
 
@@ -108,13 +107,12 @@ class MemberBehindTheLogTest {
       awaitFetch(back);
       assertThat(back.health().ready()).isFalse();
       await()
-          .atMost(MasterCluster.PATIENCE)
           .until(() -> stateAtLeader(client, MasterCluster.name(away)).startsWith("fetching"));
       write(client, 20);
-      await().atMost(MasterCluster.PATIENCE).until(() -> state(back).equals("serving"));
+      await().until(() -> state(back).equals("serving"));
       write(client, 5);
       cluster.assertEqualStates();
-      await().atMost(MasterCluster.PATIENCE).until(() -> back.health().ready());
+      await().until(() -> back.health().ready());
     }
   }
 

@@ -49,7 +49,6 @@ class JournalHistoryTest {
             .start();
     shell = new Shell(directory, master.address());
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> shell.run("journal", "backups", repository).out().contains(" CONFIRMED"));
   }
 
@@ -69,7 +68,6 @@ class JournalHistoryTest {
   private Said history(String... arguments) {
     long index = master.stateIndex();
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> number(run("/", "--json").out(), "\"archiveIndex\":(\\d+)") >= index);
     return run(arguments);
   }
@@ -105,7 +103,6 @@ class JournalHistoryTest {
 
   private void awaitAudit(String pattern) {
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(
             () -> assertThat(audit.lines()).anyMatch(line -> line.matches(".*" + pattern)));
   }

@@ -43,7 +43,6 @@ final class QuorumWaitTest extends CommandsAgainstMaster {
             () -> shell.run(err, "quorum", "wait"), work -> new Thread(work).start());
     try {
       await()
-          .atMost(MasterCluster.PATIENCE)
           .until(() -> err.toString(StandardCharsets.UTF_8).contains("Ctrl-C"));
     } finally {
       master.start();

@@ -76,7 +76,6 @@ class ClusterCommandsTest {
     run(paris, "join", "--as", "paris", london.address()).succeeds();
     for (TestMaster master : List.of(london, paris)) {
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(() -> run(master, "list").out().contains("CONNECTED"));
     }
   }
@@ -195,7 +194,6 @@ class ClusterCommandsTest {
     for (TestMaster master : List.of(london, paris)) {
       // These metrics exist while a master follows another cluster.
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(() -> !master.http("/metrics").contains("{cluster="));
     }
     assertThat(size(paris, "from-london")).isEqualTo(ABSENT);
@@ -210,7 +208,6 @@ class ClusterCommandsTest {
 
     join();
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> size(paris, "from-london") == 1 && size(london, "from-paris") == 1);
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.server.crosscluster;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two clusters with one store: what one of them changes is soon right at the other. */
 class TwoClustersTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final String name = "shared-" + UUID.randomUUID();
   private final MemoryStore store = MemoryStore.named(name);
@@ -93,8 +93,8 @@ class TwoClustersTest {
   private void joinBoth() {
     join(london, "london");
     join(paris, "paris", london.address());
-    await().atMost(PATIENCE).until(() -> state(paris).equals("CONNECTED"));
-    await().atMost(PATIENCE).until(() -> state(london).equals("CONNECTED"));
+    await().until(() -> state(paris).equals("CONNECTED"));
+    await().until(() -> state(london).equals("CONNECTED"));
   }
 
   private void write(String path, long size) {
@@ -129,10 +129,10 @@ class TwoClustersTest {
     assertThat(size("a/new")).isEqualTo(7);
     london.client().createDirectory("/data/b", DirectoryOptions.DEFAULT);
     london.client().rename("/data/a", "/data/b/a", false);
-    await().atMost(PATIENCE).until(() -> size("b/a/new") == 7);
+    await().until(() -> size("b/a/new") == 7);
     assertThat(size("a/file")).isEqualTo(-1);
     london.client().delete("/data/b", DeleteOptions.DEFAULT.withRecursive(true));
-    await().atMost(PATIENCE).until(() -> size("b/a/new") == -1);
+    await().until(() -> size("b/a/new") == -1);
   }
 
   @Test
@@ -150,7 +150,7 @@ class TwoClustersTest {
 
     paris.client().rename("/lake/staging", "/lake/final", false);
     slow.release();
-    deleted.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    deleted.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     awaitLondon();
 
     assertThat(size("final/old")).isEqualTo(-1);
@@ -173,7 +173,7 @@ class TwoClustersTest {
 
     london.client().rename("/data/a", "/data/b", false);
 
-    assertThat(received.get(TestMaster.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThat(received.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .containsExactlyInAnyOrder("deleted /lake/a", "created /lake/b", "created /lake/b/file");
   }
 
@@ -201,7 +201,7 @@ class TwoClustersTest {
             MountOptions.DEFAULT
                 .withShared(true)
                 .withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
-    await().atMost(PATIENCE).until(() -> londonsGaps() == 1);
+    await().until(() -> londonsGaps() == 1);
     joinBoth();
     awaitLondon();
     assertThat(size("a/file")).isEqualTo(1);
@@ -209,15 +209,15 @@ class TwoClustersTest {
     store.write("a/file", 2);
     assertThat(size("a/file")).as("before the event").isEqualTo(1);
     store.events().changed("a/file", Scope.ENTRY);
-    await().atMost(PATIENCE).until(() -> size("a/file") == 2);
+    await().until(() -> size("a/file") == 2);
 
     store.write("a/file", 3);
     store.events().lose("the queue was purged");
-    await().atMost(PATIENCE).until(() -> size("a/file") == 3);
+    await().until(() -> size("a/file") == 3);
 
     store.remove("a");
     store.events().changed("a/file", Scope.REMOVED);
-    await().atMost(PATIENCE).until(() -> size("a/file") == -1 && size("a") == -1);
+    await().until(() -> size("a/file") == -1 && size("a") == -1);
   }
 
   private long londonsGaps() {
@@ -234,13 +234,13 @@ class TwoClustersTest {
   void whatIsChangedWhileTheOtherIsAwayIsMadeUpForWithoutAReset() {
     joinBoth();
     write("a/file", 1);
-    await().atMost(PATIENCE).until(() -> size("a/file") == 1);
+    await().until(() -> size("a/file") == 1);
     paris.kill();
     london.client().delete("/data/a/file", DeleteOptions.DEFAULT);
     write("a/file", 2);
     write("a/new", 3);
     paris.start();
-    await().atMost(PATIENCE).until(() -> size("a/file") == 2 && size("a/new") == 3);
+    await().until(() -> size("a/file") == 2 && size("a/new") == 3);
     assertThat(
             paris
                 .client()
@@ -255,7 +255,7 @@ class TwoClustersTest {
   void aRecoveredClusterKeepsItsNeighbours() {
     joinBoth();
     write("before", 1);
-    await().atMost(PATIENCE).until(() -> size("before") == 1);
+    await().until(() -> size("before") == 1);
     assertThat(size("lost")).isEqualTo(-1);
     london.kill();
     // As if the entries that tell of it were lost.
@@ -264,13 +264,12 @@ class TwoClustersTest {
         .run("quorum", "recover", "--yes", "--dir", london.directory().resolve("data").toString())
         .succeeds();
     london.start();
-    await().atMost(PATIENCE).until(() -> size("lost") == 2);
+    await().until(() -> size("lost") == 2);
     assertThat(size("after")).isEqualTo(-1);
     write("after", 3);
-    await().atMost(PATIENCE).until(() -> size("after") == 3 && state(london).equals("CONNECTED"));
+    await().until(() -> size("after") == 3 && state(london).equals("CONNECTED"));
     // So the old masters cannot make the neighbour use their addresses again.
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 paris
@@ -304,13 +303,12 @@ class TwoClustersTest {
   void answersSayThatTheOtherIsOutOfContact() {
     joinBoth();
     write("file", 1);
-    await().atMost(PATIENCE).until(() -> size("file") == 1);
+    await().until(() -> size("file") == 1);
     // A cluster that has nothing to tell stays in contact, however short the silence is set.
     awaitContactFor(Duration.ofMillis(1_500));
 
     london.kill();
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 paris
@@ -321,7 +319,6 @@ class TwoClustersTest {
                     .contains("london, which shares the store, is unreachable"));
     london.start();
     await()
-        .atMost(PATIENCE)
         .until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
   }
 
@@ -333,12 +330,12 @@ class TwoClustersTest {
     store.write("file", 2);
     assertThat(size("file")).as("nobody is missed").isEqualTo(1);
     joinBoth();
-    await().atMost(PATIENCE).until(() -> size("file") == 2);
+    await().until(() -> size("file") == 2);
 
     london.kill();
     store.write("file", 3);
 
-    await().atMost(PATIENCE).until(() -> size("file") == 3);
+    await().until(() -> size("file") == 3);
   }
 
   /**

@@ -188,7 +188,7 @@ class IncidentCommandsTest {
     cluster.master(leader).stallUntil(end);
     try (MetadataClient client = cluster.client()) {
       var unused = client.async().createDirectory("/stuck", DirectoryOptions.DEFAULT);
-      await().atMost(MasterCluster.PATIENCE).until(IncidentCommandsTest::isAnyThreadStalled);
+      await().until(IncidentCommandsTest::isAnyThreadStalled);
       run("debug", "bundle", out + "/b.zip");
     } finally {
       end.complete(null);

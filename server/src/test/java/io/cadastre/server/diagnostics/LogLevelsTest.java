@@ -102,7 +102,7 @@ class LogLevelsTest {
   void aLevelExpiresWithoutAnotherRequest() {
     new LogLevels(context, TimeSource.system())
         .change(request(SYNC, "DEBUG").setDurationMillis(100).build());
-    await().atMost(Duration.ofMinutes(3)).until(() -> level(SYNC_SERVICE).equals(Level.INFO));
+    await().until(() -> level(SYNC_SERVICE).equals(Level.INFO));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.json.Json;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
  * only. Used by one thread.
  */
 final class Chromium implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Path profile;
   private final Process process;
@@ -63,10 +63,10 @@ final class Chromium implements AutoCloseable {
             .redirectOutput(profile.resolve("output").toFile())
             .start();
     Path port = profile.resolve("DevToolsActivePort");
-    await().atMost(PATIENCE).until(() -> Files.exists(port) && Files.size(port) > 0);
+    await().atMost(Waits.TIMEOUT).until(() -> Files.exists(port) && Files.size(port) > 0);
     URI pages = URI.create("http://127.0.0.1:" + Files.readAllLines(port).get(0) + "/json/list");
     HttpClient http = HttpClient.newHttpClient();
-    String place = await().atMost(PATIENCE).until(() -> page(http, pages), text -> !text.isEmpty());
+    String place = await().atMost(Waits.TIMEOUT).until(() -> page(http, pages), text -> !text.isEmpty());
     socket = http.newWebSocketBuilder().buildAsync(URI.create(place), new Listener()).join();
   }
 
@@ -108,7 +108,7 @@ final class Chromium implements AutoCloseable {
     Json message = Json.object().put("id", id).put("method", method).put("params", parameters);
     socket.sendText(message.toString(), true).join();
     return (Map<?, ?>)
-        answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join().get("result");
+        answer.orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join().get("result");
   }
 
   /** What an expression gives on the page; null if it fails. */
@@ -123,7 +123,7 @@ final class Chromium implements AutoCloseable {
 
   /** Waits until an expression is true. */
   void waitFor(String expression) {
-    await(expression).atMost(PATIENCE).until(() -> Boolean.TRUE.equals(value(expression)));
+    await(expression).atMost(Waits.TIMEOUT).until(() -> Boolean.TRUE.equals(value(expression)));
   }
 
   /** Waits for an element with this text, and clicks it. */
@@ -159,7 +159,7 @@ final class Chromium implements AutoCloseable {
     process.destroyForcibly();
     helpers.forEach(ProcessHandle::destroyForcibly);
     await()
-        .atMost(PATIENCE)
+        .atMost(Waits.TIMEOUT)
         .ignoreExceptionsMatching(
             failure -> failure instanceof IOException || failure instanceof UncheckedIOException)
         .until(

@@ -1,5 +1,6 @@
 package io.cadastre.server.http;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -239,7 +240,7 @@ class HttpEndpointTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      if (!latch.await(20, TimeUnit.SECONDS)) {
+      if (!latch.await(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException("not released");
       }
     } catch (InterruptedException e) {

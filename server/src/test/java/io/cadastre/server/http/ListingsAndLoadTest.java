@@ -128,7 +128,6 @@ class ListingsAndLoadTest {
 
   private void awaitMetric(String line) {
     await()
-        .atMost(Duration.ofMinutes(2))
         .until(() -> master.http("/metrics").lines().anyMatch(line::equals));
   }
 

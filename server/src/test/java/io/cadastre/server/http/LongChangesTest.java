@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class LongChangesTest {
   private static final String DELETE = "{\"path\":\"/m/tree\",\"recursive\":true}";
-  private static final Duration HANG = Duration.ofMinutes(2);
 
   private final ManualTimeSource time = new ManualTimeSource(System.currentTimeMillis());
   private final String id = time.wallMillis() + "-4711-1";
@@ -70,7 +69,7 @@ class LongChangesTest {
     String mkdir = "{\"path\":\"/" + clientAndSequence + "\"}";
     assertThat(api.post("mkdir", mkdir, "Operation-Id", old)).isEqualTo("OK");
     time.advance(Duration.ofMinutes(7));
-    await().atMost(HANG).until(() -> stored() <= answersLeft);
+    await().until(() -> stored() <= answersLeft);
   }
 
   @Test
@@ -84,7 +83,7 @@ class LongChangesTest {
     assertThat(delete()).isEqualTo("OUTCOME_UNKNOWN");
     comparison.release();
 
-    await().atMost(HANG).until(() -> delete().equals("OK"));
+    await().until(() -> delete().equals("OK"));
     assertThat(store.exists("tree")).isFalse();
     // The id is below its client's watermark by now.
     outlastAnswer("4712-1", 1);

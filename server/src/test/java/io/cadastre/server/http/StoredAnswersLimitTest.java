@@ -77,7 +77,6 @@ class StoredAnswersLimitTest {
     assertThat(mkdir(1)).as("a retry while the answer is recent").isEqualTo("OK");
 
     await()
-        .atMost(Duration.ofSeconds(60))
         .until(
             () -> {
               time.advance(Duration.ofSeconds(30));
@@ -102,7 +101,7 @@ class StoredAnswersLimitTest {
       assertThat(mkdir(sequence, Integer.toString(Math.min(sequence, 4)))).isEqualTo("OK");
     }
 
-    await().atMost(Duration.ofSeconds(60)).until(() -> stored() == 2);
+    await().until(() -> stored() == 2);
 
     assertThat(mkdir(3)).isEqualTo("OPERATION_ID_EXPIRED");
     assertThat(mkdir(4)).isEqualTo("OK");

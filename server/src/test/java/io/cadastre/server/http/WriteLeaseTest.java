@@ -87,7 +87,7 @@ class WriteLeaseTest {
       post("create", "t/d/" + key);
     }
     assertThat(bytes("/b")).isEqualTo(1);
-    await().atMost(TestMaster.PATIENCE).until(() -> master.marksWaiting() == 0);
+    await().until(() -> master.marksWaiting() == 0);
     master.restart();
     client = master.client();
 

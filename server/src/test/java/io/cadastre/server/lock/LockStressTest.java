@@ -1,5 +1,6 @@
 package io.cadastre.server.lock;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.ErrorCode;
@@ -78,7 +79,7 @@ class LockStressTest {
         submitter.join();
       }
       assertThat(violations).as("seed %s", seed).isEmpty();
-      assertThat(open.await(60, TimeUnit.SECONDS)).as("all are answered; seed %s", seed).isTrue();
+      assertThat(open.await(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("all are answered; seed %s", seed).isTrue();
       assertThat(violations).as("seed %s", seed).isEmpty();
       LockSnapshot end = table.snapshot(1);
       assertThat(end.keys()).as("seed %s", seed).isZero();
@@ -119,7 +120,7 @@ class LockStressTest {
 
   private static boolean acquiredInTime(Semaphore free) {
     try {
-      return free.tryAcquire(20, TimeUnit.SECONDS);
+      return free.tryAcquire(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -1,5 +1,6 @@
 package io.cadastre.server.lock;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.lock.LockFixture.failureOf;
 import static io.cadastre.server.lock.LockFixture.path;
 import static io.cadastre.server.lock.LockFixture.read;
@@ -100,7 +101,7 @@ class LockTableTest {
       Thread.onSpinWait();
     }
     waiting.interrupt();
-    assertThat(ended.get(10, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
+    assertThat(ended.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
     locks.release(holder);
     locks.assertNothingIsLeft();
   }

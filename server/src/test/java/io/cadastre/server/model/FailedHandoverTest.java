@@ -1,5 +1,6 @@
 package io.cadastre.server.model;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -64,7 +65,7 @@ class FailedHandoverTest {
       await().until(() -> !takesChanges(client));
       gate.release();
       assertThatThrownBy(() -> handover.get(30, TimeUnit.SECONDS)).isNotNull();
-      made.get(30, TimeUnit.SECONDS);
+      made.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(cluster.term()).as("the term goes on").isEqualTo(term);
       client.createDirectory("/rw/slow/below");
     } finally {
@@ -110,7 +111,6 @@ class FailedHandoverTest {
 
   private static LoadTask ended(MetadataClient client, long task) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .until(() -> client.listTasks(task, 0).value().getTasks(0).getEndedMillis() > 0);
     return client.listTasks(task, 0).value().getTasks(0);
   }

@@ -43,14 +43,13 @@ class MissingMemberTest {
     try (MasterCluster cluster = new MasterCluster(directory)) {
       int leader = cluster.leader();
       InProcessMaster left = cluster.master((leader + 1) % MasterCluster.SIZE);
-      await().atMost(MasterCluster.PATIENCE).until(() -> left.health().ready());
+      await().until(() -> left.health().ready());
       assertThat(left.health().leaderAddress()).isNotEmpty();
       cluster.kill((leader + 2) % MasterCluster.SIZE);
       cluster.kill(leader);
       // It is a candidate only for the moments in which it asks for votes: between them, too, it
       // knows of no leader.
       await()
-          .atMost(MasterCluster.PATIENCE)
           .during(Duration.ofSeconds(3))
           .untilAsserted(
               () -> {

@@ -1,5 +1,6 @@
 package io.cadastre.server.mount;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MountOptions;
@@ -38,7 +39,7 @@ class MountWatcherTest {
       stopped.release();
       timer.shutdown();
     }
-    boolean ended = timer.awaitTermination(2, TimeUnit.MINUTES);
+    boolean ended = timer.awaitTermination(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     logger.removeAppender(appender);
 
     assertThat(ended).isTrue();

@@ -120,7 +120,6 @@ class FeedContentsTest {
       Files.writeString(disk.resolve(name), "half");
     }
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(
             () ->
                 Stream.of("/m/dead", "/m/slow")

@@ -145,7 +145,6 @@ class DiskWatchTest {
 
       // The command retries until its time is up, and then names the reason.
       await()
-          .atMost(Duration.ofSeconds(60))
           .untilAsserted(
               () ->
                   assertThat(

@@ -106,12 +106,10 @@ class StateCheckServiceTest {
       master.raft().engine().onStateCheck(checks::hash);
       CheckStateResult first =
           await()
-              .atMost(TestMaster.PATIENCE)
               .ignoreExceptions()
               .until(() -> checks.check(2_000), CheckStateResult::getRunning);
       assertThat(first.getVerdict()).isEqualTo("INCOMPLETE");
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(() -> checks.result(first.getIndex()).getState().equals("READY"));
 
       assertThat(checks.follow(first.getIndex(), Integer.MAX_VALUE, 1).getRunning())

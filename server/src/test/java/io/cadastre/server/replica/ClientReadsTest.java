@@ -103,7 +103,6 @@ class ClientReadsTest {
   /** Waits until this client reads from another master than the leader. */
   private String replica() {
     await()
-        .atMost(MasterCluster.PATIENCE)
         .until(() -> !any.exists("/many").served().node().equals(leader()));
     return any.exists("/many").served().node();
   }

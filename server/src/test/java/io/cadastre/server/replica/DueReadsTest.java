@@ -1,5 +1,6 @@
 package io.cadastre.server.replica;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MountOptions;
@@ -47,7 +48,7 @@ class DueReadsTest {
           master.reads().ready(need, () -> null).thenApply(p -> Thread.currentThread().getName());
       gate.awaitArrival();
       gate.release();
-      assertThat(answering.get(30, TimeUnit.SECONDS)).startsWith("m1-plan-");
+      assertThat(answering.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).startsWith("m1-plan-");
     } finally {
       MemoryStore.forget(name);
     }

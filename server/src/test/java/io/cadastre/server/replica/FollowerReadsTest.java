@@ -79,7 +79,6 @@ class FollowerReadsTest {
   /** A master that has just started refuses reads until it has heard the leader. */
   private void awaitAllAnswer() {
     await()
-        .atMost(MasterCluster.PATIENCE)
         .ignoreException(StatusRuntimeException.class)
         .until(
             () ->
@@ -256,7 +255,6 @@ class FollowerReadsTest {
     assertThat(names(page(follower(0), request))).containsExactly("one");
     // The leader journals a little later that it was loaded.
     await()
-        .atMost(Duration.ofSeconds(30))
         .until(() -> page(follower(0), request).getServed().getStaleReason().contains("LOCAL"));
     Files.writeString(store.resolve("local/two"), "2");
     assertThat(names(page(follower(0), request))).containsExactly("one");
@@ -301,7 +299,6 @@ class FollowerReadsTest {
     }
     CallRequest.Builder bounded = mounts().setReadLevel(ReadLevel.BOUNDED);
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThat(ask(left, bounded.clone().setBoundMillis(500)).getError().getCode())
@@ -327,7 +324,6 @@ class FollowerReadsTest {
     for (ReadLevel level : List.of(ReadLevel.LOCAL, ReadLevel.SESSION)) {
       CallResponse found =
           await()
-              .atMost(MasterCluster.PATIENCE)
               .ignoreException(StatusRuntimeException.class)
               .until(() -> ask(0, exists("/").setReadLevel(level)), Objects::nonNull);
       ListRequest root =

@@ -137,7 +137,7 @@ class PartitionTest {
   void anIsolatedFollowerServesOldStateOnlyToThoseWhoAskForIt() {
     cluster.makeLeader(OTHER);
     CallRequest.Builder read = exists("/missed").setAnyMaster(true);
-    await().atMost(MasterCluster.PATIENCE).until(() -> call(VICTIM, read).hasExists());
+    await().until(() -> call(VICTIM, read).hasExists());
     cluster.network().isolate(VICTIM);
 
     commit(mkdir("/missed"));
@@ -145,7 +145,7 @@ class PartitionTest {
     assertNoAnswer(call(VICTIM, read));
     assertIsStale(call(VICTIM, read.clone().setReadLevel(ReadLevel.LOCAL).clearTimeoutMillis()));
     cluster.network().heal();
-    await().atMost(MasterCluster.PATIENCE).until(() -> call(VICTIM, read).getExists());
+    await().until(() -> call(VICTIM, read).getExists());
   }
 
   /** The control: the partition is one in which a leader without a lease does serve stale reads. */
@@ -156,7 +156,6 @@ class PartitionTest {
     start(root.resolve("without-lease"), false);
     // A pause of this machine can depose the leader just before it is isolated.
     await()
-        .atMost(MasterCluster.PATIENCE)
         .pollInSameThread()
         .untilAsserted(
             () -> {
@@ -233,7 +232,6 @@ class PartitionTest {
   /** Sends a change to the leader of the majority until its answer is final. */
   private CallResponse finalAnswer(CallRequest change) {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () -> call(majorityLeader(), change),
             response ->
@@ -242,7 +240,6 @@ class PartitionTest {
 
   private int majorityLeader() {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(cluster::leader, leader -> !cluster.network().isIsolated(leader));
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.server.rpc;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,7 +46,6 @@ class MemberChangesTest {
   /** Asks until it is done: a master is not taken in before it has its checkpoint. */
   static void change(MetadataClient client, ChangeMembersRequest.Builder change) {
     await()
-        .atMost(MasterCluster.PATIENCE)
         .untilAsserted(() -> assertThat(whatIsMissing(client, change)).isEmpty());
   }
 
@@ -102,7 +102,7 @@ class MemberChangesTest {
       QuorumMember away = asked(client, name);
       assertThat(away.getState()).isEqualTo("away");
       assertThat(away.getBehindEntries()).isPositive();
-      assertThat(away.getBehindMillis()).isBetween(1L, MasterCluster.PATIENCE.toMillis());
+      assertThat(away.getBehindMillis()).isBetween(1L, Waits.TIMEOUT.toMillis());
       assertThat(away.getVersion()).isEmpty();
       cluster.startAll();
       // The read-only switch does not stop the change, and reaches the new disk.
@@ -111,13 +111,11 @@ class MemberChangesTest {
 
       assertThat(members(client)).hasSize(MasterCluster.SIZE).contains(name);
       await()
-          .atMost(MasterCluster.PATIENCE)
           .until(() -> cluster.master(lost).health().warningCodes().contains("READ_ONLY"));
       client.readOnly().turnOff();
       write(client, "three-again");
       assertEqualStates(client);
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () -> {
                 QuorumMember back = asked(client, name);
@@ -134,7 +132,6 @@ class MemberChangesTest {
       cluster.kill(other(cluster, lost));
       write(client, "with-the-new-one");
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () ->
                   assertThatThrownBy(() -> preview(client, request().setRemove(name)))
@@ -180,7 +177,6 @@ class MemberChangesTest {
             MetricNames.RAFT_FOLLOWER_SILENT_SECONDS,
             MetricNames.RAFT_FOLLOWER_STALLED)) {
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () -> assertThat(cluster.master(cluster.leader()).labels(name)).isEqualTo(members));
     }
@@ -219,7 +215,7 @@ class MemberChangesTest {
       int member = (cluster.leader() + 1) % MasterCluster.SIZE;
       String name = MasterCluster.name(member);
       change(client, request().setDemote(name));
-      await().atMost(MasterCluster.PATIENCE).until(() -> role(client, name).equals("READER"));
+      await().until(() -> role(client, name).equals("READER"));
       write(client, "two-vote");
       assertEqualStates(client);
       assertThatThrownBy(() -> client.admin().transferLeadership(name))
@@ -227,7 +223,7 @@ class MemberChangesTest {
           .hasMessageContaining("reader");
 
       change(client, request().setPromote(name));
-      await().atMost(MasterCluster.PATIENCE).until(() -> role(client, name).equals("FOLLOWER"));
+      await().until(() -> role(client, name).equals("FOLLOWER"));
       cluster.kill(other(cluster, member));
       write(client, "its-vote-counts");
       assertThat(cluster.halted()).isEmpty();

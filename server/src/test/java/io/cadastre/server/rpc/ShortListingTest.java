@@ -97,7 +97,7 @@ class ShortListingTest {
     assertThat(entries("/d", ListOptions.DEFAULT)).hasSize(256);
 
     call(list("/last"));
-    await().atMost(TestMaster.PATIENCE).until(() -> audited("/last") == 1 && audited("/d") > 0);
+    await().until(() -> audited("/last") == 1 && audited("/d") > 0);
     assertThat(audited("/d")).isEqualTo(1);
   }
 
@@ -115,7 +115,7 @@ class ShortListingTest {
     master.client().mount("/m", store.toUri().toString(), MountOptions.DEFAULT);
     assertNeedsStream(call(list("/m")));
     assertThat(entries("/m", ListOptions.DEFAULT)).hasSize(1);
-    await().atMost(TestMaster.PATIENCE).until(() -> !call(list("/m")).getPage().isEmpty());
+    await().until(() -> !call(list("/m")).getPage().isEmpty());
     Files.createFile(store.resolve("new"));
 
     CallRequest.Builder always = list("/m");
@@ -145,7 +145,6 @@ class ShortListingTest {
     master.client().mount("/m", store.toUri().toString(), MountOptions.DEFAULT);
     assertThat(entries("/m", ListOptions.DEFAULT.withRecursive(true))).hasSize(2);
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> !call(list("/m/closed/open")).getPage().isEmpty());
 
     CallResponse response =
@@ -176,9 +175,9 @@ class ShortListingTest {
         new Metadata());
 
     pipeline.sendMessage(frame.build());
-    await().atMost(TestMaster.PATIENCE).until(() -> audited("/d") == calls);
+    await().until(() -> audited("/d") == calls);
     pipeline.request(calls);
-    await().atMost(TestMaster.PATIENCE).until(() -> responses.size() == calls);
+    await().until(() -> responses.size() == calls);
 
     assertThat(responses).allMatch(CallResponse::hasPage);
     assertThat(responses.stream().mapToLong(response -> response.getPage().size()).sum())

@@ -26,7 +26,7 @@ class UnwellMemberTest {
   @TempDir Path directory;
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().atMost(MasterCluster.PATIENCE).untilAsserted(assertion);
+    await().untilAsserted(assertion);
   }
 
   private Shell shell(MasterCluster cluster) {
@@ -87,7 +87,6 @@ class UnwellMemberTest {
       MemberChangesTest.change(client, ChangeMembersRequest.newBuilder().setDemote(name));
       InProcessMaster reader = cluster.master(member);
       await()
-          .atMost(MasterCluster.PATIENCE)
           .ignoreExceptions()
           .until(() -> reader.health().role().equals("READER") && reader.health().ready());
       cluster.kill(member);

@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,7 +45,7 @@ class LargeTokenTest {
               MetadataClient.builder()
                   .masters(cluster.addresses())
                   .token("file:" + Files.writeString(directory.resolve("token"), token))
-                  .callTimeout(MasterCluster.PATIENCE)
+                  .callTimeout(Waits.TIMEOUT)
                   .build()) {
         client.createDirectory("/grpc");
         for (int master = 0; master < MasterCluster.SIZE; master++) {
@@ -69,7 +70,6 @@ class LargeTokenTest {
     HttpClient http = HttpClient.newHttpClient();
     HttpResponse<String> response =
         await()
-            .atMost(MasterCluster.PATIENCE)
             .until(
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
                 answer -> answer.statusCode() < 503);

@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -120,7 +121,6 @@ class LostRightsTest {
   private void setMembership(boolean member) throws IOException {
     Files.writeString(directory.resolve("groups"), member ? "team = alice" : "");
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> alice.whoAmI().value().getGroupsList().contains("team") == member);
   }
 
@@ -170,7 +170,6 @@ class LostRightsTest {
 
   private void awaitCallsInProgress(int count) {
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(
             () ->
                 master
@@ -218,7 +217,7 @@ class LostRightsTest {
             get("status?path=" + mounted + "/stat/secret"),
             get("status?path=" + mounted + "/stat/absent"),
             send("mkdir", "{\"path\":\"" + mounted + "/stat/new\"}"));
-    gates.forEach(gate -> gate.awaitArrival(TestMaster.PATIENCE));
+    gates.forEach(gate -> gate.awaitArrival(Waits.TIMEOUT));
     awaitCallsInProgress(5);
     lose(loss);
     admin.createDirectory(feed + "/secret");
@@ -244,7 +243,7 @@ class LostRightsTest {
     createTeamDirectory("/m/compared");
     Gate gate = store.faults().on(StoreOperation.LIST).at("compared").pause();
     CompletableFuture<String> diff = outcome(() -> alice.diff("/m/compared", false, found -> {}));
-    gate.awaitArrival(TestMaster.PATIENCE);
+    gate.awaitArrival(Waits.TIMEOUT);
 
     admin.setAttributes("/m/compared", AttributeChanges.NONE.mode(0700));
 

@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -69,7 +70,7 @@ class OpensslFormsTest {
     return MetadataClient.builder()
         .masters(address)
         .tls(tls)
-        .callTimeout(TestMaster.PATIENCE)
+        .callTimeout(Waits.TIMEOUT)
         .build();
   }
 
@@ -87,7 +88,6 @@ class OpensslFormsTest {
     assertThat(get(target, tls, "/v1/report").statusCode()).isEqualTo(200);
     int raftPort = ClusterMembers.parse(target.place()).all().get(0).raftPort();
     await()
-        .atMost(TestMaster.PATIENCE)
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> ShownCertificate.isLetIn("127.0.0.1", raftPort, new ReloadingTls(tls)));
   }
@@ -196,7 +196,6 @@ class OpensslFormsTest {
     Files.write(masterFiles.certificate().orElseThrow(), OpensslFiles.bytes("P-521.crt"));
     Files.write(masterFiles.key().orElseThrow(), OpensslFiles.bytes("P-521.key"));
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(get(master, user, "/health").body())
@@ -246,7 +245,6 @@ class OpensslFormsTest {
             .build();
     // The connection may be closed before the client has read the alert.
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(() -> assertThat(troubleOf(expired)).contains(AddressTrouble.OWN_EXPIRED));
   }
 

@@ -176,7 +176,6 @@ class SecureClusterTest {
         MetadataClient alice = user("alice", "staff").build()) {
       refused(ErrorCode.PERMISSION_DENIED, "requires an operator", () -> alice.admin().top(top));
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () -> {
                 assertThat(operator.admin().top(top).getMastersList())
@@ -270,7 +269,6 @@ class SecureClusterTest {
 
   private String auditLine(String words) {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () -> audit.lines().stream().filter(line -> line.contains(words)).findFirst(),
             Optional::isPresent)
@@ -282,14 +280,12 @@ class SecureClusterTest {
     Shell shell = shell();
     write("groups", GROUPS + "auditors = typist\n");
     await()
-        .atMost(MasterCluster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(shell.run("security", "whoami").succeeds().out())
                     .contains("user: typist", "groups: admins, auditors", "superuser: yes"));
     write("groups", "auditors: typist\n");
     await()
-        .atMost(MasterCluster.PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(shell.run("health").succeeds().out())
@@ -428,7 +424,6 @@ class SecureClusterTest {
     assertThat(created.err()).doesNotContain("do not accept tokens");
     try (MetadataClient monitor = holder(write("monitor.token", created.out()))) {
       await()
-          .atMost(MasterCluster.PATIENCE)
           .ignoreException(MetadataException.class)
           .untilAsserted(
               () -> {
@@ -473,7 +468,6 @@ class SecureClusterTest {
       HttpClient http = https(authority());
       HttpResponse<InputStream> listing =
           await()
-              .atMost(MasterCluster.PATIENCE)
               .until(
                   () ->
                       http.send(
@@ -483,7 +477,6 @@ class SecureClusterTest {
 
       admin.revokeToken(token.id());
       await()
-          .atMost(MasterCluster.PATIENCE)
           .until(
               () ->
                   http.send(

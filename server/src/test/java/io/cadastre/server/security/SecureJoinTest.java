@@ -96,7 +96,6 @@ class SecureJoinTest {
         assertThat(second.health().state()).as("nobody has asked for it").isEqualTo("fetching 0 %");
 
         await()
-            .atMost(TestMaster.PATIENCE)
             .untilAsserted(
                 () ->
                     assertThat(second.health().warnings())

@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -109,7 +110,7 @@ class SecureMemberBackupTest {
             .masters(List.of(address(0), address(1)))
             .tls(own)
             .user("admin")
-            .callTimeout(MasterCluster.PATIENCE)
+            .callTimeout(Waits.TIMEOUT)
             .build();
     String first = awaitBackupBy("m1").id();
     formatAndStart(1, "journal", "format", "--yes", "--join", address(0), "--timeout", "90s");
@@ -143,7 +144,6 @@ class SecureMemberBackupTest {
     long index = client.createDirectory("/" + UUID.randomUUID()).served().stateIndex();
     Repository repository = new Repository(new DirectoryFiles(backups));
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () ->
                 repository.backups().stream()
@@ -162,7 +162,6 @@ class SecureMemberBackupTest {
     Backup last = all.get(all.size() - 1);
     long index = last.manifest().source().stateIndex();
     await()
-        .atMost(MasterCluster.PATIENCE)
         .until(() -> RestorePlan.find(repository, first, RestorePoint.END).stateIndex() >= index);
     JournalRestore restore = new JournalRestore(backups, Progress.NONE);
     JournalRestore.Preview preview =

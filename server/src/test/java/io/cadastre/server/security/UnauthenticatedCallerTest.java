@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -70,8 +71,8 @@ class UnauthenticatedCallerTest {
     return MetadataClient.builder()
         .masters(master.address())
         .tls(tls)
-        .probeTimeout(TestMaster.PATIENCE)
-        .callTimeout(TestMaster.PATIENCE);
+        .probeTimeout(Waits.TIMEOUT)
+        .callTimeout(Waits.TIMEOUT);
   }
 
   private NodeInfo nodeInfo(MetadataClientBuilder builder) {

@@ -1,5 +1,6 @@
 package io.cadastre.server.security;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.cli.Main;
@@ -39,7 +40,7 @@ class UnusableTemporaryDirectoryTest {
             MetadataClient.builder()
                 .masters(master.address())
                 .tls(tls)
-                .callTimeout(TestMaster.PATIENCE)
+                .callTimeout(Waits.TIMEOUT)
                 .build()) {
       boolean serves = out.lines().anyMatch(line -> line.startsWith("m1 serves"));
       assertThat(serves).as(Files.readString(errors)).isTrue();

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -302,7 +303,7 @@ class AbsentPathTest {
       gate.release();
     }
     // The store was asked before, and said absent after, it was made.
-    assertThat(check.get(20, TimeUnit.SECONDS).value()).isFalse();
+    assertThat(check.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value()).isFalse();
     assertThat(sync.store.exists("a/late")).isTrue();
     assertThat(sync.exists("/m/a/late")).isTrue();
   }
@@ -323,7 +324,7 @@ class AbsentPathTest {
     } finally {
       gate.release();
     }
-    check.get(20, TimeUnit.SECONDS);
+    check.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(statAsks("/m/away/late")).isTrue();
     assertThat(sync.exists("/m/a/late")).isTrue();
   }

@@ -257,7 +257,6 @@ public abstract class AbstractSyncFailuresTest {
       store.up();
     }
     await()
-        .atMost(Duration.ofSeconds(60))
         .until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
     mended();
   }
@@ -273,7 +272,6 @@ public abstract class AbstractSyncFailuresTest {
       store.up();
     }
     await()
-        .atMost(Duration.ofSeconds(60))
         .until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
     mended();
   }

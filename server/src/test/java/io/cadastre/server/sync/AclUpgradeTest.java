@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -84,7 +85,7 @@ class AclUpgradeTest {
         MetadataClient.builder()
             .masters(master.address())
             .user("bob")
-            .callTimeout(TestMaster.PATIENCE)
+            .callTimeout(Waits.TIMEOUT)
             .build();
   }
 
@@ -98,7 +99,6 @@ class AclUpgradeTest {
   private void restart() {
     master.restart();
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> master.raft().engine().formatLevel() >= FormatVersion.ACLS);
   }
 

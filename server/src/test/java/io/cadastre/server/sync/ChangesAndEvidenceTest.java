@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static java.util.concurrent.CompletableFuture.runAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,7 +89,7 @@ class ChangesAndEvidenceTest {
 
     sync.client.rename("/m/t", "/m/u", false);
     slow.release();
-    made.get(60, SECONDS);
+    made.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/u")).containsExactly("_SUCCESS", "day", "new");
   }

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An invalidation of an unknown name races with the sync that creates a directory there. */
 class ConcurrentInvalidationTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir Path directory;
 
@@ -46,7 +45,7 @@ class ConcurrentInvalidationTest {
     sync.store.write("z/file", 1);
     sync.start();
     sync.load("/m", ALL_AGAIN);
-    await().atMost(PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    await().until(() -> sync.master.marksWaiting() == 0);
     sync.store.write("z/new/deep/file", 1);
   }
 
@@ -64,9 +63,9 @@ class ConcurrentInvalidationTest {
 
     publishing = new CompletableFuture<>();
     CompletableFuture<?> invalidated = sync.master.leadership().append(List.of(event));
-    await().atMost(PATIENCE).until(() -> publishing.getNumberOfDependents() > 0);
+    await().until(() -> publishing.getNumberOfDependents() > 0);
     CompletableFuture<?> created = CompletableFuture.runAsync(this::createNew);
-    await().atMost(PATIENCE).until(() -> writer.entriesInFlight() + writer.queued() >= 2);
+    await().until(() -> writer.entriesInFlight() + writer.queued() >= 2);
     publishing.complete(null);
     CompletableFuture.allOf(invalidated, created).join();
 

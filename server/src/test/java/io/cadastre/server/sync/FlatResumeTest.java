@@ -91,7 +91,6 @@ class FlatResumeTest {
   private static void await(Callable<Boolean> condition) {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(60))
         .until(condition);
   }
 

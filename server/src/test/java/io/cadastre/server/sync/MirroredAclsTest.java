@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,7 +66,7 @@ class MirroredAclsTest {
             .masters(sync.master.address())
             .user(user)
             .groups(() -> List.of(group))
-            .callTimeout(TestMaster.PATIENCE)
+            .callTimeout(Waits.TIMEOUT)
             .build();
     clients.add(client);
     return client;

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -115,7 +116,7 @@ class NestedMountsTest {
     } finally {
       gate.release();
     }
-    tmpIsTheOther(run.get(30, TimeUnit.SECONDS));
+    tmpIsTheOther(run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   @Test
@@ -133,7 +134,7 @@ class NestedMountsTest {
     } finally {
       gate.release();
     }
-    tmpIsTheOther(run.get(30, TimeUnit.SECONDS));
+    tmpIsTheOther(run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   @Test
@@ -151,7 +152,7 @@ class NestedMountsTest {
     } finally {
       gate.release();
     }
-    LoadMetadataProgress progress = run.get(30, TimeUnit.SECONDS);
+    LoadMetadataProgress progress = run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(progress.getFailures(0).getCode()).isEqualTo("NOT_A_MOUNT");
     assertThat(sync.names("/m/tmp", AN_HOUR)).hasSize(200).doesNotContain("outer");
   }
@@ -180,8 +181,8 @@ class NestedMountsTest {
     sync.client.unmount("/m");
     sync.client.mount("/m", nested.uri(), MountOptions.DEFAULT);
     gate.release();
-    first.get(30, TimeUnit.SECONDS);
-    assertThat(second.get(30, TimeUnit.SECONDS)).isFalse();
+    first.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(second.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isFalse();
     assertThat(sync.client.exists("/m/a", KNOWN).value()).isFalse();
     MemoryStore.forget(nestedName + "-hanging");
   }

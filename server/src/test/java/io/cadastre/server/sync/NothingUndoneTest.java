@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -98,7 +99,7 @@ class NothingUndoneTest {
     } finally {
       gate.release();
     }
-    LoadMetadataProgress progress = run.get(30, TimeUnit.SECONDS);
+    LoadMetadataProgress progress = run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
     assertThat(progress.getFailuresList()).isEmpty();
     assertThat(sync.exists("/m/" + name(1))).isFalse();
@@ -142,7 +143,7 @@ class NothingUndoneTest {
     } finally {
       gate.release();
     }
-    run.get(30, TimeUnit.SECONDS);
+    run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(sync.names("/m/p/q")).isEmpty();
     assertThat(sync.stat("/m/p2/q/r").getId()).isEqualTo(id);
     // The new file was found, but could not be written where it was found: no mark hides it.
@@ -176,7 +177,7 @@ class NothingUndoneTest {
     } finally {
       gate.release();
     }
-    run.get(30, TimeUnit.SECONDS);
+    run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(sync.names("/m/p/q")).doesNotContain("r0", "r998");
     assertThat(sync.stat("/m/p2/q/r0").getId()).isEqualTo(first);
     assertThat(sync.stat("/m/p2/q/r999").getId()).isEqualTo(last);
@@ -212,7 +213,7 @@ class NothingUndoneTest {
     } finally {
       gate.release();
     }
-    run.get(30, TimeUnit.SECONDS);
+    run.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(sync.stat("/m/p/q/r").getId()).isEqualTo(id);
     isLikeTheStore();
   }

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -186,8 +187,8 @@ class ReadAheadTest {
     batch.release();
     own.release();
 
-    assertThat(fourth.get(60, SECONDS)).hasSize(800 + FILES.size());
-    assertThat(third.get(60, SECONDS)).isEqualTo(FILES);
+    assertThat(fourth.get(Waits.TIMEOUT_SECONDS, SECONDS)).hasSize(800 + FILES.size());
+    assertThat(third.get(Waits.TIMEOUT_SECONDS, SECONDS)).isEqualTo(FILES);
     assertThat(sync.store.requests(StoreOperation.STATUS)).isEqualTo(lookups);
   }
 
@@ -220,7 +221,7 @@ class ReadAheadTest {
     assertThat(names(5, AT_ONCE)).isEqualTo(FILES);
     slow.release();
 
-    assertThat(third.get(60, SECONDS)).isEqualTo(FILES);
+    assertThat(third.get(Waits.TIMEOUT_SECONDS, SECONDS)).isEqualTo(FILES);
     assertThat(names(5, NEVER)).isEqualTo(FILES);
   }
 
@@ -242,7 +243,7 @@ class ReadAheadTest {
     sync.client.setPolicy("/m", Map.of("cadastre.user.file.metadata.load.type", "NEVER"));
     sync.client.createDirectory(directory);
     slow.release();
-    older.get(60, SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names(directory, NEVER)).isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -60,7 +61,7 @@ class RunsThatMeetTest {
     sync.store.move("away", "d/f");
     assertThat(sync.names("/m/d", AT_ONCE)).containsExactly("f", "g");
     gate.release();
-    older.get(30, TimeUnit.SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
     assertThat(sync.names("/m/d", AN_HOUR)).containsExactly("f", "g");
     assertThat(sync.stat("/m/d/f").getId()).isEqualTo(id);
@@ -80,11 +81,11 @@ class RunsThatMeetTest {
         CompletableFuture.supplyAsync(() -> sync.names("/m/d", AT_ONCE));
     second.awaitArrival();
     first.release();
-    older.get(30, TimeUnit.SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(sync.stat("/m/d/f").getSize()).isEqualTo(2);
     second.release();
 
-    assertThat(newer.get(30, TimeUnit.SECONDS)).containsExactly("f", "g", "made");
+    assertThat(newer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).containsExactly("f", "g", "made");
     assertThat(sync.client.getStatus("/m/d/f", AN_HOUR).value().getSize()).isEqualTo(3);
   }
 

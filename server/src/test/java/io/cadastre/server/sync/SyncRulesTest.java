@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -112,7 +113,7 @@ class SyncRulesTest {
     sync.store.remove("t/tmp");
     sync.load("/m", ALL_AGAIN);
     slow.release();
-    older.get(60, SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/t", NEVER)).containsExactly("day", "keep");
   }
@@ -129,7 +130,7 @@ class SyncRulesTest {
     assertThat(sync.names("/m/t", AT_ONCE)).contains("keep");
     sync.client.getStatus("/m/t/keep", AN_HOUR.withSyncIntervalMillis(1));
     slow.release();
-    older.get(60, SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getId()).isEqualTo(id);
   }
@@ -162,7 +163,7 @@ class SyncRulesTest {
             now);
 
     assertThat(sync.master.reads().ready(late, sync.master::leadership))
-        .failsWithin(60, SECONDS)
+        .failsWithin(Waits.TIMEOUT_SECONDS, SECONDS)
         .withThrowableOfType(ExecutionException.class)
         .havingCause()
         .isInstanceOfSatisfying(
@@ -189,7 +190,7 @@ class SyncRulesTest {
     sync.client.rename("/m/next", "/m/t/next", false);
     slow.release();
 
-    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old", "new");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "old", "new");
   }
 
   @Test
@@ -204,7 +205,7 @@ class SyncRulesTest {
     sync.store.write("t/day/rewritten", 1);
     beforeDeletes.release();
 
-    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "rewritten");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "rewritten");
     assertThat(files("/m/t", AN_HOUR)).containsExactlyInAnyOrder("keep", "rewritten");
   }
 
@@ -223,7 +224,7 @@ class SyncRulesTest {
     sync.store.write("t/day/rewritten", 1);
     lookup.release();
 
-    assertThat(read.get(60, SECONDS)).contains("rewritten").doesNotContain("old");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).contains("rewritten").doesNotContain("old");
     assertThat(files("/m/t", AN_HOUR)).contains("rewritten").doesNotContain("old");
   }
 
@@ -248,7 +249,7 @@ class SyncRulesTest {
     sync.client.rename("/m/t/day", "/m/moved", false);
     lastLookup.release();
 
-    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "old");
   }
 
   @ParameterizedTest
@@ -267,19 +268,18 @@ class SyncRulesTest {
     listed.awaitArrival();
     if (deletedFirst) {
       absent.release();
-      older.get(60, SECONDS);
+      older.get(Waits.TIMEOUT_SECONDS, SECONDS);
       listed.release();
     } else {
       listed.release();
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(
               () -> later.isDone() || sync.master.leadership().locks().snapshot(0).waiting() > 0);
       absent.release();
-      older.get(60, SECONDS);
+      older.get(Waits.TIMEOUT_SECONDS, SECONDS);
     }
 
-    assertThat(later.get(60, SECONDS)).containsExactly("old");
+    assertThat(later.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactly("old");
     assertThat(sync.names("/m/t", NEVER)).contains("day");
   }
 
@@ -300,10 +300,10 @@ class SyncRulesTest {
         supplyAsync(() -> sync.client.exists("/m/t/day/old", AT_ONCE).value());
     found.awaitArrival();
     underLock.release();
-    older.get(60, SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, SECONDS);
     found.release();
 
-    assertThat(later.get(60, SECONDS)).isTrue();
+    assertThat(later.get(Waits.TIMEOUT_SECONDS, SECONDS)).isTrue();
   }
 
   @Test
@@ -316,7 +316,7 @@ class SyncRulesTest {
     sync.client.rename("/m/next", "/m/t", false);
     slow.release();
 
-    assertThat(read.get(60, SECONDS)).containsExactly("deep");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactly("deep");
   }
 
   @Test
@@ -327,7 +327,7 @@ class SyncRulesTest {
     slow.awaitArrival();
     sync.client.rename("/m/t", "/m/moved", false);
     slow.release();
-    read.get(60, SECONDS);
+    read.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/moved")).containsExactly("day", "keep");
   }
@@ -346,7 +346,7 @@ class SyncRulesTest {
     sync.client.rename("/m/next", "/m/t/next", false);
     slow.release();
 
-    assertThat(read.get(60, SECONDS)).containsExactlyInAnyOrder("keep", "old");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "old");
   }
 
   @Test
@@ -366,7 +366,7 @@ class SyncRulesTest {
     assertThat(sync.stat("/m/t/keep").getSize()).isEqualTo(1);
 
     deleting.release();
-    rename.get(60, SECONDS);
+    rename.get(Waits.TIMEOUT_SECONDS, SECONDS);
     assertThat(sync.stat("/m/moved/keep").getSize()).isEqualTo(7);
   }
 
@@ -387,9 +387,9 @@ class SyncRulesTest {
     renamed.awaitArrival();
 
     (applied ? renamed : lookup).release();
-    (applied ? rename : read).get(60, SECONDS);
+    (applied ? rename : read).get(Waits.TIMEOUT_SECONDS, SECONDS);
     (applied ? lookup : renamed).release();
-    CompletableFuture.allOf(read, rename).get(60, SECONDS);
+    CompletableFuture.allOf(read, rename).get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/moved/day")).containsExactly("added", "old");
   }
@@ -405,7 +405,7 @@ class SyncRulesTest {
 
     assertThat(sync.names("/m/t/day")).isEmpty();
     emptied.release();
-    rename.get(60, SECONDS);
+    rename.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/moved/day")).containsExactly("old");
   }
@@ -430,7 +430,7 @@ class SyncRulesTest {
 
     slow.release();
 
-    assertThat(staleReason.get(60, SECONDS)).isEmpty();
+    assertThat(staleReason.get(Waits.TIMEOUT_SECONDS, SECONDS)).isEmpty();
   }
 
   @ParameterizedTest
@@ -451,12 +451,11 @@ class SyncRulesTest {
     lookup.awaitArrival();
     // The next range has then passed the keys below t/keep.
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> sync.client.getStatus("/m/t/last", NEVER).value().getSize() == 2);
 
     sync.store.write(replacement, 2);
     lookup.release();
-    read.get(60, SECONDS);
+    read.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.client.getStatus("/m/" + replacement, NEVER).value().getSize()).isEqualTo(2);
   }
@@ -477,12 +476,11 @@ class SyncRulesTest {
     CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
     lookup.awaitArrival();
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> sync.client.getStatus("/m/t/keep.x", NEVER).value().getSize() == 2);
 
     sync.store.write("t/keep", 2);
     lookup.release();
-    read.get(60, SECONDS);
+    read.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.client.getStatus("/m/t/keep", NEVER).value().getSize()).isEqualTo(2);
   }
@@ -508,7 +506,6 @@ class SyncRulesTest {
     sync.client.createFile("/m/t/late");
 
     await()
-        .atMost(TestMaster.PATIENCE)
         .untilAsserted(() -> assertThat(files("/m")).contains("below").doesNotContain("late"));
   }
 
@@ -537,11 +534,11 @@ class SyncRulesTest {
         supplyAsync(() -> sync.client.exists("/m/t/keep", AT_ONCE).value());
     lookup.awaitArrival();
     listing.release();
-    older.get(60, SECONDS);
+    older.get(Waits.TIMEOUT_SECONDS, SECONDS);
     sync.store.remove("t/keep");
     lookup.release();
 
-    assertThat(exists.get(60, SECONDS)).isFalse();
+    assertThat(exists.get(Waits.TIMEOUT_SECONDS, SECONDS)).isFalse();
   }
 
   @Test
@@ -653,7 +650,7 @@ class SyncRulesTest {
     assertThat(sync.client.count("/m/t").value().getFiles()).isEqualTo(1_103);
     assertThat(sync.store.requests(StoreOperation.PAGE) - before).isEqualTo(2);
     assertThat(files("/m/t/day")).containsExactlyInAnyOrder("old", "missed");
-    await().atMost(TestMaster.PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    await().until(() -> sync.master.marksWaiting() == 0);
     sync.store.write("t/late", 1);
     assertThat(sync.names("/m/t")).contains("late");
   }
@@ -665,12 +662,11 @@ class SyncRulesTest {
     if (files("/m/t").size() > 2) {
       sync.client.rename("/m/next", "/m/t/next", false);
     }
-    await().atMost(TestMaster.PATIENCE).until(() -> sync.master.marksWaiting() == 0);
+    await().until(() -> sync.master.marksWaiting() == 0);
     sync.store.write("t/day/missed", 1);
     sync.master.withFormatLevel(FormatVersion.LEVEL).restart();
     sync.client = sync.master.client();
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(
             () -> {
               try (AppliedView view = sync.master.view()) {

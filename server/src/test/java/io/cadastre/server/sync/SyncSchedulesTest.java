@@ -69,10 +69,10 @@ class SyncSchedulesTest {
     sync.store.write("a/new", 1);
     sync.store.remove("a/file");
     sync.store.write("b/new", 1);
-    await().atMost(Duration.ofSeconds(15)).until(() -> isKnown("/m/a/new"));
-    await().atMost(Duration.ofSeconds(15)).until(() -> !isKnown("/m/a/file"));
+    await().until(() -> isKnown("/m/a/new"));
+    await().until(() -> !isKnown("/m/a/file"));
     sync.store.write("a/second", 1);
-    await().atMost(Duration.ofSeconds(15)).until(() -> isKnown("/m/a/second"));
+    await().until(() -> isKnown("/m/a/second"));
     assertThat(isKnown("/m/b/new")).isFalse();
 
     SyncSchedule schedule = schedules().get(0);
@@ -95,10 +95,10 @@ class SyncSchedulesTest {
         .until(
             () -> schedules().stream().map(SyncSchedule::getPath).toList().equals(List.of("/m")));
     sync.store.write("b/new", 1);
-    await().atMost(Duration.ofSeconds(15)).until(() -> isKnown("/m/b/new"));
+    await().until(() -> isKnown("/m/b/new"));
     sync.master.restart();
     sync.store.write("b/later", 1);
-    await().atMost(Duration.ofSeconds(15)).until(() -> isKnown("/m/b/later"));
+    await().until(() -> isKnown("/m/b/later"));
     sync.client.setPolicy("/m", Map.of(KEY, "-1"));
     await().until(() -> schedules().isEmpty());
   }
@@ -111,7 +111,6 @@ class SyncSchedulesTest {
     for (int i = 0; i < 2; i++) {
       long now = System.currentTimeMillis();
       await()
-          .atMost(Duration.ofSeconds(15))
           .untilAsserted(
               () ->
                   assertThat(schedules())

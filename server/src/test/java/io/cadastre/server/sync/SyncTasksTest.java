@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,7 +66,7 @@ class SyncTasksTest {
   }
 
   private LoadTask ended(long id) {
-    await().atMost(Duration.ofSeconds(60)).until(() -> task(id).getEndedMillis() > 0);
+    await().until(() -> task(id).getEndedMillis() > 0);
     return task(id);
   }
 
@@ -227,7 +228,7 @@ class SyncTasksTest {
     assertThat(shown.getTaskId()).isZero();
     assertThat(shown.getPath()).isEqualTo("/m");
     gate.release();
-    assertThat(caller.get(10, TimeUnit.SECONDS).getCreated()).isEqualTo(4);
+    assertThat(caller.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).getCreated()).isEqualTo(4);
     await().until(() -> sync.client.listTasks(0, 0).value().getTasksCount() == 0);
   }
 
@@ -243,9 +244,8 @@ class SyncTasksTest {
     long id = begin("/m", ALL_AGAIN);
     long asked = task(id).getStartMillis();
     await()
-        .atMost(Duration.ofSeconds(60))
         .until(() -> sync.store.requests(StoreOperation.LIST) > 1_300);
-    await().atMost(Duration.ofSeconds(30)).until(() -> marks() >= 1_000);
+    await().until(() -> marks() >= 1_000);
     assertThat(task(id).getState()).isEqualTo("RUNNING");
     sync.master.stop();
     long before = sync.store.requests(StoreOperation.LIST);

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -118,7 +119,7 @@ class VerdictTest {
     sync.store.write("d/done", 1);
     assertThat(sync.exists("/m/d/done")).isTrue();
     slow.release();
-    first.get(60, SECONDS);
+    first.get(Waits.TIMEOUT_SECONDS, SECONDS);
 
     assertThat(sync.names("/m/d")).containsExactly("data", "done", "old");
   }

@@ -74,7 +74,7 @@ class WaitTest {
 
   private void awaitLookups(int more) {
     long wanted = lookups() + more;
-    await().atMost(LONG).until(() -> lookups() >= wanted);
+    await().until(() -> lookups() >= wanted);
   }
 
   private static void assertFails(CompletableFuture<?> wait, ErrorCode code) {
@@ -91,7 +91,7 @@ class WaitTest {
     sync.start().load("/m", SyncFixture.ALL_AGAIN);
     sync.store.remove("t/_SUCCESS");
     var wait = sync.client.async().waitFor(MARKER, LONG);
-    await().atMost(LONG).until(() -> wait.isDone() || !sync.isKnown(MARKER));
+    await().until(() -> wait.isDone() || !sync.isKnown(MARKER));
     assertThat(sync.names("/m/t/day")).containsExactly("old");
 
     sync.store.write("t/day/new", 1);
@@ -171,14 +171,14 @@ class WaitTest {
     sync.start();
     sync.client.createFile("/f");
     var waits = Stream.generate(() -> get("bob", "/f&timeout=4m")).limit(5).toList();
-    await().atMost(LONG).until(() -> waits.stream().anyMatch(CompletableFuture::isDone));
+    await().until(() -> waits.stream().anyMatch(CompletableFuture::isDone));
     assertThat(get("bob", "/").get().statusCode()).isEqualTo(429);
     assertThat(get("carol", "/").get().statusCode()).isEqualTo(200);
 
     var open = waits.stream().filter(wait -> !wait.isDone()).toList();
     assertThat(open).hasSize(4);
     open.get(0).cancel(true);
-    await().atMost(LONG).until(() -> get("bob", "/").get().statusCode() == 200);
+    await().until(() -> get("bob", "/").get().statusCode() == 200);
     sync.client.completeFile("/f", CompleteOptions.DEFAULT.withSize(7));
     assertThat(open.get(1).get().body()).contains("\"size\":7");
   }

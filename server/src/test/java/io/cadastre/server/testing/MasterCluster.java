@@ -1,5 +1,6 @@
 package io.cadastre.server.testing;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,6 @@ import java.util.stream.IntStream;
 public final class MasterCluster implements AutoCloseable {
   public static final int SIZE = 3;
 
-  public static final Duration PATIENCE = TestMaster.PATIENCE;
 
   private static final String SUPERUSER = "admin";
 
@@ -122,7 +122,7 @@ public final class MasterCluster implements AutoCloseable {
     for (int i = 0; i < SIZE; i++) {
       InProcessMaster master = masters.get(i);
       await()
-          .atMost(PATIENCE)
+          .atMost(Waits.TIMEOUT)
           .pollInterval(Duration.ofMillis(5))
           // It closes and opens again if it has to begin with a checkpoint.
           .ignoreException(MetadataException.class)
@@ -181,7 +181,7 @@ public final class MasterCluster implements AutoCloseable {
     return MetadataClient.builder()
         .masters(addresses())
         .user(SUPERUSER)
-        .callTimeout(PATIENCE)
+        .callTimeout(Waits.TIMEOUT)
         .build();
   }
 
@@ -302,7 +302,7 @@ public final class MasterCluster implements AutoCloseable {
   /** The member that leads by now; waits for one. */
   public int leader() {
     await()
-        .atMost(PATIENCE)
+        .atMost(Waits.TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> leading() >= 0);
@@ -314,7 +314,7 @@ public final class MasterCluster implements AutoCloseable {
   public void makeLeader(int member) {
     try (MetadataClient client = client()) {
       await()
-          .atMost(PATIENCE)
+          .atMost(Waits.TIMEOUT)
           .ignoreException(MetadataException.class)
           .until(
               () -> {
@@ -331,7 +331,7 @@ public final class MasterCluster implements AutoCloseable {
     try (MetadataClient client = client()) {
       CheckStateResult result =
           await()
-              .atMost(PATIENCE)
+              .atMost(Waits.TIMEOUT)
               .ignoreException(MetadataException.class)
               .until(
                   () -> client.admin().checkState(),

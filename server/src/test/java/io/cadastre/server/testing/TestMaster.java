@@ -1,5 +1,6 @@
 package io.cadastre.server.testing;
 
+import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
@@ -48,8 +49,6 @@ public final class TestMaster implements AutoCloseable {
     LogAlarm.set();
   }
 
-  /** A busy machine may elect nobody for a minute, if election timeouts are short. */
-  public static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final Path directory;
   private final UnderFileSystems stores;
@@ -222,7 +221,7 @@ public final class TestMaster implements AutoCloseable {
           MetadataClient.builder()
               .masters("127.0.0.1:" + rpcPort)
               .user("admin")
-              .callTimeout(PATIENCE)
+              .callTimeout(Waits.TIMEOUT)
               .build();
     }
     return client;

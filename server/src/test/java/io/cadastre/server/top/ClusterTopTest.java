@@ -125,7 +125,6 @@ class ClusterTopTest {
   /** The window is short, so a slow host repeats the call until a report has it. */
   private TopRow counted(String user, Runnable call) {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () -> {
               call.run();
@@ -137,7 +136,6 @@ class ClusterTopTest {
 
   private RunningWork running(String operation, String path) {
     return await()
-        .atMost(MasterCluster.PATIENCE)
         .until(
             () ->
                 top().getRunningList().stream()
@@ -148,7 +146,7 @@ class ClusterTopTest {
   }
 
   private void awaitIdle() {
-    await().atMost(MasterCluster.PATIENCE).until(() -> top().getRunningTotal() == 0);
+    await().until(() -> top().getRunningTotal() == 0);
   }
 
   private Gate pauseListing(String directory) {
@@ -270,7 +268,6 @@ class ClusterTopTest {
     // An earlier release has no top service.
     Server earlier =
         await()
-            .atMost(MasterCluster.PATIENCE)
             .ignoreExceptions()
             .until(
                 () ->
@@ -280,7 +277,6 @@ class ClusterTopTest {
                 server -> true);
     try {
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () ->
                   assertThat(shell.run("top").out())

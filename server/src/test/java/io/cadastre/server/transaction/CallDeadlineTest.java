@@ -1,5 +1,6 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.Done;
@@ -87,7 +88,7 @@ class CallDeadlineTest {
   }
 
   private static Done answer(CompletableFuture<Applied> call) throws Exception {
-    return call.get(10, TimeUnit.SECONDS).done();
+    return call.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).done();
   }
 
   /** The locks are granted, and the deadline passes before the planner gets on. */

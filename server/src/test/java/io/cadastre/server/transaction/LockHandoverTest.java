@@ -1,5 +1,6 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.ErrorCode;
@@ -37,7 +38,7 @@ class LockHandoverTest {
   }
 
   private static Applied answer(CompletableFuture<Applied> call) throws Exception {
-    return call.get(10, TimeUnit.SECONDS);
+    return call.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test

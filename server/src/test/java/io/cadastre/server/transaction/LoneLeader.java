@@ -1,5 +1,6 @@
 package io.cadastre.server.transaction;
 
+import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -76,7 +77,7 @@ final class LoneLeader implements AutoCloseable {
             new Listener(leading),
             LoneLeader::halt);
     journal.start();
-    long term = leading.orTimeout(30, TimeUnit.SECONDS).join();
+    long term = leading.orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     ClusterClock clock = new ClusterClock(clusterTime, 0);
     leadership =
         new Leadership(
@@ -104,7 +105,7 @@ final class LoneLeader implements AutoCloseable {
                     .setFormatLevel(FormatVersion.LEVEL)
                     .setRecoveryEpoch(1))
             .build();
-    leadership.append(List.of(init)).orTimeout(30, TimeUnit.SECONDS).join();
+    leadership.append(List.of(init)).orTimeout(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     transactions =
         new Transactions(
             resolver,

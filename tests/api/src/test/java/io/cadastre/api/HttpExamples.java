@@ -1,5 +1,6 @@
 package io.cadastre.api;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,7 +99,7 @@ final class HttpExamples {
     get("/v1/diff?path=/m");
     long id = (Long) post("/v1/loads", "{'path':'/m','recursive':true}").get("taskId");
     await()
-        .atMost(Duration.ofMinutes(1))
+        .atMost(Waits.TIMEOUT)
         .until(() -> master.client().listTasks(id, 1).value().getTasks(0).getEndedMillis() > 0);
     get("/v1/loads");
     post("/v1/loads/cancel", "{'id':" + id + "}");
@@ -111,7 +112,7 @@ final class HttpExamples {
   private void cluster() throws Exception {
     // The lists of /v1/recent are empty until the master takes its first sample.
     await()
-        .atMost(Duration.ofMinutes(1))
+        .atMost(Waits.TIMEOUT)
         .until(() -> !send(request("/v1/recent"), 200).contains("[]"));
     get("/v1/quorum");
     get("/v1/report");

@@ -81,7 +81,7 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
   }
 
   void restart() {
-    await().atMost(TestMaster.PATIENCE).until(() -> master.marksWaiting() == 0);
+    await().until(() -> master.marksWaiting() == 0);
     master.restart();
     client = master.client();
     keys = keysOf(client, "/m");
@@ -125,7 +125,6 @@ abstract class AbstractKeysTest extends AbstractMountedBucketTest {
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .atMost(Duration.ofMinutes(1))
         .until(() -> outcome(prefix), expected::equals);
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -581,7 +582,7 @@ abstract class AbstractWriteThroughTest {
     master.withFailpoints(Failpoints.NONE).restart();
     List<Done> done = new ArrayList<>();
     for (CompletableFuture<Answer<Done>> answer : answers) {
-      done.add(answer.get(60, TimeUnit.SECONDS).value());
+      done.add(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value());
     }
     stops.release();
     assertAll(

@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cadastre.client.LoadOptions;
@@ -101,7 +102,7 @@ final class GatewayFixture implements AutoCloseable {
         .endpointOverride(endpoint)
         .forcePathStyle(true)
         .region(Region.US_EAST_1)
-        .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(TestMaster.PATIENCE))
+        .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(Waits.TIMEOUT))
         .overrideConfiguration(settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry()))
         .credentialsProvider(
             StaticCredentialsProvider.create(AwsBasicCredentials.create(id, secret)))

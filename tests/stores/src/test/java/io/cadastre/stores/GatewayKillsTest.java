@@ -71,7 +71,6 @@ class GatewayKillsTest {
       assertThat(leftLease).as("kills that left a lease").isPositive();
       // After the leases have expired, the cluster must serve the same listing itself.
       await()
-          .atMost(TestMaster.PATIENCE)
           .pollInterval(Duration.ofSeconds(2))
           .until(() -> compareListings(""));
       System.out.printf(

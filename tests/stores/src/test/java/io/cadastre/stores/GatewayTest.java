@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.stores.GatewayFixture.ADMIN;
 import static io.cadastre.stores.GatewayFixture.ALICE;
 import static io.cadastre.stores.GatewayFixture.ROOT;
@@ -148,7 +149,6 @@ class GatewayTest {
 
       Files.writeString(keys, "");
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(
               () ->
                   send(gateway.url(), lake.signed("GET", "/", "")).contains("InvalidAccessKeyId"));
@@ -184,7 +184,7 @@ class GatewayTest {
     } finally {
       store.server().holdAfter(-1);
     }
-    await().atMost(TestMaster.PATIENCE).until(() -> lake.list(lake.bare, "late/").size() == 2);
+    await().until(() -> lake.list(lake.bare, "late/").size() == 2);
     assertListed("late/", 2);
   }
 
@@ -215,9 +215,9 @@ class GatewayTest {
           lake.signed("PUT", BASE + "renewed/b", "", "x-amz-copy-source:" + BASE + "renewed/a");
       CompletableFuture<String> response =
           CompletableFuture.supplyAsync(() -> send(lake.gateway.url(), copy));
-      assertThat(arrived).succeedsWithin(TestMaster.PATIENCE);
+      assertThat(arrived).succeedsWithin(Waits.TIMEOUT);
       long begun = leaseRenewedMillis("renewed/b");
-      await().atMost(TestMaster.PATIENCE).until(() -> leaseRenewedMillis("renewed/b") > begun);
+      await().until(() -> leaseRenewedMillis("renewed/b") > begun);
       lake.master.client().readOnly().turnOn("test", status -> {});
       assertThat(response).isNotDone();
 
@@ -227,7 +227,7 @@ class GatewayTest {
       store.server().holdAfter(-1);
       proxy.clear();
     }
-    await().atMost(TestMaster.PATIENCE).until(() -> lake.list(lake.bare, "renewed/").size() == 2);
+    await().until(() -> lake.list(lake.bare, "renewed/").size() == 2);
     assertListed("renewed/", 2);
   }
 
@@ -527,7 +527,6 @@ class GatewayTest {
       cluster.close();
       assertThat(send(orphan.url(), read)).startsWith("HTTP/1.1 503");
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(
               () ->
                   send(orphan.url(), "GET /_health/ready HTTP/1.0\r\n\r\n")

@@ -35,17 +35,16 @@ class HdfsAclEventsTest {
       admin.mount("/m", store.uri(), MountOptions.DEFAULT.withProperties(options));
       // The reader starts with a gap, which invalidates the whole mount.
       await()
-          .atMost(Duration.ofMinutes(1))
           .until(() -> admin.listMounts().value().getMounts(0).getEvents().getGaps() > 0);
       assertThat(mayList(bob)).isTrue();
       assertThat(mayStatChild(bob)).isTrue();
 
       setfacl("user:bob:---");
       // Only a path below the directory is read, so the directory is compared as an ancestor.
-      await().atMost(Duration.ofMinutes(1)).until(() -> !mayStatChild(bob));
+      await().until(() -> !mayStatChild(bob));
       assertThat(mayList(bob)).isFalse();
       setfacl("user:bob:r-x");
-      await().atMost(Duration.ofMinutes(1)).until(() -> mayList(bob));
+      await().until(() -> mayList(bob));
       assertThat(store.attributes("payroll")).endsWith(" 755");
     }
   }

@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -84,8 +85,8 @@ class HdfsProxyUserTest {
       master.withFailpoints(Failpoints.NONE).with("cadastre.master.ufs.deadline", "2s").start();
       stops.release();
 
-      assertThat(resumed.get(2, TimeUnit.MINUTES).value().getRepeated()).isTrue();
-      assertThat(settled.get(2, TimeUnit.MINUTES).value().getRepeated()).isTrue();
+      assertThat(resumed.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
+      assertThat(settled.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
       assertThat(store.entries("")).containsExactly("shared d");
       assertThat(store.attributes("shared")).isEqualTo("alice:staff 775");
     }
@@ -187,7 +188,7 @@ class HdfsProxyUserTest {
     return MetadataClient.builder()
         .masters(master.address())
         .user(user)
-        .callTimeout(TestMaster.PATIENCE)
+        .callTimeout(Waits.TIMEOUT)
         .build();
   }
 

@@ -86,7 +86,6 @@ class MountMigrationTest {
 
   private void awaitCorrected(MetadataClient client) {
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> mount(client).getRootIdentity().equals(corrected));
     assertThat(mount(client).getStorePlace()).isEqualTo(corrected);
   }
@@ -99,14 +98,13 @@ class MountMigrationTest {
             .with("cadastre.master.metadata.sync.invalidated.rate", "50")
             .start()) {
       loadIncompletely(master.client());
-      await().atMost(TestMaster.PATIENCE).until(() -> master.marksWaiting() == 0);
+      await().until(() -> master.marksWaiting() == 0);
       mistake(master, false);
 
       master.restart();
 
       awaitCorrected(master.client());
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(
               () -> {
                 try (AppliedView view = master.view()) {
@@ -157,12 +155,12 @@ class MountMigrationTest {
       cluster.master(leader).journal(List.of(Records.of(row)));
 
       cluster.makeLeader((leader + 2) % MasterCluster.SIZE);
-      await().atMost(TestMaster.PATIENCE).until(() -> files(client) == 2);
+      await().until(() -> files(client) == 2);
 
       // An older leader may have missed keys again.
       s3.bucket.write("logs/missed-too", "");
       cluster.makeLeader(leader);
-      await().atMost(TestMaster.PATIENCE).until(() -> files(client) == 3);
+      await().until(() -> files(client) == 3);
       assertThat(mount(client).getRootIdentity()).isEqualTo(MISTAKEN);
 
       cluster.start(absent);

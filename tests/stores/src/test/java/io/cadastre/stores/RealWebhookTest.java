@@ -82,7 +82,6 @@ class RealWebhookTest {
         change();
         // The test writes end with DeleteObjects, on which Ceph 16.2.15 now aborts.
         await()
-            .atMost(MasterCluster.PATIENCE)
             .until(() -> delivery(kind != RealS3.CEPH).getStatus() == MountCheck.Status.OK);
         for (int kill = 0; kill < KILLS; kill++) {
           int victim = kill % 3 == 2 ? 0 : cluster.leader();
@@ -92,13 +91,12 @@ class RealWebhookTest {
           change();
           cluster.start(victim);
         }
-        await().atMost(MasterCluster.PATIENCE).untilAsserted(this::assertTotalsWithoutSync);
+        await().untilAsserted(this::assertTotalsWithoutSync);
         // A reader may list a mount that is so small as a whole.
         store.removeKey("quiet/unannounced");
         await()
-            .atMost(MasterCluster.PATIENCE)
             .untilAsserted(() -> assertThat(listedSizes()).isEqualTo(sizes));
-        await().atMost(MasterCluster.PATIENCE).untilAsserted(this::assertWatcherIsCurrent);
+        await().untilAsserted(this::assertWatcherIsCurrent);
         assertThat(events().getGaps()).isEqualTo(1);
         timeWrites(kind);
       }
@@ -112,7 +110,7 @@ class RealWebhookTest {
     options.put("s3.events.secret", "file:" + secret);
     client.mount(
         "/m", store.uri(), MountOptions.DEFAULT.withWritable(true).withProperties(options));
-    await().atMost(MasterCluster.PATIENCE).until(() -> events().getGaps() == 1);
+    await().until(() -> events().getGaps() == 1);
     client.loadMetadata(
         "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
     client.feeds().create("/m", FeedOptions.DEFAULT);
@@ -192,7 +190,6 @@ class RealWebhookTest {
       // Otherwise a late event's sync could find the next write.
       await()
           .pollDelay(Duration.ZERO)
-          .atMost(MasterCluster.PATIENCE)
           .until(() -> events().getChanges() > received);
     }
     if (TIMED_WRITES > 0) {

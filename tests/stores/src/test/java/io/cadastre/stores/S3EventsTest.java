@@ -108,7 +108,7 @@ class S3EventsTest {
         }
       }
       // What was read and not journaled comes again after a while.
-      await().atMost(Duration.ofMinutes(1)).until(() -> queues.messages(queue) == 0);
+      await().until(() -> queues.messages(queue) == 0);
       for (int i = 0; i < changes; i++) {
         assertThat(master.client().getStatus("/m/d" + i % 9 + "/f" + i).value().getSize())
             .isEqualTo(i < lost ? 1 : 2);
@@ -116,7 +116,7 @@ class S3EventsTest {
       assertThat(events(master).getGaps()).as(events(master).getGapReason()).isEqualTo(1);
       master.stop();
       master.with(COMPARE_INTERVAL, "1s").start();
-      await().atMost(Duration.ofMinutes(1)).until(() -> events(master).getMissed() > 0);
+      await().until(() -> events(master).getMissed() > 0);
       assertThat(events(master).getMissed()).isEqualTo(lost);
       assertThat(master.client().getStatus("/m/d0/f0").value().getSize()).isEqualTo(2);
     }
@@ -157,7 +157,7 @@ class S3EventsTest {
         MetadataClient client = successor.client();
         assertThat(client.getStatus("/m/f").value().getSize()).isEqualTo(2);
         queues.send(queue, bucket.notification("ObjectCreated:Put", "f"));
-        await().atMost(Duration.ofMinutes(1)).until(() -> queues.messages(queue) == 0);
+        await().until(() -> queues.messages(queue) == 0);
       }
     }
   }

@@ -228,7 +228,6 @@ class S3KeyLeasesTest extends AbstractKeysTest {
     put(key);
     client.invalidate(List.of("/m/" + key), false);
     await()
-        .atMost(Duration.ofMinutes(1))
         .until(() -> client.count("/m/z", known).value().getFiles() > before);
   }
 

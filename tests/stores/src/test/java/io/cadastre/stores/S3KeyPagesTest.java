@@ -187,7 +187,6 @@ class S3KeyPagesTest extends AbstractKeysTest {
 
   private void awaitEvents(Predicate<MountEvents> condition) {
     await()
-        .atMost(TestMaster.PATIENCE)
         .until(() -> client.listMounts().value().getMounts(0).getEvents(), condition);
   }
 

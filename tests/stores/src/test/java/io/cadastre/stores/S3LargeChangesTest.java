@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class S3LargeChangesTest {
   private static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
-  private static final Duration HANG = Duration.ofMinutes(2);
   private static final int OBJECTS = 100;
 
   private static S3StoreFixture bucket;
@@ -83,7 +83,7 @@ class S3LargeChangesTest {
     }
     bucket.write("other", 1);
     objects = bucket.entries("from");
-    client = master.start().client().withTimeout(HANG);
+    client = master.start().client().withTimeout(Waits.TIMEOUT);
     client.mount(
         "/m",
         bucket.uri(),
@@ -130,9 +130,8 @@ class S3LargeChangesTest {
   }
 
   private void awaitLengthyOutage() {
-    await().atMost(HANG).untilTrue(outage);
+    await().untilTrue(outage);
     await()
-        .atMost(HANG)
         .until(
             () ->
                 master.leadership().intents().stepped().stream()
@@ -177,7 +176,7 @@ class S3LargeChangesTest {
     long id = client.getStatus("/m/from/0007").value().getId();
     outageFrom(copyOf("0050"));
     CompletableFuture<Answer<Done>> rename = rename();
-    await().atMost(HANG).untilTrue(outage);
+    await().untilTrue(outage);
 
     master.kill();
     outage.set(false);
@@ -193,7 +192,7 @@ class S3LargeChangesTest {
     start(OBJECTS);
     outageFrom(batchDelete(1));
     CompletableFuture<Answer<Done>> rename = rename();
-    await().atMost(HANG).untilTrue(outage);
+    await().untilTrue(outage);
 
     master.kill();
     outage.set(false);
@@ -211,7 +210,7 @@ class S3LargeChangesTest {
     start(1_500);
     outageFrom(batchDelete(2));
     CompletableFuture<Answer<Done>> delete = delete();
-    await().atMost(HANG).untilTrue(outage);
+    await().untilTrue(outage);
 
     master.kill();
     outage.set(false);
@@ -227,9 +226,9 @@ class S3LargeChangesTest {
     start(1_500);
     outageFrom(batchDelete(2));
     CompletableFuture<Answer<Done>> delete = delete();
-    await().atMost(HANG).untilTrue(outage);
+    await().untilTrue(outage);
     // The step has failed: the text names a reason after the count.
-    await().atMost(HANG).until(() -> running().get(0).getProgress().contains(";"));
+    await().until(() -> running().get(0).getProgress().contains(";"));
 
     bucket.write("from/new", 1);
     outage.set(false);
@@ -294,7 +293,7 @@ class S3LargeChangesTest {
     assertThat(failure(rename).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     outage.set(false);
 
-    await().atMost(HANG).until(() -> client.exists("/m/to").value() && running().isEmpty());
+    await().until(() -> client.exists("/m/to").value() && running().isEmpty());
     assertOnlyAt("to", "from");
   }
 

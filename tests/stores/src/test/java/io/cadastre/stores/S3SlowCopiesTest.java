@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.ufs.s3.BucketOperation.COPY_OBJECT;
 import static io.cadastre.ufs.s3.BucketOperation.COPY_PART;
 import static io.cadastre.ufs.s3.BucketOperation.GET_ANNOTATIONS;
@@ -56,7 +57,6 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   private static void waitUntil(BooleanSupplier condition) {
     await()
         .pollInterval(Duration.ofMillis(10))
-        .atMost(TestMaster.PATIENCE)
         .until(condition::getAsBoolean);
   }
 
@@ -82,7 +82,7 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   private void startSlowBucket() {
     try (UnderFileSystem warmUp = s3.open("", Map.of())) {
       // Loading the SDK can take longer than the short deadline.
-      warmUp.rootIdentity(StoreDeadline.after(TestMaster.PATIENCE));
+      warmUp.rootIdentity(StoreDeadline.after(Waits.TIMEOUT));
     }
     master.with("cadastre.master.ufs.deadline", SHORT_DEADLINE.toSeconds() + "s");
     options.put("s3.request.timeout", SHORT_DEADLINE.toSeconds() + "s");

@@ -111,7 +111,6 @@ class StoreBackupTest {
             .start()) {
       List<String> configured = List.of("--conf", master.writeConfiguration(conf).toString());
       await()
-          .atMost(TestMaster.PATIENCE)
           .until(() -> run(configured, "journal", "backups", uri).out().contains(" CONFIRMED"));
       long index = master.client().createDirectory("/archived").served().stateIndex();
       String folder = uri + "/" + NodeIdentity.read(directory.resolve("master/data")).groupId();
@@ -123,7 +122,7 @@ class StoreBackupTest {
         "--dir=" + directory.resolve("copy/data"),
         "--yes"
       };
-      await().atMost(TestMaster.PATIENCE).until(() -> run(configured, restore).exit() == 0);
+      await().until(() -> run(configured, restore).exit() == 0);
     }
     try (TestMaster copy = TestMaster.in(directory.resolve("copy")).start()) {
       assertThat(copy.client().exists("/archived").value()).isTrue();

@@ -107,7 +107,7 @@ class HttpListenerTest {
   }
 
   private static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(2)).until(condition);
+    await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   @Test

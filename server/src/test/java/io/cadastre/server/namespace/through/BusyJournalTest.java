@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import io.cadastre.client.Answer;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.Operation;
@@ -25,7 +26,7 @@ class BusyJournalTest {
             mount.client.submit(Operation.createDirectory("/data/" + i, DirectoryOptions.DEFAULT)));
       }
       for (CompletableFuture<Answer<Done>> answer : answers) {
-        answer.get(30, TimeUnit.SECONDS);
+        answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       mount.assertAgree();
     }

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -115,7 +116,7 @@ class ChangedPlacesTest {
     assertThat(kept()).isEmpty();
     mount.master.withFailpoints(Failpoints.NONE).restart();
     stops.release();
-    answer.get(30, TimeUnit.SECONDS);
+    answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(kept()).containsExactly("new");
   }
 
@@ -138,9 +139,9 @@ class ChangedPlacesTest {
     for (String name : List.of("a", "b", "c", "d", "e")) {
       mount.client.createDirectory("/data/" + name);
     }
-    await().atMost(Duration.ofSeconds(30)).until(() -> kept().equals(List.of("c", "d", "e")));
+    await().until(() -> kept().equals(List.of("c", "d", "e")));
     time.advance(Duration.ofDays(8));
-    await().atMost(Duration.ofSeconds(30)).until(() -> kept().isEmpty());
+    await().until(() -> kept().isEmpty());
   }
 
   @Test
@@ -171,7 +172,7 @@ class ChangedPlacesTest {
     }
     mount.master.journal(List.of(Records.of(row)));
     mount.master.restart();
-    await().atMost(Duration.ofSeconds(30)).until(() -> place().equals(own));
+    await().until(() -> place().equals(own));
   }
 
   @Test
@@ -183,6 +184,6 @@ class ChangedPlacesTest {
     }
     mount.master.journal(List.of(Records.of(row)));
     mount.master.restart();
-    await().atMost(Duration.ofSeconds(30)).until(() -> place().equals(own));
+    await().until(() -> place().equals(own));
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
@@ -56,7 +57,7 @@ class FailoverTest {
 
       List<Done> done = new ArrayList<>();
       for (CompletableFuture<Answer<Done>> answer : answers) {
-        done.add(answer.get(30, TimeUnit.SECONDS).value());
+        done.add(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value());
       }
       assertAll(
           java.util.stream.IntStream.range(0, done.size())

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +52,7 @@ class InheritedIntentTest {
       assertThat(answer).isNotDone();
 
       mount.store.faults().clear();
-      Done done = answer.get(20, TimeUnit.SECONDS).value();
+      Done done = answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value();
       assertThat(done.getRepeated()).isTrue();
       assertThat(mount.status("/data/parent/new").getId()).isEqualTo(done.getInodeId());
       mount.client.rename("/data/parent", "/data/moved", false);

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.Answer;
@@ -83,7 +84,7 @@ class LocalStoreTest {
       master.withFailpoints(Failpoints.NONE).restart();
       stops.release();
 
-      assertThat(answer.get(20, TimeUnit.SECONDS).value().getRepeated()).isTrue();
+      assertThat(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
       assertThat(client.getStatus("/local/new").value().getId()).isEqualTo(id);
       assertThat(root.resolve("new")).hasContent("both");
       assertThat(root.resolve("old")).doesNotExist();

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -114,7 +115,7 @@ class NewDirectoryOwnerTest {
         .masters(master.address())
         .user(user)
         .groups(() -> List.of(groups))
-        .callTimeout(TestMaster.PATIENCE)
+        .callTimeout(Waits.TIMEOUT)
         .build();
   }
 }

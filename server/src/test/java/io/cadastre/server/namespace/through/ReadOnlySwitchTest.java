@@ -230,7 +230,6 @@ class ReadOnlySwitchTest {
     assertThat(read.served().staleReason()).isEmpty();
     client.startLoad("/data", LoadOptions.DEFAULT.withRecursive(true).withForce(true));
     await()
-        .atMost(HANG)
         .until(() -> mount.exists("/data/loaded/file") && !mount.exists("/data/gone"));
     client.revokeToken(client.createToken("alice", List.of(), Duration.ZERO).id());
   }
@@ -262,7 +261,7 @@ class ReadOnlySwitchTest {
 
     client.readOnly().turnOff();
     Supplier<LoadTask> state = () -> client.listTasks(task, 0).value().getTasks(0);
-    await().atMost(HANG).until(() -> state.get().getEndedMillis() > 0);
+    await().until(() -> state.get().getEndedMillis() > 0);
     assertThat(state.get().getProgress().getFailed()).isZero();
     assertThat(mount.status("/data/tree/b").getOwner()).isEqualTo("alice");
   }
@@ -293,7 +292,6 @@ class ReadOnlySwitchTest {
   void aPausedDeleteIsReportedToReadersAndResumes() throws Exception {
     CompletableFuture<Answer<Done>> delete = pausedDelete();
     await()
-        .atMost(HANG)
         .until(() -> mount.master.leadership().intents().stepped().get(0).isLengthy());
 
     assertThat(mount.store.entries("from")).containsOnlyKeys("a");

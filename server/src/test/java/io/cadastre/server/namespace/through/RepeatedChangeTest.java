@@ -164,7 +164,6 @@ class RepeatedChangeTest {
 
     mount.store.setGone(false);
     await()
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(() -> assertThat(call(request).getDone().getRepeated()).isTrue());
     assertThat(mount.store.exists("one")).isFalse();
     cutOff.cancel(true);

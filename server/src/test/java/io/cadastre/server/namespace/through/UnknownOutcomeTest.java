@@ -1,7 +1,7 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
-import static io.cadastre.server.testing.MasterCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -86,7 +86,7 @@ class UnknownOutcomeTest {
     changes.all.forEach(change -> answers.add(mount.client.submit(change.operation())));
     List<Done> done = new ArrayList<>();
     for (CompletableFuture<Answer<Done>> answer : answers) {
-      done.add(answer.get(30, TimeUnit.SECONDS).value());
+      done.add(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value());
     }
     assertAll(
         IntStream.range(0, done.size())
@@ -195,13 +195,13 @@ class UnknownOutcomeTest {
           .on(StoreOperation.STATUS)
           .at(path)
           .run(() -> lateLookups.addAndGet(System.nanoTime() - late > 0 ? 1 : 0));
-      await().atMost(PATIENCE).until(() -> answer.isDone() || lateLookups.get() >= 2);
+      await().until(() -> answer.isDone() || lateLookups.get() >= 2);
       assertThat(answer).isNotDone();
       mount.status("/data");
     } finally {
       gate.release();
     }
-    Done done = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).value();
+    Done done = answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value();
     mount.assertAgree();
     return done;
   }
@@ -226,7 +226,7 @@ class UnknownOutcomeTest {
     assertThat(other.exists("19")).isTrue();
     gate.release();
     for (CompletableFuture<Answer<Done>> answer : stuck) {
-      answer.get(30, TimeUnit.SECONDS);
+      answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
     mount.assertAgree();
     mount.client.unmount("/other");
@@ -308,7 +308,7 @@ class UnknownOutcomeTest {
     // As of a store that copies, and whose copies have another fingerprint.
     mount.store.write(both + "/to", 1);
     mount.store.faults().clear();
-    Throwable failure = answer.handle((done, failed) -> failed).get(20, TimeUnit.SECONDS);
+    Throwable failure = answer.handle((done, failed) -> failed).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(MetadataExceptions.unwrap(failure).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     // Found out at interval -1 too.
     assertThat(mount.exists("/data/" + both + "/to")).isTrue();
@@ -429,7 +429,7 @@ class UnknownOutcomeTest {
             .submit(Operation.createDirectory("/data/never", DirectoryOptions.DEFAULT));
     ExecutionException failure =
         org.assertj.core.api.Assertions.catchThrowableOfType(
-            ExecutionException.class, () -> answer.get(20, TimeUnit.SECONDS));
+            ExecutionException.class, () -> answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertThat(((io.cadastre.core.error.MetadataException) failure.getCause()).code())
         .isEqualTo(ErrorCode.STORE_UNAVAILABLE);
     mount.store.faults().clear();

@@ -72,7 +72,6 @@ class IncompleteFilesTest {
       store.faults().on(StoreOperation.STATUS).at("unknown").fail(Kind.UNKNOWN);
 
       await()
-          .atMost(Duration.ofSeconds(15))
           .until(
               () ->
                   !client.exists("/outside").value()
@@ -86,7 +85,6 @@ class IncompleteFilesTest {
 
       store.faults().clear();
       await()
-          .atMost(Duration.ofSeconds(15))
           .until(() -> !client.exists("/data/unknown", KNOWN).value());
     } finally {
       MemoryStore.forget(name);

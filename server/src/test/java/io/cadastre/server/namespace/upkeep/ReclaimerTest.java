@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.upkeep;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -82,7 +83,7 @@ class ReclaimerTest {
     for (int from = 0; from < files.size(); from += 500) {
       for (CompletableFuture<Answer<Done>> made :
           client.batch(files.subList(from, Math.min(from + 500, files.size())))) {
-        made.get(30, TimeUnit.SECONDS);
+        made.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
     assertThat(rows().get(Family.CHILDREN)).isEqualTo(before.get(Family.CHILDREN) + 1 + BELOW);
@@ -124,7 +125,6 @@ class ReclaimerTest {
 
   private void allGoes() {
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> assertThat(rows()).isEqualTo(before));
     assertThat(metric("cadastre_reclaim_pending")).isZero();
     assertThat(client.exists("/tree").value()).isFalse();
@@ -150,7 +150,6 @@ class ReclaimerTest {
     assertThat(client.count("/tree").value().getFiles()).isEqualTo(1);
     master.with(RATE, FAST).restart();
     await()
-        .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> assertThat(rows().get(Family.DETACHED)).isZero());
     assertThat(client.exists("/tree/many/f1").value()).isTrue();
     assertThat(rows().get(Family.CHILDREN)).isEqualTo(before.get(Family.CHILDREN) + 3);
@@ -164,7 +163,7 @@ class ReclaimerTest {
     start();
     long many = client.getStatus("/tree/many").value().getId();
     client.delete("/tree", RECURSIVE);
-    await().atMost(Duration.ofSeconds(30)).until(() -> children(many) < FILES);
+    await().until(() -> children(many) < FILES);
     assertThat(children(many)).isPositive();
     assertThat(metric("cadastre_reclaim_pending")).isPositive();
     master.restart();

@@ -1,6 +1,6 @@
 package io.cadastre.server.quorum.epoch;
 
-import static io.cadastre.server.testing.MasterCluster.PATIENCE;
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -65,7 +65,7 @@ class OldMastersTest {
         MetadataClient.builder()
             .masters(List.of(masters).stream().map(TestNode::address).toList())
             .user("admin")
-            .callTimeout(PATIENCE)
+            .callTimeout(Waits.TIMEOUT)
             .readFrom(ReadFrom.LEADER)
             .build();
     open.add(client);
@@ -88,7 +88,6 @@ class OldMastersTest {
 
   private static void change(MetadataClient client, ChangeMembersRequest.Builder change) {
     await()
-        .atMost(PATIENCE)
         .ignoreException(MetadataException.class)
         .until(() -> !client.admin().changeMembers(change.build()).getChanges());
   }
@@ -107,7 +106,6 @@ class OldMastersTest {
     change(client, ChangeMembersRequest.newBuilder().setAdd(reader.place()).setReader(true));
     long kept = client.createDirectory("/kept").served().stateIndex();
     await()
-        .atMost(PATIENCE)
         .ignoreException(MetadataException.class)
         .until(
             () ->
@@ -132,7 +130,6 @@ class OldMastersTest {
     change(client, ChangeMembersRequest.newBuilder().setAdd(voter.place()));
     ChangeMembersRequest remove = ChangeMembersRequest.newBuilder().setRemove("m2").build();
     await()
-        .atMost(PATIENCE)
         .ignoreException(MetadataException.class)
         .until(
             () ->
@@ -151,7 +148,7 @@ class OldMastersTest {
     } catch (MetadataException e) {
       assertThat(node.halted).contains(e.getMessage());
     }
-    await().atMost(PATIENCE).until(() -> !node.halted.isEmpty());
+    await().until(() -> !node.halted.isEmpty());
     node.close();
     return node.halted.get(0);
   }
@@ -193,7 +190,7 @@ class OldMastersTest {
     TestNode other = node("m1", LOOPBACK).copyOf(one).recover().lead();
     one.recover().lead();
 
-    await().atMost(PATIENCE).until(() -> !other.health().warnings().isEmpty());
+    await().until(() -> !other.health().warnings().isEmpty());
     assertThat(other.health().warnings().get(0)).contains(one.address(), "recovered twice");
     assertThat(shell(other).run("quorum", "info").succeeds().out())
         .contains("Epoch   2", "Conflict: m1 at " + one.address());
@@ -205,7 +202,7 @@ class OldMastersTest {
     assertThat(other.halted).isEmpty();
 
     one.close();
-    await().atMost(PATIENCE).until(() -> other.health().warnings().isEmpty());
+    await().until(() -> other.health().warnings().isEmpty());
   }
 
   @Test
@@ -223,15 +220,15 @@ class OldMastersTest {
 
     old.start();
     stranger.start();
-    await().atMost(PATIENCE).until(() -> !old.health().warnings().isEmpty());
+    await().until(() -> !old.health().warnings().isEmpty());
     assertThat(old.health().warnings().get(0)).contains("epoch 2", "does not halt automatically");
-    await().atMost(PATIENCE).until(() -> !stranger.health().warnings().isEmpty());
+    await().until(() -> !stranger.health().warnings().isEmpty());
     assertThat(stranger.health().warnings().get(0)).contains("runs epoch 1", "Stop m1");
     assertThat(old.halted).isEmpty();
 
     stranger.close();
     member.start();
-    await().atMost(PATIENCE).until(() -> !old.halted.isEmpty());
+    await().until(() -> !old.halted.isEmpty());
   }
 
   /**
@@ -313,7 +310,6 @@ class OldMastersTest {
 
   private void awaitBackup(TestNode master, Path backups, int epoch) {
     await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(300))
         .until(
             () ->

@@ -1,5 +1,6 @@
 package io.cadastre.server.quorum.epoch;
 
+import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.net.FreePorts;
@@ -106,7 +107,7 @@ final class TestNode implements AutoCloseable {
 
   TestNode lead() {
     start();
-    await().atMost(MasterCluster.PATIENCE).until(() -> health().leader());
+    await().atMost(Waits.TIMEOUT).until(() -> health().leader());
     return this;
   }
 

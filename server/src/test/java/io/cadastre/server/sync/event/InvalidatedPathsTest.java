@@ -165,7 +165,7 @@ class InvalidatedPathsTest {
         .run(
             () -> {
               arrived.countDown();
-              await().atMost(TestMaster.PATIENCE).until(() -> arrived.getCount() == 0);
+              await().until(() -> arrived.getCount() == 0);
             });
     List<String> paths = List.of("a/b/new", "y/new", "z/new");
     paths.forEach(path -> store.write(path, 1));

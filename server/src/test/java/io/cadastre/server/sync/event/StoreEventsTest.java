@@ -48,7 +48,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreEventsTest {
   private static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final String name = "events-" + UUID.randomUUID();
   private final MemoryStore store = MemoryStore.named(name);
@@ -145,7 +144,7 @@ class StoreEventsTest {
     QuorumRecovery recovery = new QuorumRecovery(master.directory().resolve("data"));
     recovery.recover(recovery.preview());
     master.start();
-    await().atMost(PATIENCE).until(() -> source().getGaps() > 0 && !source().getGapPending());
+    await().until(() -> source().getGaps() > 0 && !source().getGapPending());
     assertThat(listAll("/m")).contains("/m/a/lost");
 
     store.write("z/new", 1);
@@ -219,7 +218,7 @@ class StoreEventsTest {
     change.run();
     asked.clear();
     master.with("cadastre.master.ufs.events.compare.interval", "400ms").start();
-    await().atMost(PATIENCE).until(() -> source().getComparedMillis() > compared);
+    await().until(() -> source().getComparedMillis() > compared);
   }
 
   @ParameterizedTest
@@ -257,7 +256,7 @@ class StoreEventsTest {
 
     store.write("z/untold", 1);
 
-    await().atMost(PATIENCE).until(() -> client.exists("/m/z/untold").value());
+    await().until(() -> client.exists("/m/z/untold").value());
   }
 
   @Test
@@ -331,7 +330,7 @@ class StoreEventsTest {
       master.with("cadastre.master.ufs.events.sources.max", "1").restart();
       client = master.client();
       String unread = names.get(0) + " cannot be read: a cluster reads at most 1 event sources";
-      await().atMost(PATIENCE).until(() -> master.http("/health").contains(unread));
+      await().until(() -> master.http("/health").contains(unread));
 
       assertThatThrownBy(() -> client.mount("/third", third, watched))
           .hasMessageContainingAll(names.get(1), "cadastre.master.ufs.events.sources.max");
@@ -340,7 +339,7 @@ class StoreEventsTest {
           .hasMessageContaining("cadastre.master.ufs.events.sources.max");
 
       client.unmount("/m");
-      await().atMost(PATIENCE).until(() -> !master.http("/health").contains(unread));
+      await().until(() -> !master.http("/health").contains(unread));
     } finally {
       names.forEach(MemoryStore::forget);
     }

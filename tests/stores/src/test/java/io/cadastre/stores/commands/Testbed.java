@@ -1,5 +1,6 @@
 package io.cadastre.stores.commands;
 
+import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
@@ -63,7 +64,7 @@ final class Testbed implements AutoCloseable {
   void awaitCalls() {
     await()
         .pollDelay(Duration.ZERO)
-        .atMost(TestMaster.PATIENCE)
+        .atMost(Waits.TIMEOUT)
         .until(
             () ->
                 master

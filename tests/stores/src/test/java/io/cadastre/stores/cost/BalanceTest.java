@@ -80,7 +80,6 @@ class BalanceTest {
       otherCauses(new Shell(directory, String.join(",", cluster.addresses())));
 
       await()
-          .atMost(MasterCluster.PATIENCE)
           .untilAsserted(
               () -> {
                 Map<String, Long> sent = total(client).getSentMap();

@@ -1,5 +1,6 @@
 package io.cadastre.stores.cost;
 
+import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.LoadOptions;
@@ -135,7 +136,7 @@ final class Testbed implements AutoCloseable {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(5))
-        .atMost(TestMaster.PATIENCE)
+        .atMost(Waits.TIMEOUT)
         .until(
             () ->
                 master

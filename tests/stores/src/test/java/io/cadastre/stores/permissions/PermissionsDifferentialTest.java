@@ -1,5 +1,6 @@
 package io.cadastre.stores.permissions;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MetadataClient;
@@ -70,7 +71,7 @@ class PermissionsDifferentialTest {
             MetadataClient.builder()
                 .masters(master.address())
                 .user(store.superuser().name())
-                .callTimeout(TestMaster.PATIENCE)
+                .callTimeout(Waits.TIMEOUT)
                 .build()) {
       RareCases.run(admin, store, rare);
       tally = runSeeds(admin, store);

@@ -49,7 +49,6 @@ class ObserverTest {
         CompletableFuture.supplyAsync(
             () -> store.status(path, StoreDeadline.after(Duration.ofSeconds(30))));
     Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
               cluster.getNameNodeRpc(0).rollEditLog();

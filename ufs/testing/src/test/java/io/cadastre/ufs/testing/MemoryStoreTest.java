@@ -1,5 +1,6 @@
 package io.cadastre.ufs.testing;
 
+import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,7 +76,7 @@ class MemoryStoreTest {
       store.write("e", 1);
       assertThat(second).isNotDone();
       gate.release();
-      assertThat(second.get(10, TimeUnit.SECONDS).entries().stream().map(UfsStatus::name))
+      assertThat(second.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).entries().stream().map(UfsStatus::name))
           .containsExactly("d", "e");
     }
   }

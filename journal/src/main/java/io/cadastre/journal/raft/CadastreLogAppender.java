@@ -104,6 +104,16 @@ final class CadastreLogAppender extends GrpcLogAppender {
     return signal;
   }
 
+  /**
+   * Ratis does not wait while it has no stream to the follower, but opens one only for an entry or
+   * a heartbeat. So an idle leader would spin for a minute after a follower has stopped.
+   */
+  @Override
+  public long getWaitTimeMs() {
+    long untilHeartbeat = getHeartbeatWaitTimeMs();
+    return untilHeartbeat > 0 && !hasAppendEntries() ? untilHeartbeat : super.getWaitTimeMs();
+  }
+
   private boolean hasNothingToSend() {
     return compared
         && getHeartbeatWaitTimeMs() > 0

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.snapshot.StateHash;
 import io.cadastre.journal.testing.RandomJournal;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -189,8 +190,7 @@ class RaftJournalTest {
             .startAll()) {
       TestNode node = cluster.leader();
       cluster.writeOneByOne("a", 500);
-      await()
-          .until(() -> node.journal.snapshotIndex() > 200 && node.journal.logStartIndex() > 100);
+      await().until(() -> node.journal.snapshotIndex() > 200 && node.journal.logStartIndex() > 100);
       StateHash before = cluster.converge();
       cluster.stop("m1");
       cluster.startAll();
@@ -279,8 +279,7 @@ class RaftJournalTest {
       TestNode first = cluster.leader();
       long term = first.journal.leadingTerm();
       first.journal.stepDown("a test wants it");
-      await()
-          .until(() -> cluster.leader().journal.leadingTerm() > term);
+      await().until(() -> cluster.leader().journal.leadingTerm() > term);
       cluster.writeMany("a", 5);
       cluster.converge();
       for (TestNode node : cluster.nodes()) {
@@ -493,5 +492,29 @@ class RaftJournalTest {
       size = operation.getSerializedSize();
     }
     return operation;
+  }
+
+  @Test
+  void anIdleLeaderDoesNotSpinAfterAFollowerHasStopped() {
+    try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+      cluster.writeMany("before", 1);
+      cluster.converge();
+      cluster.stop(cluster.followers().get(0).name());
+      long before = appenderCpuMillis();
+
+      await()
+          .during(Duration.ofSeconds(3))
+          .failFast(() -> assertThat(appenderCpuMillis() - before).isLessThan(500))
+          .until(() -> true);
+    }
+  }
+
+  private static long appenderCpuMillis() {
+    return Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().contains("LogAppenderDaemon"))
+            .mapToLong(
+                thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+            .sum()
+        / 1_000_000;
   }
 }

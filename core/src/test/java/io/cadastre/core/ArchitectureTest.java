@@ -54,6 +54,7 @@ class ArchitectureTest {
           "io.cadastre.core.config",
           "io.cadastre.core.error",
           "io.cadastre.core.file",
+          "javax.crypto.spec",
           "javax.naming..",
           "javax.net.ssl..",
           "javax.security.auth.x500..",

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
@@ -135,7 +136,12 @@ record TlsMaterial(
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
-    store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    // The store never leaves memory, so the default of 10,000 rounds would protect nothing.
+    PBEParameterSpec oneRound = new PBEParameterSpec(new byte[16], 1);
+    store.setEntry(
+        "own",
+        new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new)),
+        new KeyStore.PasswordProtection(NO_PASSWORD, "PBEWithHmacSHA256AndAES_256", oneRound));
     KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
     factory.init(store, NO_PASSWORD);
     for (KeyManager manager : factory.getKeyManagers()) {

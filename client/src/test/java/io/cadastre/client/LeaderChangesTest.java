@@ -1,6 +1,5 @@
 package io.cadastre.client;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.CallRequest;
@@ -8,6 +7,7 @@ import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.testing.SeededTest;
+import io.cadastre.core.testing.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

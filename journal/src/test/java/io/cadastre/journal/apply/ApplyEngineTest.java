@@ -1,12 +1,12 @@
 package io.cadastre.journal.apply;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.CheckState;
@@ -337,14 +337,16 @@ class ApplyEngineTest {
   void anEntryOutOfOrderStopsTheReplica() throws Exception {
     ApplyEngine.Applied applied = harness.engine.applied();
     harness.engine.advance(applied.term(), applied.index());
-    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ApplyException.class);
+    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .isInstanceOf(ApplyException.class);
   }
 
   @Test
   void anEntryOfANewerFormatStopsTheReplica() throws Exception {
     harness.engine.apply(
         1, index++, JournalEntry.newBuilder().setFormat(2).setPlannedTerm(1).build(), null);
-    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("release");
+    assertThat(harness.fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .hasMessageContaining("release");
   }
 
   /** The leader's side of an entry, noting what a reader sees when it is told. */
@@ -492,7 +494,8 @@ class ApplyEngineTest {
     try (RocksInodeStore readOnly = RocksInodeStore.openReadOnly(copy, ApplyHarness.SETTINGS)) {
       ApplyEngine engine = new ApplyEngine(readOnly, "ro", ApplyMetrics.NONE, fatal::complete);
       engine.advance(1, index);
-      assertThat(fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("Cannot write");
+      assertThat(fatal.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+          .hasMessageContaining("Cannot write");
       assertThat(engine.applied().index()).isEqualTo(index - 1);
       engine.close();
     }

@@ -61,8 +61,7 @@ class FollowerAtLogStartTest {
       cluster.writeMany("c", 100);
       cluster.converge();
       next.journal.checkpoint();
-      await()
-          .untilAsserted(() -> assertThat(next.journal.logStartIndex()).isBetween(2L, last));
+      await().untilAsserted(() -> assertThat(next.journal.logStartIndex()).isBetween(2L, last));
 
       TestNode back = cluster.start(follower.name());
       cluster.converge();

@@ -217,16 +217,14 @@ class RolledBackDiskTest {
   }
 
   private void awaitRolledBackAndNoLeader(TestNode... candidates) {
-    await()
-        .until(() -> cluster.node(old).journal.condition() == MemberCondition.ROLLED_BACK);
+    await().until(() -> cluster.node(old).journal.condition() == MemberCondition.ROLLED_BACK);
     cluster.assertElectsNobody(candidates);
   }
 
   private void awaitCaughtUp() {
     cluster.leader();
     cluster.converge();
-    await()
-        .until(() -> cluster.node(old).journal.condition() == MemberCondition.HEALTHY);
+    await().until(() -> cluster.node(old).journal.condition() == MemberCondition.HEALTHY);
     cluster.assertHealthy();
   }
 }

@@ -1,8 +1,8 @@
 package io.cadastre.journal.store;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.testing.Waits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

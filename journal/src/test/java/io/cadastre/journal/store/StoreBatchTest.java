@@ -1,11 +1,11 @@
 package io.cadastre.journal.store;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

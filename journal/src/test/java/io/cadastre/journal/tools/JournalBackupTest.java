@@ -1,10 +1,10 @@
 package io.cadastre.journal.tools;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.testing.Needs;
 import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.DirectoryFiles;
 import io.cadastre.journal.backup.Progress;

@@ -107,16 +107,14 @@ class LogArchiverTest {
         LogArchiver first = archiver(repositories, group, master);
         LogArchiver second = archiver(repositories, group, master)) {
       master.client().createDirectory("/first");
-      await()
-          .until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
+      await().until(() -> master.raft().engine().formatLevel() == FormatVersion.LEVEL);
       first.runOnce(master.leadership());
       long hole = archive.newest().orElseThrow().last() + 1;
       grow(master, 5);
       store.beforeEachRequest(
           (request, path) -> {
             if (request.equals("create") && path.contains(String.format("/%016d-", hole))) {
-              await()
-                  .until(() -> archive.newest().orElseThrow().first() > hole);
+              await().until(() -> archive.newest().orElseThrow().first() > hole);
               throw new UfsException(UfsException.Kind.UNAVAILABLE, "503");
             }
           });

@@ -3,6 +3,7 @@ package io.cadastre.server.badinput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.Trees;
 import java.io.File;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.stream.Stream;
 
 /** {@code cadastre master start} as a process of its own, as a service manager would run it. */
 public final class MasterProgram {
-  private static final long PATIENCE_SECONDS = 90;
   private static final String NOBODY = "65534";
 
   private final Path work;
@@ -137,7 +137,7 @@ public final class MasterProgram {
     /** Waits until it ends by itself. */
     public Said end() throws InterruptedException {
       try {
-        assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        assertThat(process.waitFor(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
             .as("the master ended by itself; it said: %s", read(err))
             .isTrue();
         return new Said(process.exitValue(), read(out), read(err));

@@ -209,8 +209,7 @@ class MountStateTest {
                         "cadastre_mount_saved_requests_total{mount=\"/lake\"} 1"));
 
     client.unmount("/lake");
-    await()
-        .until(() -> !master.http("/metrics").contains("cadastre_mount_"));
+    await().until(() -> !master.http("/metrics").contains("cadastre_mount_"));
   }
 
   @Test
@@ -236,7 +235,6 @@ class MountStateTest {
                 assertThat(shell.run("health", "--json").succeeds().out())
                     .contains("MOUNT_WASTEFUL", "/lake", "a sync schedule. Lengthen it"));
     client.unsetPolicy("/lake", List.of());
-    await()
-        .until(() -> !shell.run("health", "--json").out().contains("MOUNT_WASTEFUL"));
+    await().until(() -> !shell.run("health", "--json").out().contains("MOUNT_WASTEFUL"));
   }
 }

@@ -1,9 +1,9 @@
 package io.cadastre.server.bootstrap;
 
-import io.cadastre.core.testing.Waits;
 import com.codahale.metrics.Gauge;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.PendingEntry;

@@ -18,7 +18,6 @@ import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,8 +91,7 @@ class ScheduledBackupTest {
           .ignoreExceptionsInstanceOf(MetadataException.class)
           .untilAsserted(() -> admin.startBackup(master.address(), place, Map.of()));
 
-      await()
-          .until(() -> !admin.backup(master.address()).getState().equals("WAITING"));
+      await().until(() -> !admin.backup(master.address()).getState().equals("WAITING"));
     }
   }
 

@@ -12,7 +12,6 @@ import io.cadastre.core.block.BlockBuilder;
 import io.cadastre.core.block.EntryBlock;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.SyncFixture;
-import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.cadastre.server.cache;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.ApplyMetrics;
@@ -69,7 +69,9 @@ class DirectoryFactsTest {
       engine.addListener(cache);
       for (LogEntry entry : RandomJournal.log(1, ENTRIES)) {
         if (entry.entry() != null) {
-          engine.apply(entry.term(), entry.index(), entry.entry(), null).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+          engine
+              .apply(entry.term(), entry.index(), entry.entry(), null)
+              .get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
           views.add(engine.view());
           List<AppliedView> shuffled = new ArrayList<>(views);
           Collections.shuffle(shuffled, random);

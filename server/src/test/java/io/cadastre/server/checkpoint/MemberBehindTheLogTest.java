@@ -74,8 +74,7 @@ class MemberBehindTheLogTest {
   }
 
   private static void awaitFetch(InProcessMaster master) {
-    await()
-        .until(() -> state(master).matches("fetching [1-9][0-9]? %"));
+    await().until(() -> state(master).matches("fetching [1-9][0-9]? %"));
   }
 
   /** Kills a follower, and writes until nobody has the log that it lacks. */
@@ -106,8 +105,7 @@ class MemberBehindTheLogTest {
       InProcessMaster back = cluster.master(away);
       awaitFetch(back);
       assertThat(back.health().ready()).isFalse();
-      await()
-          .until(() -> stateAtLeader(client, MasterCluster.name(away)).startsWith("fetching"));
+      await().until(() -> stateAtLeader(client, MasterCluster.name(away)).startsWith("fetching"));
       write(client, 20);
       await().until(() -> state(back).equals("serving"));
       write(client, 5);

@@ -48,8 +48,7 @@ class JournalHistoryTest {
             .with("cadastre.master.archive.interval", "100ms")
             .start();
     shell = new Shell(directory, master.address());
-    await()
-        .until(() -> shell.run("journal", "backups", repository).out().contains(" CONFIRMED"));
+    await().until(() -> shell.run("journal", "backups", repository).out().contains(" CONFIRMED"));
   }
 
   @AfterAll
@@ -67,8 +66,7 @@ class JournalHistoryTest {
   /** Waits until everything so far is archived. */
   private Said history(String... arguments) {
     long index = master.stateIndex();
-    await()
-        .until(() -> number(run("/", "--json").out(), "\"archiveIndex\":(\\d+)") >= index);
+    await().until(() -> number(run("/", "--json").out(), "\"archiveIndex\":(\\d+)") >= index);
     return run(arguments);
   }
 

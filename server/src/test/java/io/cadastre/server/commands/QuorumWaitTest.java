@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.server.badinput.Said;
-import io.cadastre.server.testing.MasterCluster;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -42,8 +41,7 @@ final class QuorumWaitTest extends CommandsAgainstMaster {
         CompletableFuture.supplyAsync(
             () -> shell.run(err, "quorum", "wait"), work -> new Thread(work).start());
     try {
-      await()
-          .until(() -> err.toString(StandardCharsets.UTF_8).contains("Ctrl-C"));
+      await().until(() -> err.toString(StandardCharsets.UTF_8).contains("Ctrl-C"));
     } finally {
       master.start();
     }

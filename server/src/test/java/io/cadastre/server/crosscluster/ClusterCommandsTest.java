@@ -75,8 +75,7 @@ class ClusterCommandsTest {
     run(london, "join", "--as", "london").succeeds();
     run(paris, "join", "--as", "paris", london.address()).succeeds();
     for (TestMaster master : List.of(london, paris)) {
-      await()
-          .until(() -> run(master, "list").out().contains("CONNECTED"));
+      await().until(() -> run(master, "list").out().contains("CONNECTED"));
     }
   }
 
@@ -193,8 +192,7 @@ class ClusterCommandsTest {
     run(paris, "resync", "london").refuses(2, "'london' is not a known cluster");
     for (TestMaster master : List.of(london, paris)) {
       // These metrics exist while a master follows another cluster.
-      await()
-          .until(() -> !master.http("/metrics").contains("{cluster="));
+      await().until(() -> !master.http("/metrics").contains("{cluster="));
     }
     assertThat(size(paris, "from-london")).isEqualTo(ABSENT);
     assertThat(size(london, "from-paris")).isEqualTo(ABSENT);
@@ -207,8 +205,7 @@ class ClusterCommandsTest {
         .isEmpty();
 
     join();
-    await()
-        .until(() -> size(paris, "from-london") == 1 && size(london, "from-paris") == 1);
+    await().until(() -> size(paris, "from-london") == 1 && size(london, "from-paris") == 1);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.cadastre.server.crosscluster;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +18,7 @@ import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.FeedJson;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
@@ -318,8 +318,7 @@ class TwoClustersTest {
                     .staleReason()
                     .contains("london, which shares the store, is unreachable"));
     london.start();
-    await()
-        .until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
+    await().until(() -> paris.client().getStatus("/lake/file").served().staleReason().isEmpty());
   }
 
   @Test

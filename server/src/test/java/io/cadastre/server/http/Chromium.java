@@ -1,11 +1,11 @@
 package io.cadastre.server.http;
 
-import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.JsonReader;
 import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +65,8 @@ final class Chromium implements AutoCloseable {
     await().atMost(Waits.TIMEOUT).until(() -> Files.exists(port) && Files.size(port) > 0);
     URI pages = URI.create("http://127.0.0.1:" + Files.readAllLines(port).get(0) + "/json/list");
     HttpClient http = HttpClient.newHttpClient();
-    String place = await().atMost(Waits.TIMEOUT).until(() -> page(http, pages), text -> !text.isEmpty());
+    String place =
+        await().atMost(Waits.TIMEOUT).until(() -> page(http, pages), text -> !text.isEmpty());
     socket = http.newWebSocketBuilder().buildAsync(URI.create(place), new Listener()).join();
   }
 

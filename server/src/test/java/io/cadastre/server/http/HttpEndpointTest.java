@@ -1,6 +1,5 @@
 package io.cadastre.server.http;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.quorum.WarningCode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -17,7 +17,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
@@ -127,8 +126,7 @@ class ListingsAndLoadTest {
   }
 
   private void awaitMetric(String line) {
-    await()
-        .until(() -> master.http("/metrics").lines().anyMatch(line::equals));
+    await().until(() -> master.http("/metrics").lines().anyMatch(line::equals));
   }
 
   /**

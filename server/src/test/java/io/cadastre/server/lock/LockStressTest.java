@@ -1,12 +1,12 @@
 package io.cadastre.server.lock;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.SeededTest;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.lock.LockModel.Operation;
 import java.time.Duration;
@@ -79,7 +79,9 @@ class LockStressTest {
         submitter.join();
       }
       assertThat(violations).as("seed %s", seed).isEmpty();
-      assertThat(open.await(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("all are answered; seed %s", seed).isTrue();
+      assertThat(open.await(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+          .as("all are answered; seed %s", seed)
+          .isTrue();
       assertThat(violations).as("seed %s", seed).isEmpty();
       LockSnapshot end = table.snapshot(1);
       assertThat(end.keys()).as("seed %s", seed).isZero();

@@ -1,6 +1,5 @@
 package io.cadastre.server.lock;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.lock.LockFixture.failureOf;
 import static io.cadastre.server.lock.LockFixture.path;
 import static io.cadastre.server.lock.LockFixture.read;
@@ -13,6 +12,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,7 +101,8 @@ class LockTableTest {
       Thread.onSpinWait();
     }
     waiting.interrupt();
-    assertThat(ended.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
+    assertThat(ended.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .isInstanceOf(InterruptedException.class);
     locks.release(holder);
     locks.assertNothingIsLeft();
   }

@@ -1,6 +1,5 @@
 package io.cadastre.server.model;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +13,7 @@ import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.ufs.testing.Gate;
@@ -110,8 +110,7 @@ class FailedHandoverTest {
   }
 
   private static LoadTask ended(MetadataClient client, long task) {
-    await()
-        .until(() -> client.listTasks(task, 0).value().getTasks(0).getEndedMillis() > 0);
+    await().until(() -> client.listTasks(task, 0).value().getTasks(0).getEndedMillis() > 0);
     return client.listTasks(task, 0).value().getTasks(0);
   }
 

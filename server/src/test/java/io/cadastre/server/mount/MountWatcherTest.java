@@ -1,9 +1,9 @@
 package io.cadastre.server.mount;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -105,12 +105,9 @@ class StateCheckServiceTest {
       master.client().createDirectory("/a");
       master.raft().engine().onStateCheck(checks::hash);
       CheckStateResult first =
-          await()
-              .ignoreExceptions()
-              .until(() -> checks.check(2_000), CheckStateResult::getRunning);
+          await().ignoreExceptions().until(() -> checks.check(2_000), CheckStateResult::getRunning);
       assertThat(first.getVerdict()).isEqualTo("INCOMPLETE");
-      await()
-          .until(() -> checks.result(first.getIndex()).getState().equals("READY"));
+      await().until(() -> checks.result(first.getIndex()).getState().equals("READY"));
 
       assertThat(checks.follow(first.getIndex(), Integer.MAX_VALUE, 1).getRunning())
           .as("the progress, long before the timeout")

@@ -102,8 +102,7 @@ class ClientReadsTest {
 
   /** Waits until this client reads from another master than the leader. */
   private String replica() {
-    await()
-        .until(() -> !any.exists("/many").served().node().equals(leader()));
+    await().until(() -> !any.exists("/many").served().node().equals(leader()));
     return any.exists("/many").served().node();
   }
 

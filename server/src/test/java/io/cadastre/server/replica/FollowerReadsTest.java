@@ -30,7 +30,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -254,8 +253,7 @@ class FollowerReadsTest {
             .build();
     assertThat(names(page(follower(0), request))).containsExactly("one");
     // The leader journals a little later that it was loaded.
-    await()
-        .until(() -> page(follower(0), request).getServed().getStaleReason().contains("LOCAL"));
+    await().until(() -> page(follower(0), request).getServed().getStaleReason().contains("LOCAL"));
     Files.writeString(store.resolve("local/two"), "2");
     assertThat(names(page(follower(0), request))).containsExactly("one");
   }

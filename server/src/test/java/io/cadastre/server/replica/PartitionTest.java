@@ -239,7 +239,6 @@ class PartitionTest {
   }
 
   private int majorityLeader() {
-    return await()
-        .until(cluster::leader, leader -> !cluster.network().isIsolated(leader));
+    return await().until(cluster::leader, leader -> !cluster.network().isIsolated(leader));
   }
 }

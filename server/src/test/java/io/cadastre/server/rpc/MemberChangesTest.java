@@ -1,6 +1,5 @@
 package io.cadastre.server.rpc;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +12,7 @@ import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.quorum.MemberChanges;
 import io.cadastre.server.testing.MasterCluster;
 import java.nio.file.Path;
@@ -45,8 +45,7 @@ class MemberChangesTest {
 
   /** Asks until it is done: a master is not taken in before it has its checkpoint. */
   static void change(MetadataClient client, ChangeMembersRequest.Builder change) {
-    await()
-        .untilAsserted(() -> assertThat(whatIsMissing(client, change)).isEmpty());
+    await().untilAsserted(() -> assertThat(whatIsMissing(client, change)).isEmpty());
   }
 
   private static String whatIsMissing(MetadataClient client, ChangeMembersRequest.Builder change) {
@@ -110,8 +109,7 @@ class MemberChangesTest {
       change(client, request().setReplace(name));
 
       assertThat(members(client)).hasSize(MasterCluster.SIZE).contains(name);
-      await()
-          .until(() -> cluster.master(lost).health().warningCodes().contains("READ_ONLY"));
+      await().until(() -> cluster.master(lost).health().warningCodes().contains("READ_ONLY"));
       client.readOnly().turnOff();
       write(client, "three-again");
       assertEqualStates(client);

@@ -144,8 +144,7 @@ class ShortListingTest {
         store.resolve("closed"), PosixFilePermissions.fromString("rwx------"));
     master.client().mount("/m", store.toUri().toString(), MountOptions.DEFAULT);
     assertThat(entries("/m", ListOptions.DEFAULT.withRecursive(true))).hasSize(2);
-    await()
-        .until(() -> !call(list("/m/closed/open")).getPage().isEmpty());
+    await().until(() -> !call(list("/m/closed/open")).getPage().isEmpty());
 
     CallResponse response =
         call(list("/m/closed/open").setCaller(Caller.newBuilder().setUser("bob")));

@@ -1,11 +1,11 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.config.ClusterMembers;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.server.testing.TestIssuer;

@@ -1,6 +1,5 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +17,7 @@ import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.token.AccessToken;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.Gate;
@@ -120,8 +120,7 @@ class LostRightsTest {
 
   private void setMembership(boolean member) throws IOException {
     Files.writeString(directory.resolve("groups"), member ? "team = alice" : "");
-    await()
-        .until(() -> alice.whoAmI().value().getGroupsList().contains("team") == member);
+    await().until(() -> alice.whoAmI().value().getGroupsList().contains("team") == member);
   }
 
   private void lose(Loss loss) throws IOException {

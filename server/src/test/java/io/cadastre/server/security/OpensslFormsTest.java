@@ -1,6 +1,5 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import io.cadastre.core.api.proto.AdminServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.config.ClusterMembers;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.CertificateUser;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.ShownCertificate;
@@ -67,11 +67,7 @@ class OpensslFormsTest {
   }
 
   private static MetadataClient client(String address, TlsFiles tls) {
-    return MetadataClient.builder()
-        .masters(address)
-        .tls(tls)
-        .callTimeout(Waits.TIMEOUT)
-        .build();
+    return MetadataClient.builder().masters(address).tls(tls).callTimeout(Waits.TIMEOUT).build();
   }
 
   private static HttpResponse<String> get(TestMaster target, TlsFiles tls, String path)

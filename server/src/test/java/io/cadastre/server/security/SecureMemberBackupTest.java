@@ -1,11 +1,11 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.CertificateDirectory;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.journal.backup.Backup;
@@ -18,7 +18,6 @@ import io.cadastre.journal.tools.JournalRestore;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
-import io.cadastre.server.testing.MasterCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

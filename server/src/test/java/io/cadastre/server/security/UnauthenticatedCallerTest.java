@@ -1,6 +1,5 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -13,6 +12,7 @@ import io.cadastre.core.api.proto.ClusterServiceGrpc;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.ReplicaServiceGrpc;
 import io.cadastre.core.api.proto.TopServiceGrpc;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Said;

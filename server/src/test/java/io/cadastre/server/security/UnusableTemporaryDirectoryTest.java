@@ -1,10 +1,10 @@
 package io.cadastre.server.security;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.cli.Main;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.ServerMain;

@@ -11,7 +11,6 @@ import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -256,8 +255,7 @@ public abstract class AbstractSyncFailuresTest {
     } finally {
       store.up();
     }
-    await()
-        .until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
+    await().until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
     mended();
   }
 
@@ -271,8 +269,7 @@ public abstract class AbstractSyncFailuresTest {
     } finally {
       store.up();
     }
-    await()
-        .until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
+    await().until(() -> run("fs", "load-metadata", "-R", "-F", mount).exit() == 0);
     mended();
   }
 

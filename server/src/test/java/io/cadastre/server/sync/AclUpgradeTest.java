@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.inode.Acl;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -98,8 +98,7 @@ class AclUpgradeTest {
 
   private void restart() {
     master.restart();
-    await()
-        .until(() -> master.raft().engine().formatLevel() >= FormatVersion.ACLS);
+    await().until(() -> master.raft().engine().formatLevel() >= FormatVersion.ACLS);
   }
 
   private long requests() {

@@ -17,7 +17,6 @@ import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Invalidations;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

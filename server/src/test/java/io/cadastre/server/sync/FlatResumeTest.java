@@ -89,9 +89,7 @@ class FlatResumeTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(10))
-        .until(condition);
+    Awaitility.await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   private void partitions(int from, int to) {

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,8 +17,8 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeAcls;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;

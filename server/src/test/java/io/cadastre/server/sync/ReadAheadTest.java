@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
 import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -10,6 +9,7 @@ import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;

@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -11,6 +10,7 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
@@ -85,7 +85,8 @@ class RunsThatMeetTest {
     assertThat(sync.stat("/m/d/f").getSize()).isEqualTo(2);
     second.release();
 
-    assertThat(newer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS)).containsExactly("f", "g", "made");
+    assertThat(newer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .containsExactly("f", "g", "made");
     assertThat(sync.client.getStatus("/m/d/f", AN_HOUR).value().getSize()).isEqualTo(3);
   }
 

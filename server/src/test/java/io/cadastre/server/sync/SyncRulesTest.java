@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static io.cadastre.server.sync.SyncFixture.AT_ONCE;
@@ -22,13 +21,13 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.replica.ReadNeed;
 import io.cadastre.server.replica.Recency;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
-import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Caller;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.StoreOperation;
@@ -190,7 +189,8 @@ class SyncRulesTest {
     sync.client.rename("/m/next", "/m/t/next", false);
     slow.release();
 
-    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "old", "new");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS))
+        .containsExactlyInAnyOrder("keep", "old", "new");
   }
 
   @Test
@@ -205,7 +205,8 @@ class SyncRulesTest {
     sync.store.write("t/day/rewritten", 1);
     beforeDeletes.release();
 
-    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).containsExactlyInAnyOrder("keep", "rewritten");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS))
+        .containsExactlyInAnyOrder("keep", "rewritten");
     assertThat(files("/m/t", AN_HOUR)).containsExactlyInAnyOrder("keep", "rewritten");
   }
 
@@ -224,7 +225,9 @@ class SyncRulesTest {
     sync.store.write("t/day/rewritten", 1);
     lookup.release();
 
-    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS)).contains("rewritten").doesNotContain("old");
+    assertThat(read.get(Waits.TIMEOUT_SECONDS, SECONDS))
+        .contains("rewritten")
+        .doesNotContain("old");
     assertThat(files("/m/t", AN_HOUR)).contains("rewritten").doesNotContain("old");
   }
 
@@ -450,8 +453,7 @@ class SyncRulesTest {
     split.release();
     lookup.awaitArrival();
     // The next range has then passed the keys below t/keep.
-    await()
-        .until(() -> sync.client.getStatus("/m/t/last", NEVER).value().getSize() == 2);
+    await().until(() -> sync.client.getStatus("/m/t/last", NEVER).value().getSize() == 2);
 
     sync.store.write(replacement, 2);
     lookup.release();
@@ -475,8 +477,7 @@ class SyncRulesTest {
     Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/keep").times(1).pause();
     CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
     lookup.awaitArrival();
-    await()
-        .until(() -> sync.client.getStatus("/m/t/keep.x", NEVER).value().getSize() == 2);
+    await().until(() -> sync.client.getStatus("/m/t/keep.x", NEVER).value().getSize() == 2);
 
     sync.store.write("t/keep", 2);
     lookup.release();
@@ -505,8 +506,7 @@ class SyncRulesTest {
 
     sync.client.createFile("/m/t/late");
 
-    await()
-        .untilAsserted(() -> assertThat(files("/m")).contains("below").doesNotContain("late"));
+    await().untilAsserted(() -> assertThat(files("/m")).contains("below").doesNotContain("late"));
   }
 
   @Test

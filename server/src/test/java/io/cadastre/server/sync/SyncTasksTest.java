@@ -1,6 +1,5 @@
 package io.cadastre.server.sync;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.sync.SyncFixture.ALL;
 import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import io.cadastre.core.api.proto.LoadTask;
 import io.cadastre.core.api.proto.TaskList;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.Gate;
 import io.cadastre.ufs.testing.MemoryStore;
@@ -243,8 +243,7 @@ class SyncTasksTest {
     sync.store.faults().on(StoreOperation.LIST).call(1_300).delay(Duration.ofMillis(200));
     long id = begin("/m", ALL_AGAIN);
     long asked = task(id).getStartMillis();
-    await()
-        .until(() -> sync.store.requests(StoreOperation.LIST) > 1_300);
+    await().until(() -> sync.store.requests(StoreOperation.LIST) > 1_300);
     await().until(() -> marks() >= 1_000);
     assertThat(task(id).getState()).isEqualTo("RUNNING");
     sync.master.stop();

@@ -1,6 +1,5 @@
 package io.cadastre.server.testing;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.FormatVersion;
@@ -39,7 +39,6 @@ import java.util.stream.IntStream;
  */
 public final class MasterCluster implements AutoCloseable {
   public static final int SIZE = 3;
-
 
   private static final String SUPERUSER = "admin";
 

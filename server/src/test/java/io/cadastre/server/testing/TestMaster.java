@@ -1,6 +1,5 @@
 package io.cadastre.server.testing;
 
-import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.MetadataClient;
@@ -9,6 +8,7 @@ import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.InMemoryGroup;
@@ -29,7 +29,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +47,6 @@ public final class TestMaster implements AutoCloseable {
   static {
     LogAlarm.set();
   }
-
 
   private final Path directory;
   private final UnderFileSystems stores;

@@ -1,11 +1,11 @@
 package io.cadastre.server.transaction;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.lock.LockRequest;

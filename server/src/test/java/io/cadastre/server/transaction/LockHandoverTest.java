@@ -1,9 +1,9 @@
 package io.cadastre.server.transaction;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.lock.LockedPaths;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

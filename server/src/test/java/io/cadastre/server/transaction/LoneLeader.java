@@ -1,6 +1,5 @@
 package io.cadastre.server.transaction;
 
-import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +12,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyMetrics;

@@ -1,10 +1,10 @@
 package io.cadastre.api;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -12,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 
 /**
@@ -111,9 +110,7 @@ final class HttpExamples {
 
   private void cluster() throws Exception {
     // The lists of /v1/recent are empty until the master takes its first sample.
-    await()
-        .atMost(Waits.TIMEOUT)
-        .until(() -> !send(request("/v1/recent"), 200).contains("[]"));
+    await().atMost(Waits.TIMEOUT).until(() -> !send(request("/v1/recent"), 200).contains("[]"));
     get("/v1/quorum");
     get("/v1/report");
     get("/v1/top");

@@ -16,7 +16,6 @@ import io.cadastre.core.api.proto.KeyPage.Outcome;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.MemoryBucket;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

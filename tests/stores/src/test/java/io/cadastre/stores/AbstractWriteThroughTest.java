@@ -1,6 +1,5 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -27,6 +26,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.namespace.through.Stops;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Failpoints;

@@ -1,6 +1,5 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cadastre.client.LoadOptions;
@@ -10,6 +9,7 @@ import io.cadastre.client.ReadOptions;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.gateway.Gateway;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.S3Server;

@@ -10,7 +10,6 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.net.FreePorts;
-import io.cadastre.server.testing.TestMaster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,9 +69,7 @@ class GatewayKillsTest {
       }
       assertThat(leftLease).as("kills that left a lease").isPositive();
       // After the leases have expired, the cluster must serve the same listing itself.
-      await()
-          .pollInterval(Duration.ofSeconds(2))
-          .until(() -> compareListings(""));
+      await().pollInterval(Duration.ofSeconds(2)).until(() -> compareListings(""));
       System.out.printf(
           "FIGURE %d kills, %d of them with open leases; %d acknowledged writes%n",
           kills, leftLease, acknowledged.get() - kills);

@@ -1,6 +1,5 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.stores.GatewayFixture.ADMIN;
 import static io.cadastre.stores.GatewayFixture.ALICE;
 import static io.cadastre.stores.GatewayFixture.ROOT;
@@ -17,6 +16,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.CertificateDirectory;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
@@ -26,7 +26,6 @@ import io.cadastre.journal.apply.LeaseRows;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.S3Server;
 import io.cadastre.ufs.testing.HttpFaultProxy;
 import java.io.IOException;

@@ -13,7 +13,6 @@ import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.apache.hadoop.fs.permission.AclEntry;
@@ -34,8 +33,7 @@ class HdfsAclEventsTest {
       MetadataClient admin = master.client();
       admin.mount("/m", store.uri(), MountOptions.DEFAULT.withProperties(options));
       // The reader starts with a gap, which invalidates the whole mount.
-      await()
-          .until(() -> admin.listMounts().value().getMounts(0).getEvents().getGaps() > 0);
+      await().until(() -> admin.listMounts().value().getMounts(0).getEvents().getGaps() > 0);
       assertThat(mayList(bob)).isTrue();
       assertThat(mayStatChild(bob)).isTrue();
 

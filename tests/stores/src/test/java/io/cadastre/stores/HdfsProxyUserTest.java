@@ -1,6 +1,5 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -17,6 +16,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.namespace.through.Stops;
 import io.cadastre.server.testing.TestMaster;
@@ -85,8 +85,10 @@ class HdfsProxyUserTest {
       master.withFailpoints(Failpoints.NONE).with("cadastre.master.ufs.deadline", "2s").start();
       stops.release();
 
-      assertThat(resumed.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
-      assertThat(settled.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
+      assertThat(resumed.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated())
+          .isTrue();
+      assertThat(settled.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated())
+          .isTrue();
       assertThat(store.entries("")).containsExactly("shared d");
       assertThat(store.attributes("shared")).isEqualTo("alice:staff 775");
     }

@@ -85,8 +85,7 @@ class MountMigrationTest {
   }
 
   private void awaitCorrected(MetadataClient client) {
-    await()
-        .until(() -> mount(client).getRootIdentity().equals(corrected));
+    await().until(() -> mount(client).getRootIdentity().equals(corrected));
     assertThat(mount(client).getStorePlace()).isEqualTo(corrected);
   }
 

@@ -81,8 +81,7 @@ class RealWebhookTest {
         notifications.enable(store.server(), "lake");
         change();
         // The test writes end with DeleteObjects, on which Ceph 16.2.15 now aborts.
-        await()
-            .until(() -> delivery(kind != RealS3.CEPH).getStatus() == MountCheck.Status.OK);
+        await().until(() -> delivery(kind != RealS3.CEPH).getStatus() == MountCheck.Status.OK);
         for (int kill = 0; kill < KILLS; kill++) {
           int victim = kill % 3 == 2 ? 0 : cluster.leader();
           CompletableFuture<Void> writing = CompletableFuture.runAsync(this::change);
@@ -94,8 +93,7 @@ class RealWebhookTest {
         await().untilAsserted(this::assertTotalsWithoutSync);
         // A reader may list a mount that is so small as a whole.
         store.removeKey("quiet/unannounced");
-        await()
-            .untilAsserted(() -> assertThat(listedSizes()).isEqualTo(sizes));
+        await().untilAsserted(() -> assertThat(listedSizes()).isEqualTo(sizes));
         await().untilAsserted(this::assertWatcherIsCurrent);
         assertThat(events().getGaps()).isEqualTo(1);
         timeWrites(kind);
@@ -188,9 +186,7 @@ class RealWebhookTest {
       } while (!path.equals("/m/timed/" + i));
       millis[i] = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
       // Otherwise a late event's sync could find the next write.
-      await()
-          .pollDelay(Duration.ZERO)
-          .until(() -> events().getChanges() > received);
+      await().pollDelay(Duration.ZERO).until(() -> events().getChanges() > received);
     }
     if (TIMED_WRITES > 0) {
       Arrays.sort(millis);

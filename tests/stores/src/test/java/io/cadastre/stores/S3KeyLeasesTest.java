@@ -227,8 +227,7 @@ class S3KeyLeasesTest extends AbstractKeysTest {
     long before = client.count("/m/z", known).value().getFiles();
     put(key);
     client.invalidate(List.of("/m/" + key), false);
-    await()
-        .until(() -> client.count("/m/z", known).value().getFiles() > before);
+    await().until(() -> client.count("/m/z", known).value().getFiles() > before);
   }
 
   @ParameterizedTest

@@ -15,7 +15,6 @@ import io.cadastre.core.api.proto.KeyPage.Outcome;
 import io.cadastre.core.api.proto.MountEvents;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.QueueServer;
@@ -186,8 +185,7 @@ class S3KeyPagesTest extends AbstractKeysTest {
   }
 
   private void awaitEvents(Predicate<MountEvents> condition) {
-    await()
-        .until(() -> client.listMounts().value().getMounts(0).getEvents(), condition);
+    await().until(() -> client.listMounts().value().getMounts(0).getEvents(), condition);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.RunningChange;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.namespace.through.Stops;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Failpoints;

@@ -1,13 +1,12 @@
 package io.cadastre.stores;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.ufs.s3.BucketOperation.COPY_OBJECT;
 import static io.cadastre.ufs.s3.BucketOperation.COPY_PART;
 import static io.cadastre.ufs.s3.BucketOperation.GET_ANNOTATIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.server.testing.TestMaster;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.ufs.s3.BucketMode;
 import io.cadastre.ufs.s3.BucketOperation;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
@@ -55,9 +54,7 @@ class S3SlowCopiesTest extends AbstractMountedBucketTest {
   }
 
   private static void waitUntil(BooleanSupplier condition) {
-    await()
-        .pollInterval(Duration.ofMillis(10))
-        .until(condition::getAsBoolean);
+    await().pollInterval(Duration.ofMillis(10)).until(condition::getAsBoolean);
   }
 
   private CompletableFuture<?> startRename(String source, String destination, boolean overwrite) {

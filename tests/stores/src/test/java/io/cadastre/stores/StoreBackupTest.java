@@ -110,8 +110,7 @@ class StoreBackupTest {
             .with("cadastre.master.archive.interval", "200ms")
             .start()) {
       List<String> configured = List.of("--conf", master.writeConfiguration(conf).toString());
-      await()
-          .until(() -> run(configured, "journal", "backups", uri).out().contains(" CONFIRMED"));
+      await().until(() -> run(configured, "journal", "backups", uri).out().contains(" CONFIRMED"));
       long index = master.client().createDirectory("/archived").served().stateIndex();
       String folder = uri + "/" + NodeIdentity.read(directory.resolve("master/data")).groupId();
       String[] restore = {

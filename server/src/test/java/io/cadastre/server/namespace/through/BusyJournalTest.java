@@ -1,10 +1,10 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import io.cadastre.client.Answer;
 import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.testing.Waits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

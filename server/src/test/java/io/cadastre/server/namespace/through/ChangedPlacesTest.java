@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +19,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;

@@ -1,11 +1,11 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.cadastre.client.Answer;
 import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.testing.StoreOperation;

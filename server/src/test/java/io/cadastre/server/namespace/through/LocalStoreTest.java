@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.Answer;
@@ -14,6 +13,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.Failpoints;
 import java.nio.file.Files;
@@ -84,7 +84,8 @@ class LocalStoreTest {
       master.withFailpoints(Failpoints.NONE).restart();
       stops.release();
 
-      assertThat(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated()).isTrue();
+      assertThat(answer.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).value().getRepeated())
+          .isTrue();
       assertThat(client.getStatus("/local/new").value().getId()).isEqualTo(id);
       assertThat(root.resolve("new")).hasContent("both");
       assertThat(root.resolve("old")).doesNotExist();

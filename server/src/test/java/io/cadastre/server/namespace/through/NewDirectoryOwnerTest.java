@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,6 +12,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -229,8 +229,7 @@ class ReadOnlySwitchTest {
     Answer<FileStatus> read = client.getStatus("/data/read", NOW);
     assertThat(read.served().staleReason()).isEmpty();
     client.startLoad("/data", LoadOptions.DEFAULT.withRecursive(true).withForce(true));
-    await()
-        .until(() -> mount.exists("/data/loaded/file") && !mount.exists("/data/gone"));
+    await().until(() -> mount.exists("/data/loaded/file") && !mount.exists("/data/gone"));
     client.revokeToken(client.createToken("alice", List.of(), Duration.ZERO).id());
   }
 
@@ -291,8 +290,7 @@ class ReadOnlySwitchTest {
   @Test
   void aPausedDeleteIsReportedToReadersAndResumes() throws Exception {
     CompletableFuture<Answer<Done>> delete = pausedDelete();
-    await()
-        .until(() -> mount.master.leadership().intents().stepped().get(0).isLengthy());
+    await().until(() -> mount.master.leadership().intents().stepped().get(0).isLengthy());
 
     assertThat(mount.store.entries("from")).containsOnlyKeys("a");
     assertThat(client.listTasks(0, 0).value().getChanges(0).getProgress()).contains("read-only");

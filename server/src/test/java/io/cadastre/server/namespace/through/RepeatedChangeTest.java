@@ -16,7 +16,6 @@ import io.cadastre.server.transaction.Failpoints;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -163,8 +162,7 @@ class RepeatedChangeTest {
     assertThat(refusal(request)).isEqualTo(ErrorCode.LOCK_TIMEOUT);
 
     mount.store.setGone(false);
-    await()
-        .untilAsserted(() -> assertThat(call(request).getDone().getRepeated()).isTrue());
+    await().untilAsserted(() -> assertThat(call(request).getDone().getRepeated()).isTrue());
     assertThat(mount.store.exists("one")).isFalse();
     cutOff.cancel(true);
   }

@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.core.testing.Waits;
 import static io.cadastre.server.namespace.through.WritableMount.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -308,7 +308,8 @@ class UnknownOutcomeTest {
     // As of a store that copies, and whose copies have another fingerprint.
     mount.store.write(both + "/to", 1);
     mount.store.faults().clear();
-    Throwable failure = answer.handle((done, failed) -> failed).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    Throwable failure =
+        answer.handle((done, failed) -> failed).get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(MetadataExceptions.unwrap(failure).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     // Found out at interval -1 too.
     assertThat(mount.exists("/data/" + both + "/to")).isTrue();

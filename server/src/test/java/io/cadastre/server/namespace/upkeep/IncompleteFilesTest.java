@@ -84,8 +84,7 @@ class IncompleteFilesTest {
       assertThat(client.exists("/complete").value()).isTrue();
 
       store.faults().clear();
-      await()
-          .until(() -> !client.exists("/data/unknown", KNOWN).value());
+      await().until(() -> !client.exists("/data/unknown", KNOWN).value());
     } finally {
       MemoryStore.forget(name);
     }

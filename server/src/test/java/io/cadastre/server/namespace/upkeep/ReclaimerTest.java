@@ -1,6 +1,5 @@
 package io.cadastre.server.namespace.upkeep;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,12 +10,12 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Operation;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -124,8 +123,7 @@ class ReclaimerTest {
   }
 
   private void allGoes() {
-    await()
-        .untilAsserted(() -> assertThat(rows()).isEqualTo(before));
+    await().untilAsserted(() -> assertThat(rows()).isEqualTo(before));
     assertThat(metric("cadastre_reclaim_pending")).isZero();
     assertThat(client.exists("/tree").value()).isFalse();
     assertThat(client.exists("/beside/file").value()).isTrue();
@@ -149,8 +147,7 @@ class ReclaimerTest {
     assertThat(rows().get(Family.DETACHED)).isPositive();
     assertThat(client.count("/tree").value().getFiles()).isEqualTo(1);
     master.with(RATE, FAST).restart();
-    await()
-        .untilAsserted(() -> assertThat(rows().get(Family.DETACHED)).isZero());
+    await().untilAsserted(() -> assertThat(rows().get(Family.DETACHED)).isZero());
     assertThat(client.exists("/tree/many/f1").value()).isTrue();
     assertThat(rows().get(Family.CHILDREN)).isEqualTo(before.get(Family.CHILDREN) + 3);
     client.delete("/tree", RECURSIVE);

@@ -1,6 +1,5 @@
 package io.cadastre.server.quorum.epoch;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +13,7 @@ import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.CertificateDirectory;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.server.badinput.Shell;

@@ -1,16 +1,15 @@
 package io.cadastre.server.quorum.epoch;
 
-import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.net.FreePorts;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.tls.TlsFiles;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.tools.QuorumRecovery;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.http.Health;
-import io.cadastre.server.testing.MasterCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -28,7 +28,6 @@ import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a store tells of is compared at the next access, and nothing else is. */
 class StoreEventsTest {
   private static final LoadOptions ALL = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
-
 
   private final String name = "events-" + UUID.randomUUID();
   private final MemoryStore store = MemoryStore.named(name);

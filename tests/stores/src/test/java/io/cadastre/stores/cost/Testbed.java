@@ -1,6 +1,5 @@
 package io.cadastre.stores.cost;
 
-import io.cadastre.core.testing.Waits;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.LoadOptions;
@@ -11,6 +10,7 @@ import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.core.time.ManualTimeSource;
 import io.cadastre.gateway.Gateway;
 import io.cadastre.server.badinput.Shell;

@@ -1,9 +1,9 @@
 package io.cadastre.stores.permissions;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.StoreDirectory;
 import java.io.IOException;

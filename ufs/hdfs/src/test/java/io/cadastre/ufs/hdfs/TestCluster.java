@@ -59,6 +59,8 @@ public final class TestCluster implements AutoCloseable {
     // After a restart of the name node, the data node returns with its next heartbeat.
     configuration.set("dfs.heartbeat.interval", "200ms");
     configuration.setInt("ipc.client.connect.retry.interval", 100);
+    // An idle name node otherwise wakes up 100 times a second.
+    configuration.setInt("dfs.namenode.block.deletion.unlock.interval.ms", 500);
     QUICK_CLOSE.forEach(configuration::set);
     return new TestCluster(
         new MiniDFSCluster.Builder(configuration, directory.toFile())

@@ -1,9 +1,9 @@
 package io.cadastre.ufs.testing;
 
-import io.cadastre.core.testing.Waits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.Waits;
 import io.cadastre.ufs.spi.FilesOfStore;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -76,7 +76,9 @@ class MemoryStoreTest {
       store.write("e", 1);
       assertThat(second).isNotDone();
       gate.release();
-      assertThat(second.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).entries().stream().map(UfsStatus::name))
+      assertThat(
+              second.get(Waits.TIMEOUT_SECONDS, TimeUnit.SECONDS).entries().stream()
+                  .map(UfsStatus::name))
           .containsExactly("d", "e");
     }
   }

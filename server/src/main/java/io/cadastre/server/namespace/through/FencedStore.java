@@ -241,7 +241,6 @@ final class FencedStore {
     if (excluded.isEmpty()) {
       return stale(ErrorCode.NOT_EMPTY, text, "-F", path);
     }
-    // Without the mark that makes clients advise a sync.
     return new MetadataException(
             ErrorCode.NOT_EMPTY,
             text
@@ -249,7 +248,8 @@ final class FencedStore {
                 + excluded.get()
                 + "), so delete those in the store. A sync loads any others: "
                 + path)
-        .with("path", path);
+        .with("path", path)
+        .with(ErrorInfos.STALE, path);
   }
 
   static MetadataException unreadable(StoreLookup.Unknown unknown) {

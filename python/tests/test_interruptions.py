@@ -111,9 +111,12 @@ def in_async_exit_stack(fs: CadastreFileSystem, path: str) -> None:
 
 
 def with_callback(fs: CadastreFileSystem, path: str) -> None:
+    def close() -> None:
+        file.close()
+
     file = fs.open(path, "w")
     with ExitStack() as files:
-        files.callback(lambda: file.close())
+        files.callback(close)
         fail_after_half(file)
 
 

@@ -10,7 +10,7 @@ check_shell_scripts() {
   local scripts script
   mapfile -d '' scripts < <(git grep -lzE '^#! ?/(usr/)?bin/(env )?(ba|da)?sh' -- ':!mvnw')
   if has_tool shellcheck; then
-    shellcheck -x -P SCRIPTDIR -e "$NO_MISTAKES" "${scripts[@]}"
+    shellcheck -x -P SCRIPTDIR:scripts/lib -e "$NO_MISTAKES" "${scripts[@]}"
   else
     for script in "${scripts[@]}"; do bash -n "$script"; done
   fi

@@ -81,6 +81,7 @@
                 <include>io/cadastre/core/testing/**</include>
                 <include>META-INF/services/**</include>
                 <include>junit-platform.properties</include>
+                <include>s3-hosts.csv</include>
               </includes>
             </configuration>
           </execution>

@@ -4,12 +4,14 @@
 # the $process_groups when it exits.
 # shellcheck disable=SC2154
 
-# Most tests wait for about two thirds of their time.
-MAX_JOBS=$(($(nproc) * 3))
+# Tests wait for more than half of their time. Further jobs would only compete for the processors' caches.
+MAX_JOBS=$(($(nproc) * 5 / 2))
 
 # Surefire's options. Huge pages make page faults rarer, which are slow in a virtual machine, and javac has verified the classes.
 read -ra TEST_JVM <<<"$(sed -n 's:.*<surefire.jvm>\(.*\)</surefire.jvm>.*:\1:p' "$ROOT/pom.xml")"
 TEST_JVM+=(-ea -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote)
+# A test that hangs must not keep the other classes of its module from running.
+TEST_JVM+=(-Djunit.jupiter.execution.timeout.testable.method.default=10m)
 JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
 # The classes that Surefire would run.
@@ -18,17 +20,16 @@ test_classes() { # module
     sed 's:\.java$::; s:/:.:g' | sort
 }
 
-# The modules with JUnit tests, those with the most test classes first.
-modules_by_size() {
+junit_modules() {
   local module
   for module in $(test_modules); do
-    [ ! -d "$module/src/test/java" ] || echo "$(test_classes "$module" | wc -l) $module"
-  done | sort -rn | cut -d ' ' -f 2
+    [ ! -d "$module/src/test/java" ] || echo "$module"
+  done
 }
 
 modules_with_needs() {
   local module
-  for module in $(modules_by_size); do
+  for module in $(junit_modules); do
     if grep -rqE '^ *@Needs' "$module/src/test/java"; then echo "$module"; fi
   done
 }
@@ -38,7 +39,7 @@ queue_of() { echo "$work/queues/${1//\//-}${2:-}"; } # module, --hide-tools
 # The classes of tests/longest-first.txt come first, in its order.
 fill_queues() {
   local module queue
-  for module in $(modules_by_size); do
+  for module in $(junit_modules); do
     queue=$(queue_of "$module")
     mkdir -p "$queue"
     test_classes "$module" | awk 'NR == FNR { rank[$0] = NR; next } { print ($0 in rank ? rank[$0] : 1000000), $0 }' tests/longest-first.txt - |
@@ -83,6 +84,11 @@ start_job() { # name, command...
   ) &
   process_groups+=($!)
   set +m
+}
+
+start_workers() { # modules...
+  local module
+  for module; do start_job "$module" run_worker "$module"; done
 }
 
 # Like start_job, but prints the command's output only if it fails.

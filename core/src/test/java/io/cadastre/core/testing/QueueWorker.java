@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -30,7 +32,6 @@ import org.junit.platform.reporting.legacy.xml.LegacyXmlReportGeneratingListener
  * the numbers of passed, failed and skipped tests into the file {@code result} there.
  */
 public final class QueueWorker {
-  private final Launcher launcher = LauncherFactory.create();
   private final Path queue;
   private final Path reports;
   private final PrintStream console;
@@ -62,9 +63,13 @@ public final class QueueWorker {
   }
 
   void drain() throws IOException {
-    for (String name : Files.readAllLines(queue.resolve("classes"))) {
-      if (claim(name)) {
-        Files.writeString(queue.resolve(name).resolve("result"), run(name) + "\n");
+    // Fixtures that several classes share belong to the session.
+    try (LauncherSession session = LauncherFactory.openSession()) {
+      for (String name : Files.readAllLines(queue.resolve("classes"))) {
+        if (claim(name)) {
+          String result = run(session.getLauncher(), name);
+          Files.writeString(queue.resolve(name).resolve("result"), result + "\n");
+        }
       }
     }
   }
@@ -78,10 +83,14 @@ public final class QueueWorker {
     }
   }
 
-  private String run(String name) throws IOException {
-    TestPlan plan =
-        launcher.discover(
-            LauncherDiscoveryRequestBuilder.request().selectors(selectClass(name)).build());
+  private String run(Launcher launcher, String name) throws IOException {
+    LauncherDiscoveryRequestBuilder request =
+        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(name));
+    if (Tool.HIDDEN) {
+      // ArchUnit's engine knows no conditions, so it would repeat its rules.
+      request.filters(EngineFilter.includeEngines("junit-jupiter"));
+    }
+    TestPlan plan = launcher.discover(request.build());
     if (!plan.containsTests()) {
       return "0 0 0";
     }
@@ -98,14 +107,16 @@ public final class QueueWorker {
     long passed = summary.getTestsSucceededCount();
     long failed = summary.getTotalFailureCount();
     long skipped = summary.getTestsSkippedCount() + summary.getTestsAbortedCount();
-    console.printf(
-        Locale.ROOT,
-        "%-6s %5.1f s (CPU %5.1f s) %4d passed  %s%n",
-        failed == 0 ? "ok" : "FAILED",
-        (summary.getTimeFinished() - summary.getTimeStarted()) / 1e3,
-        cpuTime().minus(before).toMillis() / 1e3,
-        passed,
-        name);
+    if (passed + failed > 0) {
+      console.printf(
+          Locale.ROOT,
+          "%-6s %5.1f s (CPU %5.1f s) %4d passed  %s%n",
+          failed == 0 ? "ok" : "FAILED",
+          (summary.getTimeFinished() - summary.getTimeStarted()) / 1e3,
+          cpuTime().minus(before).toMillis() / 1e3,
+          passed,
+          name);
+    }
     summary.printFailuresTo(new PrintWriter(console, true));
     return passed + " " + failed + " " + skipped;
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeClassTemplateInvocationCallback;
@@ -114,7 +115,8 @@ public final class ToolCondition
         && (test.isAnnotationPresent(Needs.class)
             || Stream.of(test.getDeclaredMethods()).anyMatch(ToolCondition::mayNeedTools)
             || Stream.of(test.getDeclaredClasses())
-                .filter(nested -> !test.isAssignableFrom(nested))
+                .filter(inner -> inner.isAnnotationPresent(Nested.class))
+                .filter(inner -> !test.isAssignableFrom(inner))
                 .anyMatch(ToolCondition::mayNeedTools)
             || mayNeedTools(test.getSuperclass()));
   }

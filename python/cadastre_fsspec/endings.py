@@ -1,7 +1,8 @@
 """Decides whether a file is closed because its writer has failed. Wrappers close it in the same way as after a success.
 
-While an exception is being handled, a file is published only if it was opened during that handling, or if the program's own code
-closes it. Every other caller may be cleaning up after a failed write, so the old file stays.
+While an exception is being handled, a file is published only if it was opened during that handling, if its own `with` block ends
+normally, or if the program's own code closes it.
+Every other caller may be cleaning up after a failed write, so the old file stays.
 """
 
 import atexit
@@ -12,6 +13,7 @@ import sys
 import sysconfig
 import threading
 from enum import Enum, auto
+from itertools import takewhile
 from types import FrameType
 from typing import NamedTuple, Optional
 
@@ -35,7 +37,7 @@ class _Program:
 
     def watch(self) -> None:
         if not self._frame and not hasattr(sys, "ps1"):  # An interactive session has a frame for each statement.
-            frame = sys._current_frames().get(threading.main_thread().ident or 0)
+            frame = _main_frame()
             while frame and frame.f_back:
                 frame = frame.f_back
             if frame and _package(frame) in ("__main__", "runpy"):  # An embedded interpreter has no main program.
@@ -74,7 +76,8 @@ class Ending:
         # The dictionary identifies an exception. A reference would keep its frames alive, and a later one can get its id.
         self._handled_before = None if handled is None else vars(handled)
         self._opened_after_program = not threading.main_thread().is_alive()
-        self._openers = _packages_of_program(_stack())
+        # A pool's thread that only opens the file has no code of the program.
+        self._openers = _packages_of_program(_stack()) or _packages_of_program(_frames(_main_frame()))
         self.has_block = False  # Whether the file itself is the subject of a `with` statement.
         _program.watch()
 
@@ -87,9 +90,14 @@ class Ending:
         handler = exception.__traceback__.tb_frame if exception.__traceback__ else None
         if handler in frames:
             del frames[frames.index(handler) + 1:]
-        if any(_package(frame) in _LIBRARIES and _exits_with(frame, exception) for frame in frames):
+        if any(_package(frame) in _LIBRARIES and any(given is exception for given in _exit_exceptions(frame))
+               for frame in frames):
             return Failure(exception, Closer.FAILED_WRITER)
-        return None if vars(exception) is self._handled_before else Failure(exception, self._closer(frames))
+        if vars(exception) is self._handled_before:
+            only_wrappers = all(_package(frame) in _WRAPPERS for frame in frames[:-1])
+            raised_again = only_wrappers and _instruction(frames[-1]) == _ENDS_BLOCK
+            return Failure(exception, Closer.FAILED_WRITER) if raised_again else None
+        return None if _is_normal_end_of_block(frames) else Failure(exception, self._closer(frames))
 
     def _closer(self, frames: list[FrameType]) -> Closer:
         """The last frame handles the exception."""
@@ -98,7 +106,7 @@ class Ending:
         at_exit = _instruction(handler) == _ENDS_BLOCK  # A wrapper that is written in C has no frame for its `__exit__`.
         if not callers and (at_exit or _package(handler) in _LIBRARIES):
             return Closer.FAILED_WRITER
-        ends_block = at_exit or any(frame.f_code.co_name in ("__exit__", "__aexit__") for frame in callees)
+        ends_block = at_exit or any(map(_exit_exceptions, callees))
         if _ENDS_BLOCK not in dis.opmap or ends_block and self.has_block:
             return Closer.UNKNOWN
         if self._are_openers(callers if ends_block and callers else [*callers, handler]):
@@ -114,7 +122,7 @@ class Ending:
         if self._opened_after_program or threading.current_thread() is not main:
             return False
         callers = [frame for frame in _stack() if _package(frame) not in _WRAPPERS]
-        if callers and self._are_openers(callers):
+        if callers and self._are_openers(callers[:1]):
             return False
         # After `sys.exit`, Python finalizes local variables before it stops the main thread.
         has_ended = not callers or callers[-1].f_code.co_name == "__del__" or not main.is_alive()
@@ -123,8 +131,15 @@ class Ending:
 
 def _stack() -> list[FrameType]:
     """The frames above the caller, the innermost first. With the caller's own frame, the list would be part of a cycle."""
+    return _frames(sys._getframe(2))
+
+
+def _main_frame() -> Optional[FrameType]:
+    return sys._current_frames().get(threading.main_thread().ident or 0)
+
+
+def _frames(frame: Optional[FrameType]) -> list[FrameType]:
     frames = []
-    frame: Optional[FrameType] = sys._getframe(2)
     while frame:
         frames.append(frame)
         frame = frame.f_back
@@ -144,11 +159,28 @@ def _packages_of_program(frames: list[FrameType]) -> set[str]:
     return own.difference(_WRAPPERS)
 
 
-def _exits_with(frame: FrameType, exception: BaseException) -> bool:
-    if frame.f_code.co_name != "__exit__":
+def _is_normal_end_of_block(frames: list[FrameType]) -> bool:
+    """Whether a `with` statement, or its ExitStack, calls `__exit__` of the file or a wrapper without an exception."""
+    wrappers = list(takewhile(lambda frame: _package(frame) in _WRAPPERS, frames))
+    if not wrappers or not _is_exit(wrappers[-1]) or any(map(_exit_exceptions, wrappers)):
         return False
+    for frame in frames[len(wrappers):]:
+        if not (_package(frame) == "contextlib" and _is_exit(frame)):
+            code = frame.f_code
+            return "__exit__" not in code.co_names and any(step.opname == _ENDS_BLOCK for step in dis.get_instructions(code))
+    return False
+
+
+def _is_exit(frame: FrameType) -> bool:
+    return frame.f_code.co_name in ("__exit__", "__aexit__")
+
+
+def _exit_exceptions(frame: FrameType) -> list[BaseException]:
+    """The exceptions that an `__exit__` method has received. Any other frame has none."""
+    if not _is_exit(frame):
+        return []
     names, rest, _, values = inspect.getargvalues(frame)
-    return any(argument is exception for argument in (*map(values.get, names), *values.get(rest or "", ())))
+    return [value for value in (*map(values.get, names), *values.get(rest or "", ())) if isinstance(value, BaseException)]
 
 
 def _package(frame: FrameType) -> str:

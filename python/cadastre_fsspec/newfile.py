@@ -26,6 +26,15 @@ class _Upload:
         self.settled = False
         self._discarded = False
         self.wanted = False  # Whether to publish the file if it is never closed.
+        self._interrupted = False  # Whether the last bytes came from a writer whose block had failed.
+        self._unnoticed = False  # Whether that failure looks like a success to the caller.
+
+    def note_write(self) -> None:
+        """Some writers complete their format after an exception, and leave the file open."""
+        failure = self.ending.failure()
+        exception = failure.exception if failure and failure.closer is Closer.FAILED_WRITER else None
+        self._interrupted = exception is not None
+        self._unnoticed = isinstance(exception, GeneratorExit) or isinstance(exception, SystemExit) and not exception.code
 
     def close(self, exception: Optional[BaseException]) -> None:
         """`exception` has ended the file's own `with` block."""
@@ -99,7 +108,9 @@ class _Upload:
     def __del__(self) -> None:
         """Programs rely on files that they never close, as DuckDB does for compressed output."""
         try:
-            if self.wanted and self._autocommit:
+            if self._unnoticed and not self.settled:
+                _LOG.warning("%s was not written, because its writer's `with` block did not reach its end", self._path)
+            elif self.wanted and self._autocommit and not self._interrupted:
                 self.close(None)
             self.discard()
         except Exception as error:
@@ -145,6 +156,7 @@ class NewFile(io.BufferedIOBase):
             raise ValueError(f"{self.path} is closed")
         # PyArrow drops an unwritten file if it rejects a schema or an option. That must not empty the old file.
         self._upload.wanted = not self.deleted
+        self._upload.note_write()
         try:
             return int(self._upload.out.write(data))
         except BaseException:

@@ -6,9 +6,10 @@ import gzip
 import io
 import subprocess
 import sys
+import tarfile
 from asyncio import CancelledError
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import AsyncExitStack, ExitStack, closing, nullcontext
+from contextlib import AsyncExitStack, ExitStack, closing, nullcontext, suppress
 from pathlib import Path
 from typing import Any, Callable, Generator
 
@@ -174,6 +175,103 @@ def test_a_handler_that_closes_through_a_library_learns_that_nothing_was_written
     assert files_in(fs, local) == {"old": "old"}
 
 
+def finish_generator(fs: CadastreFileSystem, path: str) -> None:
+    def sink() -> Generator[None, None, None]:
+        with fs.open(path, "w") as file:
+            file.write("new")
+            yield
+
+    next(generator := sink())
+    try:
+        raise KeyError
+    except KeyError:
+        next(generator, None)
+
+
+def finish_task(fs: CadastreFileSystem, path: str) -> None:
+    async def record() -> None:
+        with fsspec.open("cadastre://" + path, "w", **fs.storage_options) as file:
+            file.write("new")
+            loop.stop()
+            await stop
+
+    with closing(asyncio.new_event_loop()) as loop:
+        stop, task = loop.create_future(), loop.create_task(record())
+        try:
+            loop.run_forever()
+            raise KeyboardInterrupt
+        except KeyboardInterrupt:
+            stop.set_result(None)
+            loop.run_until_complete(task)
+
+
+def enter_in_handler(fs: CadastreFileSystem, path: str) -> None:
+    file = fs.open(path, "w")
+    try:
+        raise KeyError
+    except KeyError:
+        with file:
+            file.write("new")
+
+
+def suppress_in_exit_stack(fs: CadastreFileSystem, path: str) -> None:
+    with ExitStack() as stack:
+        stack.enter_context(fs.open(path, "w")).write("new")
+        stack.enter_context(suppress(KeyError))
+        raise KeyError
+
+
+@pytest.mark.parametrize("write", [finish_generator, finish_task, enter_in_handler, suppress_in_exit_stack])
+def test_a_block_that_ends_normally_publishes_during_an_unrelated_exception(
+        fs: CadastreFileSystem, local: Place, write: Opener, caplog: pytest.LogCaptureFixture) -> None:
+    write(fs, local.path + "/a")
+    assert files_in(fs, local) == {"a": "new"} and not caplog.text
+
+
+def test_a_handler_that_closes_an_exit_stack_learns_that_nothing_was_written(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "old")
+    stack = ExitStack()
+    try:
+        fail_after_half(stack.enter_context(fs.open(local.path + "/old", "w")))
+    except ZeroDivisionError:
+        with pytest.raises(OSError, match="was not written"):
+            stack.close()
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def test_a_writer_that_fails_without_closing_its_file_keeps_the_old_one(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "old")
+    with pytest.raises(ZeroDivisionError), tarfile.open(fileobj=fs.open(local.path + "/old", "wb"), mode="w|gz") as archive:
+        archive.addfile(tarfile.TarInfo("first"))
+        raise ZeroDivisionError
+    del archive
+    gc.collect()
+    assert fs.cat_file(local.path + "/old") == b"old"
+
+
+def test_a_block_in_a_handler_that_raises_the_same_exception_again_keeps_the_old_file(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "old")
+    with pytest.raises(KeyError):
+        try:
+            raise KeyError
+        except KeyError:
+            with io.TextIOWrapper(fs.open(local.path + "/old", "wb")) as file:
+                file.write("half")
+                raise
+    assert files_in(fs, local) == {"old": "old"}
+
+
+def test_a_program_may_close_in_a_handler_what_its_thread_pool_has_opened(fs: CadastreFileSystem, local: Place) -> None:
+    with ThreadPoolExecutor() as threads:
+        file = threads.submit(fs.open, local.path + "/a", "wb").result()
+    file.write(b"new")
+    try:
+        raise KeyError
+    except KeyError:
+        file.close()
+    assert files_in(fs, local) == {"a": "new"}
+
+
 def test_a_later_exception_is_not_taken_for_the_one_during_which_the_file_was_opened(fs: CadastreFileSystem, local: Place) -> None:
     fill(fs, local, "old")
     try:
@@ -305,7 +403,7 @@ def test_a_program_that_fails_does_not_publish_its_open_files(
 def test_after_a_failed_program_only_its_own_code_publishes_files(fs: CadastreFileSystem, local: Place, end: str) -> None:
     fill(fs, local, "exit", "finalizer")
     errors = run(f"""
-import atexit, sys
+import atexit, contextlib, sys
 from cadastre_fsspec import CadastreFileSystem
 fs = CadastreFileSystem(**{fs.storage_options})
 library = {{"__name__": "library"}}
@@ -316,7 +414,9 @@ def main():
     for file in (log, writers[0].file, writers[1].file):
         file.write(b"new")
     atexit.register(writers[0].close)
-    atexit.register(lambda: log.close())
+    stack = contextlib.ExitStack()
+    stack.callback(lambda: log.close())
+    atexit.register(stack.close)
     atexit.register(library["save"], fs, "{local.path}/report", ["new"])
     {end}
 main()""")

@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 public final class WebhookSecrets {
   private static final int MIN_LENGTH = 16;
 
-  /** Such a secret needs no escaping in a URL, a header or a shell. */
-  private static final Pattern SECRET = Pattern.compile("[\\w.~+/=-]{" + MIN_LENGTH + ",}");
+  /** Such a secret needs no escaping in a URL, a header or a shell. A line of dashes is not one. */
+  private static final Pattern SECRET =
+      Pattern.compile("(?=.*\\p{Alnum})[\\w.~+/=-]{" + MIN_LENGTH + ",}");
 
   private final List<String> secrets;
   private final Optional<MetadataException> problem;

@@ -28,7 +28,8 @@ class WebhookSecretsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"// OLD\nNEW", "NEW\nrevoked: OLD", "hunter2\nNEW"})
+  @ValueSource(
+      strings = {"// OLD\nNEW", "NEW\nrevoked: OLD", "hunter2\nNEW", "--------------------\nNEW"})
   void anInvalidLineHasNoSecretAndIsReportedWithoutItsText(String text) {
     assertThat(parse(text).values()).containsExactly(NEW);
     assertThat(parse(text).problem().orElseThrow())

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Leadership implements AutoCloseable {
   private final Journal journal;
   private final long term;
+  private final long inheritedIndex;
   private final LockTable locks;
   private final JournalWriter writer;
   private final ClusterClock clock;
@@ -56,6 +57,14 @@ public final class Leadership implements AutoCloseable {
     this.ids = ids;
     this.operations = operations;
     this.readOnly = new ReadOnlyGate(() -> journal.engine().image(ReadOnlyRow.TABLE), intents);
+    try (AppliedView view = view()) {
+      this.inheritedIndex = view.stateIndex();
+    }
+  }
+
+  /** The state index at which earlier terms have ended. */
+  public long inheritedIndex() {
+    return inheritedIndex;
   }
 
   public long term() {

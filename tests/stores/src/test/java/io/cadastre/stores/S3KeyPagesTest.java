@@ -7,6 +7,7 @@ import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
 import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.FileOptions;
+import io.cadastre.client.KeyLease;
 import io.cadastre.client.KeyQuery;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountChanges;
@@ -291,6 +292,19 @@ class S3KeyPagesTest extends AbstractKeysTest {
     assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(listed);
 
     awaitOutcome("t/", Outcome.SERVED);
+    assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(100);
+  }
+
+  @Test
+  void aLeasedWriteBeforeAFailoverIsNoStalePlan() {
+    startWith("t/a");
+    load("/m", ALL);
+    KeyLease lease = keys.beginWrite(List.of("t/a")).join();
+    write(ROOT + "t/a", "x".repeat(100));
+    lease.end().join();
+    restart();
+    load("/m", ALL.withForce(true));
+
     assertThat(keys.status("t/a").join().getShown().getSize()).isEqualTo(100);
   }
 }

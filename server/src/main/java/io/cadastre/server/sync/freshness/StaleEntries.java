@@ -44,6 +44,11 @@ public record StaleEntries(
     return SyncRow.of(view, InodeRow.ROOT_ID).belowIndex() > 0;
   }
 
+  /** The state index of this entry's own invalidation, or 0 if it has none. */
+  public static long invalidationIndex(AppliedView view, long directoryId, String name) {
+    return journaled(view, directoryId).sinceOrMerged(name);
+  }
+
   /** Whether this entry was invalidated by name, or as part of a named entry above it. */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
     StaleEntries entries = journaled(view, directoryId);

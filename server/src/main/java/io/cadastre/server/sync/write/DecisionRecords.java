@@ -12,6 +12,7 @@ import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
@@ -90,7 +91,8 @@ final class DecisionRecords {
     if (decision instanceof SyncDecision.Update update) {
       InodeBody.Builder known = InodeRow.body(row).toBuilder();
       if (pending.directory().mount().isBucket()
-          && known.getSize() != Decider.size(update.status())) {
+          && known.getSize() != Decider.size(update.status())
+          && !wasInvalidBeforeTerm(view, directoryId, update.name())) {
         context.leadership().keys().resized(directoryId, update.inodeId(), known.getSize());
       }
       if (known.getSize() != update.status().size()
@@ -117,6 +119,15 @@ final class DecisionRecords {
       records.addAll(create(view, pending, replace.status()));
     }
     return records;
+  }
+
+  /**
+   * No page of this term has shown such an entry. It may have been written through a gateway, which
+   * only an earlier leader knew, so its new length must not refuse reads.
+   */
+  private boolean wasInvalidBeforeTerm(AppliedView view, long directoryId, String name) {
+    long index = StaleEntries.invalidationIndex(view, directoryId, name);
+    return index > 0 && index <= context.leadership().inheritedIndex();
   }
 
   /** Plans creates in one directory, whose names ascend. */

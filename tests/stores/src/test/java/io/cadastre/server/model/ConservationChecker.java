@@ -2,6 +2,7 @@ package io.cadastre.server.model;
 
 import io.cadastre.server.model.BucketCall.Kind;
 import io.cadastre.server.model.Invariants.Invariant;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -176,6 +177,23 @@ final class ConservationChecker {
           what + ", which is " + old.fingerprint() + "; the namespace has " + known);
     }
     running.removed.add(key);
+  }
+
+  /** The size of the largest object that this call would copy now. */
+  long largestSource(BucketCall call) {
+    return objects.entrySet().stream()
+        .filter(object -> call.renames() && call.hasSource(object.getKey()))
+        .mapToLong(object -> Long.parseLong(object.getValue().fingerprint().split("-", 2)[0], 16))
+        .max()
+        .orElse(0);
+  }
+
+  /**
+   * Whether a change must have ended. After an interrupted CopyObject, the leader waits 1 s for
+   * each 2 MB, because the copy may still arrive.
+   */
+  static boolean isOverdue(Duration running, long copiedBytes) {
+    return running.compareTo(SimulatedCluster.TIMEOUT.plusSeconds(copiedBytes / 2_000_000)) >= 0;
   }
 
   private static boolean mayReplace(BucketCall call, String key) {

@@ -1,11 +1,13 @@
 package io.cadastre.server.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.server.model.BucketCall.Kind;
 import io.cadastre.server.model.ConservationChecker.Outcome;
 import io.cadastre.server.model.ConservationChecker.Version;
 import io.cadastre.server.model.Invariants.Invariant;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,5 +191,12 @@ class ConservationCheckerTest {
     BucketCall call = begin("/m", Kind.DELETE, "b/f", "");
     delete("/m", "b/f");
     rejects(Invariant.OUTCOMES, () -> checker.end(call, Outcome.DONE));
+  }
+
+  @Test
+  void onlyALargeCopyExcusesAChangeThatRunsLongAndOnlyForItsWait() {
+    assertThat(ConservationChecker.isOverdue(Duration.ofSeconds(60), 1)).isTrue();
+    assertThat(ConservationChecker.isOverdue(Duration.ofSeconds(559), 1_000_000_000)).isFalse();
+    assertThat(ConservationChecker.isOverdue(Duration.ofSeconds(560), 1_000_000_000)).isTrue();
   }
 }

@@ -2,6 +2,7 @@ package io.cadastre.server.model;
 
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.bootstrap.PlantedBug;
@@ -10,6 +11,7 @@ import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.simulation.s3.SimulatedHttpClient;
 import io.cadastre.server.simulation.scheduler.Scheduler;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.concurrent.CompletionException;
  *
  * <p>The seed chooses the bucket's modes, the faults, cancellations, the read-only switch and the
  * other program's writes. Writers often use equal names, sizes and bytes. Every change must end
- * within 60 store deadlines.
+ * within 60 store deadlines, plus the wait for a large copy that may arrive late.
  */
 final class ConservationRun implements Run {
   private static final int OPERATIONS_PER_ROUND = 200;
@@ -180,16 +182,34 @@ final class ConservationRun implements Run {
         });
   }
 
+  private OwnCalls.Answer settle(BucketCall call) {
+    CallRequest request = world.own.identified(call.request());
+    long start = world.scheduler.now();
+    long bytes = checker.largestSource(call);
+    while (true) {
+      OwnCalls.Answer answer = world.own.settle(request);
+      bytes = Math.max(bytes, checker.largestSource(call));
+      if (hasEnded(answer)
+          || ConservationChecker.isOverdue(
+              Duration.ofNanos(world.scheduler.now() - start), bytes)) {
+        return answer;
+      }
+    }
+  }
+
+  private static boolean hasEnded(OwnCalls.Answer answer) {
+    return answer.isGivenUp() || answer.refusal().filter(World::isPassing).isEmpty();
+  }
+
   private void call(BucketCall call, Writers writers, boolean mayStop) {
     world.history.note(call.toString());
     checker.begin(call);
-    OwnCalls.Answer answer = world.own.settle(world.own.identified(call.request()));
+    OwnCalls.Answer answer = settle(call);
     String what = call + ": " + answer.text();
     world.history.note(what);
     endpoint.checkRequests();
     ErrorCode code = answer.refusal().orElse(null);
-    world.invariants.check(
-        Invariant.TERMINATION, code == null || answer.isGivenUp() || !World.isPassing(code), what);
+    world.invariants.check(Invariant.TERMINATION, hasEnded(answer), what);
     world.invariants.check(
         Invariant.OUTCOMES, code == null || code.fault() != ErrorCode.Fault.BUG, what);
     if (writers == Writers.NONE) {

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Fixed seeds of {@code scripts/simulate --conservation}. */
@@ -21,17 +23,27 @@ class ConservationTest {
   private static final int SEEDS = 6;
   private static final Path HISTORIES = Path.of("target", "simulation");
 
+  private static SimulationProcess simulation;
+
+  @BeforeAll
+  static void start() throws IOException {
+    simulation = new SimulationProcess(HISTORIES, "OFF");
+  }
+
+  @AfterAll
+  static void stop() {
+    simulation.close();
+  }
+
   @Test
   void noContentsAreLostAndASeedRepeatsExactly() throws IOException {
     List<Report> reports = new ArrayList<>();
-    try (SimulationProcess simulation = new SimulationProcess(HISTORIES, "OFF")) {
-      for (long seed = 1; seed <= SEEDS; seed++) {
-        Report report = simulation.run(job(seed));
-        assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
-        reports.add(report);
-      }
-      assertThat(simulation.run(job(1))).isEqualTo(reports.get(0));
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Report report = simulation.run(job(seed));
+      assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
+      reports.add(report);
     }
+    assertThat(simulation.run(job(1))).isEqualTo(reports.get(0));
     assertThat(reports.stream().flatMap(report -> report.covered().stream()))
         .containsAll(Invariants.OF_CONSERVATION.stream().map(Enum::name).toList());
   }
@@ -39,10 +51,8 @@ class ConservationTest {
   /** The test above has the fixed seeds. */
   @SeededTest({})
   void noContentsAreLost(long seed) throws IOException {
-    try (SimulationProcess simulation = new SimulationProcess(HISTORIES, "OFF")) {
-      Report report = simulation.run(job(seed));
-      assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
-    }
+    Report report = simulation.run(job(seed));
+    assertThat(report.failure()).as("Repeat with: %s", job(seed).command()).isEmpty();
   }
 
   private static Job job(long seed) {

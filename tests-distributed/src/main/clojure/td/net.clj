@@ -68,7 +68,7 @@
   "Why networks cannot be cut here, or nil if they can."
   []
   (if-not (Boolean/getBoolean "td.own.network")
-    "it needs a network of its own: scripts/jepsen --own-network, as root"
+    "it needs a network of its own: scripts/jepsen --own-network, as root and with iproute2"
     (let [place {:place 1 :network (File/createTempFile "td-" ".network")}]
       (try
         (make! [place])

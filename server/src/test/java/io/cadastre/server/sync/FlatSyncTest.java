@@ -390,13 +390,13 @@ class FlatSyncTest {
     sync.start();
     sync.load("/m", ALL);
     sync.store.remove(name("a", 1));
-    sync.store.faults().on(StoreOperation.FLAT_PAGE).delay(Duration.ofSeconds(1));
+    // The leader acts on a cancellation in the background, and then waits for the running pages.
+    sync.store.faults().on(StoreOperation.FLAT_PAGE).delay(Duration.ofSeconds(5));
     long task = sync.client.startLoad("/m", ALL_AGAIN).value().getTaskId();
     long before = sync.store.requests(StoreOperation.FLAT_PAGE);
     await().until(() -> sync.store.requests(StoreOperation.FLAT_PAGE) > before);
     sync.client.cancelTask(task);
     await()
-        .atMost(20, TimeUnit.SECONDS)
         .until(
             () -> sync.client.listTasks(0, 0).value().getTasks(0).getState().equals("CANCELLED"));
     // Eight ranges of three pages.

@@ -262,6 +262,28 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
+   * Begins up to 1,000 uploads to one bucket's mount, or none: checks the permissions, and creates
+   * the missing parents. Existing files stay until {@link #commitUploads}. Masters before 0.4.0
+   * refuse it.
+   */
+  public Answer<Done> beginUploads(List<String> paths) {
+    return call(Operation.beginUploads(paths));
+  }
+
+  /** Records the objects of these uploads, or none if the bucket lacks one. */
+  public Answer<Done> commitUploads(List<String> paths) {
+    return call(Operation.commitUploads(paths));
+  }
+
+  /**
+   * Deletes up to 1,000 complete files of one bucket's mount with a few requests. If {@link
+   * #delete} would refuse one of them, none is deleted. It needs format level 13.
+   */
+  public Answer<Done> deleteFiles(List<String> paths) {
+    return call(Operation.deleteFiles(paths));
+  }
+
+  /**
    * Reports up to 1,000 paths that another program has created, changed or deleted in a store. The
    * next access syncs them, and so does the leader in the background. Masters before 0.3.0 refuse
    * it.

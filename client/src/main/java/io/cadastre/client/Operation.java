@@ -20,6 +20,7 @@ import io.cadastre.core.api.proto.EffectiveProperties;
 import io.cadastre.core.api.proto.Exists;
 import io.cadastre.core.api.proto.FeedList;
 import io.cadastre.core.api.proto.FeedPage;
+import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.api.proto.GetReadOnly;
@@ -240,6 +241,24 @@ public final class Operation<T> {
   public static Operation<Done> abortUpload(String path) {
     return mutation(
         CallRequest.newBuilder().setAbortUpload(AbortUpload.newBuilder().setPath(path)));
+  }
+
+  /** See {@link MetadataClient#beginUploads}. */
+  public static Operation<Done> beginUploads(List<String> paths) {
+    return mutation(
+        CallRequest.newBuilder().setBeginUploads(FilePaths.newBuilder().addAllPaths(paths)));
+  }
+
+  /** See {@link MetadataClient#commitUploads}. */
+  public static Operation<Done> commitUploads(List<String> paths) {
+    return mutation(
+        CallRequest.newBuilder().setCommitUploads(FilePaths.newBuilder().addAllPaths(paths)));
+  }
+
+  /** See {@link MetadataClient#deleteFiles}. */
+  public static Operation<Done> deleteFiles(List<String> paths) {
+    return mutation(
+        CallRequest.newBuilder().setDeleteFiles(FilePaths.newBuilder().addAllPaths(paths)));
   }
 
   /** See {@link MetadataClient#invalidate}. */

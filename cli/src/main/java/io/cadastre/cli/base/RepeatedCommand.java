@@ -33,6 +33,9 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
   /** Asks the user about all of them together, if need be, once each was asked about. */
   protected void askAboutAll(int number) {}
 
+  /** Called before the first one is run, with all that will be, in their order. */
+  protected void begin(MetadataClient client, List<T> items) {}
+
   /** Called once all are done. */
   protected void finish() {}
 
@@ -62,6 +65,7 @@ public abstract class RepeatedCommand<T> extends ClusterCommand {
           return ExitCodes.OK;
         });
     askAboutAll(agreed.size());
+    begin(client, agreed);
     each(client, agreed, item -> run(client, item));
     finish();
     return first;

@@ -4,6 +4,7 @@ import io.cadastre.cli.base.Confirmation;
 import io.cadastre.cli.base.EachPathCommand;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.format.SizeText;
+import io.cadastre.client.Answer;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.CountResult;
@@ -14,6 +15,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,6 +67,8 @@ final class RmCommand extends EachPathCommand {
   /** The inodes that the user has agreed to delete. */
   private final Map<NamespacePath, Long> agreed = new HashMap<>();
 
+  private BatchDeletes batches;
+
   @Override
   protected void ask(MetadataClient client, NamespacePath path) {
     if (recursive && !yes) {
@@ -93,6 +97,11 @@ final class RmCommand extends EachPathCommand {
   }
 
   @Override
+  protected void begin(MetadataClient client, List<NamespacePath> items) {
+    batches = new BatchDeletes(client, items, path -> listedStatus(path).map(Answer::value));
+  }
+
+  @Override
   protected ExitCodes run(MetadataClient client, NamespacePath path) {
     DeleteOptions options =
         DeleteOptions.DEFAULT
@@ -100,7 +109,7 @@ final class RmCommand extends EachPathCommand {
             .withCadastreOnly(cadastreOnly)
             .withUnchecked(unchecked)
             .withInodeId(agreed.getOrDefault(path, 0L));
-    boolean deleted = delete(client, path, options);
+    boolean deleted = (!cadastreOnly && batches.deletesNext()) || delete(client, path, options);
     output().clearProgress();
     if (json()) {
       output().json(Json.object().put("path", path).put("deleted", deleted));

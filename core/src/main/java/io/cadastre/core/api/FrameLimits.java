@@ -11,5 +11,11 @@ public final class FrameLimits {
   /** The paths in one {@code Invalidate} call. */
   public static final int MAX_INVALIDATED_PATHS = 1_000;
 
+  /** The paths in one call on a batch of files. */
+  public static final int MAX_BATCH_PATHS = 1_000;
+
+  /** The size of those paths. The call's journal entry has each path several times. */
+  public static final int MAX_BATCH_BYTES = 100_000;
+
   private FrameLimits() {}
 }

@@ -47,16 +47,17 @@ public interface StoreMetricNames {
       MOUNTS
           .counter("cadastre.mount.saved.requests", "mount")
           .unit("requests")
-          .help("Estimated requests that those reads would have sent to the bare store.");
+          .help(
+              "Estimated requests that those reads, and changes in a bucket, would have sent to the bare store.");
 
   MetricName MOUNT_SENT =
       MOUNTS
           .counter("cadastre.mount.sent.requests", "mount", "cause")
           .unit("requests")
           .advice(
-              "Summed over all masters and without the cause `change`, it should stay below the saved requests.")
+              "Summed over all masters, it should stay below the saved requests. Count the cause `change` only for a bucket.")
           .help(
-              "Requests to the mount's store: those of this master, and with the cause `open` those of the Python client.");
+              "Requests to the mount's store: those of this master, and with the cause `open` the additional lookups of clients.");
 
   MetricName MOUNT_FILES =
       MOUNTS

@@ -42,6 +42,11 @@ public record MountPoint(
 
   /** Whether the store is an S3 bucket. The journal's format depends on this rule. */
   public boolean isBucket() {
+    return isBucket(storeUri);
+  }
+
+  /** As {@link #isBucket()}, for the URI of a store. */
+  public static boolean isBucket(String storeUri) {
     return storeUri.startsWith("s3://") || storeUri.startsWith("s3a://");
   }
 

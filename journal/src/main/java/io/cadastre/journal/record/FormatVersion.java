@@ -15,7 +15,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 12;
+  public static final int LEVEL = 13;
 
   /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
@@ -112,6 +112,9 @@ public final class FormatVersion {
 
   /** The first level at which a sync keeps an empty directory of a bucket for its ownership. */
   public static final int KEPT_DIRECTORIES = 12;
+
+  /** From this level on, one intent may delete many files. */
+  public static final int BATCH_DELETES = 13;
 
   private FormatVersion() {}
 }

@@ -123,7 +123,8 @@ class GoldenFormatTest {
         "10",
         "11",
         "12",
-        "12-kept");
+        "12-kept",
+        "13");
   }
 
   private static int level(String format) {
@@ -359,7 +360,23 @@ class GoldenFormatTest {
     history.add(skipped());
     history.add(contents());
     history.add(keptDirectory());
+    history.add(deleteOfFiles());
     return history;
+  }
+
+  private static PlannedOperation deleteOfFiles() {
+    OpenIntent.Builder intent =
+        OpenIntent.newBuilder().setClient(1_000).setSequence(3).setKind("DELETE_FILES");
+    for (String name : List.of("a", "b")) {
+      intent
+          .addPaths("/bucket/" + name)
+          .addStorePaths(name)
+          .addBefore("file 1-etag")
+          .addAfter("absent");
+    }
+    return PlannedOperation.newBuilder()
+        .addRecords(Records.of(intent.setMountId(92_000).build()))
+        .build();
   }
 
   private static PlannedOperation skipped() {

@@ -71,7 +71,10 @@ public final class Balances {
     return byMount.getOrDefault(mountId, List.of());
   }
 
-  public MountBalance of(long mountId, NamespacePath path) {
+  /**
+   * @param bucket whether the mount is credited for its changes, so that their requests are a cost
+   */
+  public MountBalance of(long mountId, NamespacePath path, boolean bucket) {
     long mounted =
         countsOf(mountId).stream()
             .mapToLong(MemberCounts.Mount::getSinceMillis)
@@ -92,7 +95,7 @@ public final class Balances {
                   Math.min(
                       saved.length - 1, (period.getStartMillis() - first) / window.periodMillis());
           saved[index] += period.getRequests().getSaved();
-          cost[index] += cost(period.getRequests());
+          cost[index] += cost(period.getRequests(), bucket);
           add(total, period.getRequests());
         }
       }
@@ -105,13 +108,14 @@ public final class Balances {
         .setPeriodMillis(window.periodMillis())
         .addAllSavedByPeriod(LongStream.of(saved).boxed().toList())
         .addAllCostByPeriod(LongStream.of(cost).boxed().toList())
-        .setWarning(conclusive ? WasteRule.warning(path, total.build(), window).orElse("") : "")
+        .setWarning(
+            conclusive ? WasteRule.warning(path, total.build(), window, bucket).orElse("") : "")
         .build();
   }
 
-  private static long cost(MountRequests requests) {
+  private static long cost(MountRequests requests, boolean bucket) {
     return requests.getSentMap().values().stream().mapToLong(Long::longValue).sum()
-        - requests.getSentOrDefault(RequestCause.CHANGE.label(), 0);
+        - (bucket ? 0 : requests.getSentOrDefault(RequestCause.CHANGE.label(), 0));
   }
 
   private static void add(MountRequests.Builder sum, MountRequests more) {

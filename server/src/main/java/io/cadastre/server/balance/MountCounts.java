@@ -84,7 +84,15 @@ public final class MountCounts {
   }
 
   public void sent(RequestCause cause) {
-    sent.get(cause).add(1);
+    sent(cause, 1);
+  }
+
+  void sent(RequestCause cause, long requests) {
+    sent.get(cause).add(requests);
+  }
+
+  void saved(long bareRequests) {
+    saved.add(bareRequests);
   }
 
   /** Ends the running period, and forgets those that began before the window. */

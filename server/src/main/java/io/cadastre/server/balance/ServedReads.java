@@ -123,7 +123,7 @@ public final class ServedReads {
     }
   }
 
-  private static long pages(long entries) {
+  static long pages(long entries) {
     return Math.max(1, (entries + PAGE_ENTRIES - 1) / PAGE_ENTRIES);
   }
 }

@@ -24,12 +24,22 @@ final class WasteRule {
    * later.
    */
   private static final List<RequestCause> RECURRING =
-      List.of(RequestCause.READ, RequestCause.OPEN, RequestCause.EVENT, RequestCause.SCHEDULE);
+      List.of(
+          RequestCause.READ,
+          RequestCause.OPEN,
+          RequestCause.EVENT,
+          RequestCause.SCHEDULE,
+          RequestCause.CHANGE);
 
   private WasteRule() {}
 
-  static Optional<String> warning(NamespacePath mount, MountRequests requests, Window window) {
-    ToLongFunction<RequestCause> sent = cause -> requests.getSentOrDefault(cause.label(), 0);
+  static Optional<String> warning(
+      NamespacePath mount, MountRequests requests, Window window, boolean bucket) {
+    ToLongFunction<RequestCause> sent =
+        cause ->
+            cause == RequestCause.CHANGE && !bucket
+                ? 0
+                : requests.getSentOrDefault(cause.label(), 0);
     long cost = RECURRING.stream().mapToLong(sent).sum();
     if (cost - requests.getSaved()
         < Math.max(MIN_DEFICIT, requests.getSaved() * MIN_DEFICIT_PERCENT / 100)) {
@@ -53,8 +63,11 @@ final class WasteRule {
           "The main cause is a sync schedule. Lengthen it, or use a sync interval, which costs nothing"
               + " without readers; `cadastre fs sync-status` shows the schedules";
       case OPEN ->
-          "The main cause is the Python client's check of each object that it opens. To scan many"
-              + " files, pass the URIs of `fs.store_files` to the store's own client";
+          "The main cause is the Python client's check of each object that it copies or opens. Upgrade"
+              + " clients of release 0.3, and do not set length_check=False";
+      case CHANGE ->
+          "The main cause is the verification of changes. In Python, write and delete many files with"
+              + " one call of `pipe`, `put` or `rm`";
       case EVENT ->
           "The main cause is the background sync of reported changes. Report only the prefixes that"
               + " are read, or use a sync interval instead of events";

@@ -50,7 +50,7 @@ public final class WasteWatch implements LeaderTask {
     Balances all = collect();
     warnings =
         mounts.stream()
-            .map(mount -> all.of(mount.mountId(), mount.path()).getWarning())
+            .map(mount -> all.of(mount.mountId(), mount.path(), mount.isBucket()).getWarning())
             .filter(text -> !text.isEmpty())
             .limit(MAX_WARNINGS)
             .toList();

@@ -20,6 +20,7 @@ import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.admission.Limit;
+import io.cadastre.server.balance.ClientReports;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
 import io.cadastre.server.call.CallerResolver;
@@ -501,7 +502,8 @@ public final class MasterServer implements AutoCloseable {
         journal::leader,
         new HttpPorts(journal::membership),
         () -> http.hostNames(journal.memberHosts()),
-        () -> replica.reads().catchUp());
+        () -> replica.reads().catchUp(),
+        new ClientReports(balances.own(), () -> journal.engine().view()));
   }
 
   private void sweep() {

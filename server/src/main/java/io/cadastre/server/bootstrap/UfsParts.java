@@ -5,6 +5,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.balance.BareChanges;
 import io.cadastre.server.balance.LocalCounts;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.StoreAccess;
@@ -60,7 +61,7 @@ record UfsParts(
     return new UfsParts(
         mounted,
         new StoreExecutor(executors.stores, threadsPerMount, QUEUE),
-        new StoreChangePlanner(mounted),
+        new StoreChangePlanner(mounted, new BareChanges(counts)),
         new IntentJournal(executors.timer, failpoints),
         deadline,
         storage.spillDirectory());

@@ -157,15 +157,12 @@ public final class CallHandler {
     inProgress.decrement();
     long nanos = System.nanoTime() - start;
     timers.get(request.getOpCase()).update(nanos, TimeUnit.NANOSECONDS);
-    audit.write(
-        caller,
-        spec.name(),
-        spec.subject(request),
-        spec.destination(request),
-        result,
-        nanos,
-        // Any other response has the index of the state that it read, which is another call's.
-        built.getDone().getChanged() ? built.getServed().getStateIndex() : 0);
+    // Any other response has the index of the state that it read, which is another call's.
+    long index = built.getDone().getChanged() ? built.getServed().getStateIndex() : 0;
+    List<String> paths = failure == null ? spec.paths(request) : List.of();
+    for (String path : paths.isEmpty() ? List.of(spec.subject(request)) : paths) {
+      audit.write(caller, spec.name(), path, spec.destination(request), result, nanos, index);
+    }
     answer.accept(built.setCallId(request.getCallId()).build());
   }
 }

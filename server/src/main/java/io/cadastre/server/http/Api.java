@@ -13,6 +13,7 @@ import io.cadastre.server.call.Principal;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.Arguments;
+import io.cadastre.server.http.request.BalanceHeader;
 import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.Refusal;
 import io.cadastre.server.http.request.Route;
@@ -150,6 +151,8 @@ final class Api {
   private void answer(Route route, ApiExchange call) {
     call.require(() -> sources.calls().check(route.right(), call.principal()));
     checkEpoch(call);
+    call.header(BalanceHeader.NAME)
+        .ifPresent(value -> BalanceHeader.read(value, sources.reports()::add));
     route.resource().answer(call);
   }
 

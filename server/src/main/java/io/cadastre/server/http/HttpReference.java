@@ -137,7 +137,8 @@ public final class HttpReference {
     for (Schema schema : route.doc().responses()) {
       page.append(route.streams() ? "\n**Response line.** " : "\n**Response.** ");
       if (shared.containsKey(schema.name())) {
-        page.append("One ").append(link(schema.name())).append(" for each result.\n");
+        page.append("One ").append(link(schema.name()));
+        page.append(route.streams() ? " for each result.\n" : ".\n");
       } else {
         properties(schema);
       }

@@ -60,6 +60,14 @@ public final class LockRequest {
     return new LockRequest(keys, exclusive);
   }
 
+  /** Locks each of these paths as {@link #forWrite} does. There must be at least one. */
+  public static LockRequest forWrites(List<NamespacePath> paths) {
+    int half = paths.size() / 2;
+    return half == 0
+        ? forWrite(paths.get(0))
+        : forWrites(paths.subList(0, half)).and(forWrites(paths.subList(half, paths.size())));
+  }
+
   /** For a rename: both paths exclusive, all ancestors of both shared. */
   public static LockRequest forWrites(NamespacePath one, NamespacePath other) {
     return forWrite(one).and(forWrite(other));

@@ -6,6 +6,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.namespace.NamespaceReads.Call;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,23 +53,26 @@ public final class CallSpec {
   private final String name;
   private final Function<CallRequest, String> subject;
   private final Function<CallRequest, String> destination;
+  private final Function<CallRequest, List<String>> paths;
   private final Set<Trait> traits;
   private final Handler handler;
 
   private CallSpec(CallRequest.OpCase op, Function<CallRequest, String> subject, Handler handler) {
-    this(op, subject, request -> null, EnumSet.noneOf(Trait.class), handler);
+    this(op, subject, request -> null, request -> List.of(), EnumSet.noneOf(Trait.class), handler);
   }
 
   private CallSpec(
       CallRequest.OpCase op,
       Function<CallRequest, String> subject,
       Function<CallRequest, String> destination,
+      Function<CallRequest, List<String>> paths,
       Set<Trait> traits,
       Handler handler) {
     this.op = op;
     this.name = op.name().toLowerCase(Locale.ROOT);
     this.subject = subject;
     this.destination = destination;
+    this.paths = paths;
     this.traits = traits;
     this.handler = handler;
   }
@@ -103,11 +107,15 @@ public final class CallSpec {
   CallSpec with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new CallSpec(op, subject, destination, more, handler);
+    return new CallSpec(op, subject, destination, paths, more, handler);
   }
 
   CallSpec withDestination(Function<CallRequest, String> path) {
-    return new CallSpec(op, subject, path, traits, handler);
+    return new CallSpec(op, subject, path, paths, traits, handler);
+  }
+
+  CallSpec withPaths(Function<CallRequest, List<String>> all) {
+    return new CallSpec(op, subject, destination, all, traits, handler);
   }
 
   CallRequest.OpCase op() {
@@ -122,6 +130,13 @@ public final class CallSpec {
   /** What the audit log shows as the path: a path, a text such as {@code task=7}, or "". */
   public String subject(CallRequest request) {
     return subject.apply(request);
+  }
+
+  /**
+   * The files of a batch, each of which gets an audit line if it succeeds. Empty for other calls.
+   */
+  public List<String> paths(CallRequest request) {
+    return paths.apply(request);
   }
 
   /** The second path in the audit log; null if the operation has none. */

@@ -10,12 +10,14 @@ import static io.cadastre.server.namespace.CallSpec.stateRead;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.CallRequest.OpCase;
 import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.api.proto.KeyMount;
 import io.cadastre.core.api.proto.WriteKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.server.namespace.operation.AbortUploadOperation;
+import io.cadastre.server.namespace.operation.BeginUploadsOperation;
 import io.cadastre.server.namespace.operation.CancelChangeOperation;
 import io.cadastre.server.namespace.operation.CancelTaskOperation;
 import io.cadastre.server.namespace.operation.ChangeTreeOperation;
@@ -25,10 +27,12 @@ import io.cadastre.server.namespace.operation.CreateDirectoryOperation;
 import io.cadastre.server.namespace.operation.CreateFeedOperation;
 import io.cadastre.server.namespace.operation.CreateFileOperation;
 import io.cadastre.server.namespace.operation.CreateTokenOperation;
+import io.cadastre.server.namespace.operation.DeleteFilesOperation;
 import io.cadastre.server.namespace.operation.DeleteOperation;
 import io.cadastre.server.namespace.operation.InvalidateOperation;
 import io.cadastre.server.namespace.operation.KeyWrites;
 import io.cadastre.server.namespace.operation.MountOperation;
+import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.namespace.operation.RemoveFeedOperation;
 import io.cadastre.server.namespace.operation.RenameOperation;
 import io.cadastre.server.namespace.operation.RestoreEntriesOperation;
@@ -70,6 +74,7 @@ public final class CallSpecs {
     return Stream.of(
             fileReads(),
             fileChanges(),
+            batches(),
             keys(),
             feeds(),
             reportedChanges(),
@@ -146,6 +151,36 @@ public final class CallSpecs {
             request -> request.getSetAttributes().getPath(),
             (request, parts) ->
                 new SetAttributesOperation(request.getSetAttributes(), parts.stores())));
+  }
+
+  private static List<CallSpec> batches() {
+    return List.of(
+        batch(
+            OpCase.BEGIN_UPLOADS,
+            CallRequest::getBeginUploads,
+            (request, parts) ->
+                new BeginUploadsOperation(
+                    request.getBeginUploads(), parts.resolver(), parts.stores())),
+        batch(
+            OpCase.COMMIT_UPLOADS,
+            CallRequest::getCommitUploads,
+            (request, parts) ->
+                new CommitObjectOperation(
+                    request.getCommitUploads(), parts.resolver(), parts.stores())),
+        batch(
+            OpCase.DELETE_FILES,
+            CallRequest::getDeleteFiles,
+            (request, parts) ->
+                new DeleteFilesOperation(request.getDeleteFiles(), parts.stores())));
+  }
+
+  private static CallSpec batch(
+      OpCase op, Function<CallRequest, FilePaths> files, OperationFactory factory) {
+    return mutation(
+            op,
+            request -> files.apply(request).getPathsList().stream().findFirst().orElse(""),
+            factory)
+        .withPaths(request -> files.apply(request).getPathsList());
   }
 
   private static List<CallSpec> keys() {

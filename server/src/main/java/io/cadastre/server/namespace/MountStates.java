@@ -122,7 +122,11 @@ public final class MountStates {
       MountState.Builder state =
           entry
               .getStateBuilder()
-              .setBalance(balances.of(entry.getMountId(), NamespacePath.of(entry.getPath())));
+              .setBalance(
+                  balances.of(
+                      entry.getMountId(),
+                      NamespacePath.of(entry.getPath()),
+                      MountPoint.isBucket(entry.getStoreUri())));
       balances.lagMillis(entry.getMountId()).ifPresent(state::setLagMillis);
     }
   }

@@ -54,6 +54,11 @@ public record ChangeSyncs(
                     : sync(path, SyncDepth.SELF, options));
   }
 
+  /** Syncs the directory that gets a new entry, for a change that looks the entry up itself. */
+  public CompletableFuture<String> beforeNewEntry(NamespacePath directory, SyncOptions options) {
+    return sync(directory, SyncDepth.SELF, options);
+  }
+
   /**
    * Whether a sync has just found that the store lacks a path. A check without a sync has a state.
    */

@@ -6,6 +6,8 @@ public enum IntentKind {
   MKDIR,
   /** One store path: a file or an empty directory. */
   DELETE,
+  /** Store paths: files. */
+  DELETE_FILES,
   /** One store path: a directory with all that is below it. */
   DELETE_RECURSIVE,
   /** Two store paths: source and destination; what the destination has before is removed. */

@@ -53,11 +53,7 @@ public final class OpenIntents {
 
   /** The locks that an intent holds until it ends. */
   public static LockRequest locks(OpenIntent intent) {
-    LockRequest request = LockRequest.forWrite(NamespacePath.of(intent.getPaths(0)));
-    for (String path : intent.getPathsList()) {
-      request = request.and(LockRequest.forWrite(NamespacePath.of(path)));
-    }
-    return request;
+    return LockRequest.forWrites(intent.getPathsList().stream().map(NamespacePath::of).toList());
   }
 
   /** The changes that run in steps. */

@@ -23,6 +23,14 @@ public interface Operation {
   }
 
   /**
+   * Whether one of those paths needs no sync first if it is in a bucket and the namespace lacks it,
+   * because the operation's change of the store looks it up and refuses what is in the way.
+   */
+  default boolean storeChecksNewPath(AppliedView view, NamespacePath path, Caller caller) {
+    return false;
+  }
+
+  /**
    * The locks it needs, as far as can be told from this view. Called before each attempt.
    *
    * @param view newest state, without any lock held: what it says may have changed when the locks

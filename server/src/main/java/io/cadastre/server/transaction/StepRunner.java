@@ -163,7 +163,12 @@ public final class StepRunner {
             });
   }
 
-  private static boolean isFinal(MetadataException error) {
+  private boolean isFinal(MetadataException error) {
+    if (error.code() == ErrorCode.ALREADY_EXISTS
+        && steps.progress().getPhase() == IntentProgress.Phase.CHECKING) {
+      // Nothing has changed, and the call is planned again once a sync has loaded the destination.
+      return false;
+    }
     return error.code() == ErrorCode.OUTCOME_UNKNOWN
         || error.advice().outcome() == RetryAdvice.Outcome.FAILED;
   }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,24 +69,33 @@ public final class Transactions {
   }
 
   /**
-   * As {@link #run}, but an operation that fails with OUT_OF_SYNC runs once more after a sync.
+   * As {@link #run}, but an operation that fails may run again after a sync.
    *
-   * @param sync starts that sync; its failure becomes the call's
+   * @param sync gets each failure, and returns whether to try again; its own failure becomes the
+   *     call's
    */
   public CompletableFuture<Applied> runAgainAfterSync(
       Leadership leadership,
       CallContext call,
       Operation operation,
-      Supplier<CompletableFuture<?>> sync) {
-    return settle(
-        leadership,
-        call,
-        attempt(leadership, call, operation)
-            .exceptionallyCompose(
-                failure ->
-                    MetadataExceptions.unwrap(failure).code() == ErrorCode.OUT_OF_SYNC
-                        ? sync.get().thenCompose(unused -> attempt(leadership, call, operation))
-                        : CompletableFuture.failedFuture(failure)));
+      Function<MetadataException, CompletableFuture<Boolean>> sync) {
+    return settle(leadership, call, attempts(leadership, call, operation, sync));
+  }
+
+  private CompletableFuture<Applied> attempts(
+      Leadership leadership,
+      CallContext call,
+      Operation operation,
+      Function<MetadataException, CompletableFuture<Boolean>> sync) {
+    return attempt(leadership, call, operation)
+        .exceptionallyCompose(
+            failure ->
+                sync.apply(MetadataExceptions.unwrap(failure))
+                    .thenCompose(
+                        again ->
+                            again
+                                ? attempts(leadership, call, operation, sync)
+                                : CompletableFuture.failedFuture(failure)));
   }
 
   /**

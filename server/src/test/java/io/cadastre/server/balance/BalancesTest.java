@@ -71,7 +71,7 @@ class BalancesTest {
   }
 
   private MountBalance balance() {
-    return cluster.collect().join().of(LAKE.mountId(), LAKE.path());
+    return cluster.collect().join().of(LAKE.mountId(), LAKE.path(), false);
   }
 
   @Test
@@ -164,7 +164,8 @@ class BalancesTest {
     calls.get(0).complete(follower.report());
     assertThat(first).isCompleted();
     calls.get(1).complete(follower.report());
-    assertThat(second.join().of(LAKE.mountId(), LAKE.path()).getTotal().getLookups()).isEqualTo(1);
+    assertThat(second.join().of(LAKE.mountId(), LAKE.path(), false).getTotal().getLookups())
+        .isEqualTo(1);
     assertThat(calls).hasSize(2);
   }
 

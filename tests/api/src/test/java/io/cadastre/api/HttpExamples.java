@@ -52,6 +52,7 @@ final class HttpExamples {
     post("/v1/attributes", "{'path':'/d/f','mode':'0600'}");
     post("/v1/mkdir", "{'path':'/d/e'}");
     get("/v1/status?path=/d");
+    post("/v1/batch/status", "{'paths':['/d','/missing']}");
     get("/v1/status?path=/d/f");
     get("/v1/wait?path=/d/f");
     get("/v1/list?path=/d");

@@ -145,8 +145,6 @@ class S3FeedTest {
     bucket.write("file", 1);
     sync();
     client.completeFile("/m/file", CompleteOptions.DEFAULT.withOverwrite(true));
-    assertThat(changes())
-        .extracting(S3FeedTest::describe)
-        .containsExactly("created /m/file new", "deleted /m/file", "created /m/file");
+    assertThat(changes()).extracting(S3FeedTest::describe).containsExactly("created /m/file new");
   }
 }

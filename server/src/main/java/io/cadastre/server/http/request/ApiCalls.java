@@ -48,6 +48,15 @@ public final class ApiCalls {
    */
   public void read(
       ApiExchange exchange, CallRequest.Builder operation, Consumer<CallResponse> then) {
+    read(exchange, operation, then, exchange::fail);
+  }
+
+  /** The same, but a failure goes to a consumer too, instead of becoming the response. */
+  public void read(
+      ApiExchange exchange,
+      CallRequest.Builder operation,
+      Consumer<CallResponse> then,
+      Consumer<MetadataException> otherwise) {
     ReadFields.Level level = ReadFields.level(exchange.arguments());
     look(
         exchange,
@@ -55,7 +64,8 @@ public final class ApiCalls {
             .setReadLevel(level.level())
             .setBoundMillis(level.boundMillis())
             .setTimeoutMillis(ReadFields.timeoutMillis(exchange.arguments())),
-        then);
+        then,
+        otherwise);
   }
 
   /** A read without a read level. It is forwarded if only the leader has the answer. */

@@ -1,6 +1,7 @@
 package io.cadastre.server.http.routes;
 
 import io.cadastre.core.config.HostPort;
+import io.cadastre.server.balance.ClientReports;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.call.LeaderCalls;
 import io.cadastre.server.quorum.NodeStatus;
@@ -31,4 +32,5 @@ public record ApiSources(
     Supplier<String> leaderName,
     Supplier<Map<String, HostPort>> ports,
     Supplier<? extends Collection<String>> hosts,
-    Supplier<CompletableFuture<Void>> catchUp) {}
+    Supplier<CompletableFuture<Void>> catchUp,
+    ClientReports reports) {}

@@ -12,7 +12,7 @@ public final class Routes {
   /** The routes and the probes, for documentation only: they cannot serve a request. */
   public static List<Route> all() {
     List<Route> api =
-        of(new ApiSources("", null, null, null, null, null, null, null, null, null), null);
+        of(new ApiSources("", null, null, null, null, null, null, null, null, null, null), null);
     return Stream.concat(api.stream(), ClusterRoutes.probes().stream()).toList();
   }
 
@@ -20,6 +20,7 @@ public final class Routes {
     ApiCalls calls = new ApiCalls(sources.calls(), sources.leader());
     return Stream.of(
             FileRoutes.of(sources, calls),
+            BatchRoutes.of(calls),
             SyncRoutes.of(sources, calls),
             MountRoutes.of(calls),
             new FeedRoutes(sources, calls).routes(),

@@ -1,13 +1,14 @@
 package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.proto.CompleteFile;
+import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
@@ -22,30 +23,34 @@ import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.WriteLeases;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Completes an upload to an object store: creates or replaces the entry from the object that is
- * there now. The object is looked up under the path's lock, so commits of several writers may
- * arrive in any order, and the last one leaves the entry of the object that won in the store.
+ * Completes one or many uploads to an object store: creates or replaces each entry from the object
+ * that is there now. The object is looked up under the path's lock, so commits of several writers
+ * may arrive in any order, and the last one leaves the entry of the object that won in the store.
  *
- * <p>The entry always gets a new inode id, so that an overtaken writer cannot remove it by the id
- * of its incomplete file. Parents that were deleted during the upload are created again, because
- * the object implies them in the store.
+ * <p>The entry gets a new inode id, so that an overtaken writer cannot remove it by the id of its
+ * incomplete file. Only an entry that a sync has loaded from this object stays, because a feed must
+ * not report that as deleted. Parents that were deleted during the upload are created again,
+ * because the object implies them in the store.
  *
  * <p>Unless the request names a mode, the entry keeps the owner, group and mode of the file that it
  * replaces, as it does when another program overwrites the object.
  */
 public final class CommitObjectOperation implements Operation {
-  private final NamespacePath path;
+  private final FileBatch files;
   private final int mode;
   private final boolean hasMode;
   private final PathResolver resolver;
   private final StoreAccess stores;
-  private NamespacePath locked;
+  private List<NamespacePath> locked;
 
   public CommitObjectOperation(CompleteFile request, PathResolver resolver, StoreAccess stores) {
-    this.path = NamespacePath.of(request.getPath());
+    this.files = new FileBatch(List.of(NamespacePath.of(request.getPath())));
     this.mode = request.hasMode() ? NewInode.checkMode(request.getMode()) : NewInode.FILE_MODE;
     this.hasMode = request.hasMode();
     this.resolver = resolver;
@@ -55,6 +60,14 @@ public final class CommitObjectOperation implements Operation {
     }
   }
 
+  public CommitObjectOperation(FilePaths request, PathResolver resolver, StoreAccess stores) {
+    this.files = FileBatch.of(request);
+    this.mode = NewInode.FILE_MODE;
+    this.hasMode = false;
+    this.resolver = resolver;
+    this.stores = stores;
+  }
+
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of();
@@ -62,29 +75,50 @@ public final class CommitObjectOperation implements Operation {
 
   @Override
   public LockRequest locks(AppliedView view) {
-    locked = ParentDirectories.lockedPath(resolver, view, path, true);
-    return LockRequest.forWrite(locked);
+    locked = files.lockedPaths(resolver, view);
+    return LockRequest.forWrites(locked);
   }
 
   @Override
   public Plan plan(PlanContext context) {
-    Resolution file = context.resolve(path);
-    if (!ParentDirectories.covered(locked, file, true)) {
-      return new Plan.LockAgain();
+    Map<NamespacePath, Long> directories = new HashMap<>();
+    List<ObjectCommit> commits = new ArrayList<>();
+    for (NamespacePath path : files.paths()) {
+      Resolution file = context.resolve(path);
+      if (!ParentDirectories.covered(locked.get(commits.size()), file, true)) {
+        return new Plan.LockAgain();
+      }
+      if (file.isDirectory()) {
+        throw new MetadataException(ErrorCode.NOT_A_FILE, "Not a file: " + path);
+      }
+      commits.add(plan(context, mountOf(context, path), file, directories));
     }
-    if (file.isDirectory()) {
-      throw new MetadataException(ErrorCode.NOT_A_FILE, "Not a file: " + path);
-    }
-    MountResolution mount =
-        MountRules.creatable(context.view().mounts(), path)
-            .filter(stores::isObjectStore)
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid(
-                        "overwrite",
-                        "is supported only in object stores; in other stores, write to another name"
-                            + " and rename the file"));
-    ParentDirectories.Made made = ParentDirectories.make(context, file, true);
+    MountPoint mount =
+        commits.size() == 1
+            ? mountOf(context, files.paths().get(0))
+            : files.mount(stores, context.view().mounts()::resolve);
+    return new Plan.ThroughStore(stores.commitObjects(mount, commits));
+  }
+
+  private MountPoint mountOf(PlanContext context, NamespacePath path) {
+    return MountRules.creatable(context.view().mounts(), path)
+        .filter(stores::isObjectStore)
+        .orElseThrow(
+            () ->
+                MetadataException.invalid(
+                    "overwrite",
+                    "is supported only in object stores; in other stores, write to another name"
+                        + " and rename the file"))
+        .mount();
+  }
+
+  private ObjectCommit plan(
+      PlanContext context,
+      MountPoint mount,
+      Resolution file,
+      Map<NamespacePath, Long> directories) {
+    NamespacePath path = file.path();
+    ParentDirectories.Made made = ParentDirectories.make(context, file, directories);
     List<JournalRecord> records = new ArrayList<>(made.records());
     records.addAll(Invalidations.ofAdopted(context.view(), made.records()));
     if (file.exists()) {
@@ -95,14 +129,39 @@ public final class CommitObjectOperation implements Operation {
     if (!hasMode && file.exists() && !file.body().getIncomplete()) {
       InodeBody old = file.body();
       body = body.toBuilder().setMode(old.getMode()).build();
-      if (!mayBeThisUpload(context, mount.mount(), file)) {
+      if (!mayBeThisUpload(context, mount, file)) {
         body = body.toBuilder().setOwner(old.getOwner()).setGroup(old.getGroup()).build();
       }
     }
     records.add(NewInode.create(context, made.parentId(), path.name(), body));
-    records.addAll(Invalidations.endOfFile(context.view(), file));
-    records.addAll(WriteLeases.end(context.view(), path));
-    return new Plan.ThroughStore(stores.commitObject(mount, file, body.getId(), records));
+    List<JournalRecord> end = new ArrayList<>(Invalidations.endOfFile(context.view(), file));
+    end.addAll(WriteLeases.end(context.view(), path));
+    records.addAll(end);
+    return new ObjectCommit(path, body.getId(), records, loaded(context, file, body, end));
+  }
+
+  /** The plan that gives the existing entry the attributes of the new one. */
+  private static Optional<ObjectCommit.Loaded> loaded(
+      PlanContext context, Resolution file, InodeBody wanted, List<JournalRecord> end) {
+    if (!file.exists() || file.body().getIncomplete() || file.body().getCompletedBySync()) {
+      return Optional.empty();
+    }
+    InodeBody old = file.body();
+    InodeBody body =
+        old.toBuilder()
+            .setOwner(wanted.getOwner())
+            .setGroup(wanted.getGroup())
+            .setMode(wanted.getMode())
+            .clearXattrs()
+            .build();
+    long mtime = InodeRow.mtimeMillis(file.row());
+    List<JournalRecord> records = new ArrayList<>();
+    if (!body.equals(old)) {
+      byte[] row = InodeRow.withBody(file.row(), mtime, context.nowMillis(), body);
+      records.add(Records.update(file.parentId(), file.path().name(), file.id(), row));
+    }
+    records.addAll(end);
+    return Optional.of(new ObjectCommit.Loaded(file.id(), old.getFingerprint(), mtime, records));
   }
 
   /** A sync may have found the upload before its commit. The upload still belongs to its writer. */

@@ -13,6 +13,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.KeptDirectories;
+import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
@@ -51,6 +52,11 @@ public final class CreateDirectoryOperation implements Operation {
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of(path);
+  }
+
+  @Override
+  public boolean storeChecksNewPath(AppliedView view, NamespacePath same, Caller caller) {
+    return true;
   }
 
   @Override

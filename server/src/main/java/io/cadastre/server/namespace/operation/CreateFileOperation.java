@@ -8,11 +8,14 @@ import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.mount.LoadedOwnership;
+import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Permissions;
@@ -63,6 +66,29 @@ public final class CreateFileOperation implements Operation {
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of(path);
+  }
+
+  @Override
+  public boolean storeChecksNewPath(AppliedView view, NamespacePath same, Caller caller) {
+    return !overwrite
+        || resolver
+            .resolveUnlessBelowFile(view, path, Caller.system("internal"))
+            .filter(
+                file ->
+                    mayReplaceUnknown(
+                        view.mounts().resolve(path).orElseThrow().mount(), file, caller))
+            .isPresent();
+  }
+
+  /**
+   * Whether an upload may replace an object without loading it first. Its loaded owner would decide
+   * in a sticky directory, and would stay with the file on a mount that inherits permissions.
+   */
+  static boolean mayReplaceUnknown(MountPoint mount, Resolution file, Caller caller) {
+    return file.exists()
+        || !file.parentExists()
+        || !(LoadedOwnership.isInherited(mount)
+            || Permissions.isSticky(caller, file.parent().access()));
   }
 
   @Override

@@ -16,7 +16,9 @@ import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Handles the ancestors of a new inode: the lock that covers creating the missing ones, and the
@@ -62,6 +64,15 @@ final class ParentDirectories {
   }
 
   /**
+   * Plans the missing directories above one of several targets.
+   *
+   * @param planned the ids of the directories that were planned for the others; added to
+   */
+  static Made make(PlanContext context, Resolution resolution, Map<NamespacePath, Long> planned) {
+    return make(context, resolution, true, RequestedMode.DIRECTORY, planned);
+  }
+
+  /**
    * Plans the missing directories above the target.
    *
    * @throws MetadataException NOT_FOUND if an ancestor is missing and `parents` is false;
@@ -69,6 +80,15 @@ final class ParentDirectories {
    */
   static Made make(
       PlanContext context, Resolution resolution, boolean parents, RequestedMode mode) {
+    return make(context, resolution, parents, mode, new HashMap<>());
+  }
+
+  private static Made make(
+      PlanContext context,
+      Resolution resolution,
+      boolean parents,
+      RequestedMode mode,
+      Map<NamespacePath, Long> planned) {
     NamespacePath path = resolution.path();
     List<DirectoryEntry> there = resolution.directories();
     DirectoryEntry deepest = there.get(there.size() - 1);
@@ -86,14 +106,22 @@ final class ParentDirectories {
     long parentId = deepest.id();
     Acl acl = deepest.access().acl();
     for (int depth = there.size(); depth < path.depth(); depth++) {
-      InodeBody directory =
-          mode.below(
-              acl,
-              NewInode.body(
-                  context, InodeKind.DIRECTORY, mode.mode(), deepest.access().group(), List.of()));
-      checkUsable(context.caller(), path.ancestor(depth), directory);
-      records.add(NewInode.create(context, parentId, path.component(depth - 1), directory));
-      parentId = directory.getId();
+      NamespacePath above = path.ancestor(depth);
+      if (!planned.containsKey(above)) {
+        InodeBody directory =
+            mode.below(
+                acl,
+                NewInode.body(
+                    context,
+                    InodeKind.DIRECTORY,
+                    mode.mode(),
+                    deepest.access().group(),
+                    List.of()));
+        checkUsable(context.caller(), above, directory);
+        records.add(NewInode.create(context, parentId, above.name(), directory));
+        planned.put(above, directory.getId());
+      }
+      parentId = planned.get(above);
       acl = acl.inherited(true);
     }
     return new Made(records, parentId, deepest.access().group(), acl);

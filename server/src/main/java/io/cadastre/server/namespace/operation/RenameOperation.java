@@ -18,6 +18,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PolicyMove;
 import io.cadastre.journal.record.proto.RenameInode;
 import io.cadastre.server.lock.LockRequest;
+import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
 import io.cadastre.server.transaction.Permissions;
@@ -56,6 +57,11 @@ public final class RenameOperation implements Operation {
   @Override
   public List<NamespacePath> comparedFirst() {
     return List.of(source, destination);
+  }
+
+  @Override
+  public boolean storeChecksNewPath(AppliedView view, NamespacePath path, Caller caller) {
+    return path.equals(destination) && !path.equals(source);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -11,6 +12,7 @@ import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Makes the store's side of operations on writable mounts. Only plans: nothing is asked of a store
@@ -49,13 +51,29 @@ public interface StoreAccess {
   StoreChange prepareUpload(
       PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents);
 
+  /** Whether the store handles many files with few requests. */
+  boolean supportsBatches(MountResolution mount);
+
   /**
-   * Takes an uploaded object's size and fingerprint from the store. Changes nothing there.
+   * As {@link #prepareUpload}, for many files.
    *
-   * @param records they create the inode {@code inodeId}, as yet without what the store says
+   * @param directories the paths of the parents that {@code parents} creates
+   * @param mayReplaceUnknown whether the store may have objects there that the namespace lacks
    */
-  StoreChange commitObject(
-      MountResolution mount, Resolution file, long inodeId, List<JournalRecord> records);
+  StoreChange prepareUploads(
+      PlanContext context,
+      MountPoint mount,
+      List<Resolution> files,
+      List<NamespacePath> directories,
+      List<JournalRecord> parents,
+      boolean mayReplaceUnknown);
+
+  /** Takes the sizes and fingerprints of uploaded objects from the store. Changes nothing there. */
+  StoreChange commitObjects(MountPoint mount, List<ObjectCommit> commits);
+
+  /** Deletes files that have these fingerprints, in a store that {@link #supportsBatches}. */
+  StoreChange deleteFiles(
+      MountPoint mount, Map<NamespacePath, String> fingerprints, List<JournalRecord> records);
 
   /** Takes a file's size and fingerprint from the store. Changes nothing there. */
   StoreChange complete(PlanContext context, MountResolution mount, Resolution file);

@@ -5,6 +5,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -15,40 +16,30 @@ import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.ChangedPlaces;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
-import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Takes what a store has of a file that a client has written. Changes nothing there: no intent. */
-final class CompleteChange implements StoreChange {
-  private final MountedFileSystems mounted;
-  private final MountResolution mount;
-  private final NamespacePath path;
-  private final Completion completion;
-
-  /** What the file in the store means for the namespace. */
+/**
+ * Reads the statuses of files that a client has written. It changes nothing, so it has no intent.
+ */
+record CompleteChange(
+    MountedFileSystems mounted, MountPoint mount, List<NamespacePath> paths, Completion completion)
+    implements StoreChange {
+  /** What the files in the store mean for the namespace. */
   interface Completion {
     /**
      * @param owners whether owner, group and mode are the store's own
      */
-    Effect of(UfsStatus status, boolean owners);
-  }
-
-  CompleteChange(
-      MountedFileSystems mounted,
-      MountResolution mount,
-      NamespacePath path,
-      Completion completion) {
-    this.mounted = mounted;
-    this.mount = mount;
-    this.path = path;
-    this.completion = completion;
+    Effect of(Map<NamespacePath, UfsStatus> statuses, boolean owners);
   }
 
   @Override
   public long mountId() {
-    return mount.mount().mountId();
+    return mount.mountId();
   }
 
   @Override
@@ -63,28 +54,38 @@ final class CompleteChange implements StoreChange {
 
   @Override
   public Effect execute(StoreCall call) {
-    FencedStore store = new FencedStore(mounted, mount.mount(), call);
-    StoreLookup there = store.status(mount.relativePath());
-    String uri = store.raw().uriOf(mount.relativePath());
-    if (there instanceof StoreLookup.Unknown unknown) {
-      throw FencedStore.unreadable(unknown);
+    FencedStore store = new FencedStore(mounted, mount, call);
+    Map<String, UfsStatus> found =
+        store.statuses(paths.stream().map(path -> path.relativeTo(mount.path())).toList());
+    Map<NamespacePath, UfsStatus> statuses = new HashMap<>();
+    List<JournalRecord> written = new ArrayList<>();
+    for (NamespacePath path : paths) {
+      String storePath = path.relativeTo(mount.path());
+      statuses.put(path, file(path, store.raw().uriOf(storePath), found.get(storePath)));
+      written.addAll(written(call, new MountResolution(mount, storePath)));
     }
-    if (!(there instanceof StoreLookup.Present present)) {
+    return completion.of(statuses, store.raw().supportsOwnership()).and(written);
+  }
+
+  /**
+   * @param status null if the store lacks the path
+   */
+  private static UfsStatus file(NamespacePath path, String uri, UfsStatus status) {
+    if (status == null) {
       throw new MetadataException(
               ErrorCode.FILE_STATE,
               "The store does not have the file; write the bytes to " + uri + " first")
           .with("path", path);
     }
-    UfsStatus status = present.status();
     if (!status.isFile()) {
       throw new MetadataException(
               ErrorCode.NOT_A_FILE, "The store has an entry of a different type at " + uri)
           .with("path", path);
     }
-    return completion.of(status, store.raw().supportsOwnership()).and(written(call, mount));
+    return status;
   }
 
-  /** That somebody has written the file, for others that have its store. */
+  /** Notifies other mounts and clusters of the store that a client has written the file. */
   static List<JournalRecord> written(StoreCall call, MountResolution mount) {
     try (AppliedView view = call.view()) {
       return ChangedPlaces.of(view, mount.mount().mountId(), mount.relativePath());
@@ -120,6 +121,6 @@ final class CompleteChange implements StoreChange {
 
   @Override
   public String toString() {
-    return "complete " + path;
+    return "complete " + paths.get(0);
   }
 }

@@ -14,6 +14,7 @@ import io.cadastre.server.mount.StoreTimes;
 import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsPath;
+import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,8 +55,12 @@ final class CopyFingerprints {
   }
 
   /** Returns the updates for the next page, or for as much of it as fits into the journal. */
-  List<JournalRecord> next(FencedStore store, OpenIntent rename) {
-    UfsFlatListing.Page page = nextPage(store, rename.getStorePaths(1));
+  List<JournalRecord> next(FencedStore store, OpenIntent rename, UfsStep.Responses ofCopy) {
+    UfsFlatListing.Page page =
+        ofCopy
+            .copies()
+            .filter(first -> lastKey == null)
+            .orElseGet(() -> nextPage(store, rename.getStorePaths(1)));
     Map<String, String> originals =
         hasNewFingerprint(store, rename, page) ? originals(store, rename, page) : Map.of();
     SubtreeRows rows = new SubtreeRows(RenameLook.id(rename));

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
@@ -48,6 +49,7 @@ final class CreateChange implements StoreChange {
   private final NamespacePath topmost;
   private final boolean file;
   private final boolean overwrite;
+  private final boolean known;
   private final boolean withParents;
   private final List<String> directories = new ArrayList<>();
   private final List<InodeBody> bodies = new ArrayList<>();
@@ -83,6 +85,7 @@ final class CreateChange implements StoreChange {
     this.path = resolution.path();
     this.file = target.filter(body -> body.getKind() == InodeKind.DIRECTORY).isEmpty();
     this.overwrite = target.isEmpty();
+    this.known = resolution.exists();
     this.ownersDenied = ownersDenied;
     this.targetId = target.map(InodeBody::getId).orElse(0L);
     this.above = resolution.directories();
@@ -145,46 +148,58 @@ final class CreateChange implements StoreChange {
   @Override
   public Effect execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
-    DirectoryMaker maker = new DirectoryMaker(store, mountId(), ownersDenied, caller);
+    if (directories.isEmpty()) {
+      return plannedEffect().and(checkNothingInTheWay(store));
+    }
+    markers.write(store);
     Map<Long, UfsStatus> statuses = new HashMap<>();
     List<JournalRecord> evidence = new ArrayList<>();
-    if (directories.isEmpty()) {
-      checkNothingInTheWay(store);
-    } else {
-      markers.write(store);
-    }
-    for (int i = 0; i < directories.size(); i++) {
+    try {
       try {
-        UfsStatus made = make(store, maker, i, evidence);
-        statuses.put(bodies.get(i).getId(), made);
-        maker.checkUsable(directories.get(i), bodies.get(i), made);
+        make(store, statuses);
       } catch (UfsException e) {
-        takeBack(store, statuses.size());
-        throw store.failure(
-            e.kind() == Kind.EXISTS
-                ? FencedStore.unknownToNamespace(path)
-                : e.kind() == Kind.ABSENT
-                    ? FencedStore.outOfSync(
-                        "The parent directory no longer exists in the store", path)
-                    : FencedStore.error(e));
+        // A bucket loses a directory with its last object, and any new key below it brings it back.
+        if (e.kind() != Kind.ABSENT
+            || !statuses.isEmpty()
+            || !withParents
+            || store.raw().supportsDirectories()) {
+          throw e;
+        }
+        restoreAncestors(store, evidence);
+        make(store, statuses);
       }
+    } catch (UfsException e) {
+      takeBack(store, statuses.size());
+      throw store.failure(error(e, path));
     }
     return new Effect(
             StoreRows.refreshed(records, statuses, store.raw().supportsOwnership()), done())
         .and(evidence);
   }
 
-  /** A bucket loses a directory with its last object, and any new key below it brings it back. */
-  private UfsStatus make(
-      FencedStore store, DirectoryMaker maker, int i, List<JournalRecord> evidence) {
-    try {
-      return maker.make(directories.get(i), bodies.get(i), modes.get(i));
-    } catch (UfsException e) {
-      if (e.kind() != Kind.ABSENT || i > 0 || !withParents || store.raw().supportsDirectories()) {
-        throw e;
-      }
-      restoreAncestors(store, evidence);
-      return maker.make(directories.get(i), bodies.get(i), modes.get(i));
+  /** The error for a directory that the store has not created. */
+  static MetadataException error(UfsException e, NamespacePath path) {
+    return switch (e.kind()) {
+      case EXISTS -> FencedStore.unknownToNamespace(path);
+      case ABSENT ->
+          FencedStore.outOfSync("The parent directory no longer exists in the store", path);
+      default -> FencedStore.error(e);
+    };
+  }
+
+  /**
+   * Adds each directory that it has made to the statuses, unless it makes all of them in one call.
+   */
+  private void make(FencedStore store, Map<Long, UfsStatus> statuses) {
+    if (store.raw().supportsBatches()) {
+      store.createDirectories(directories);
+      return;
+    }
+    DirectoryMaker maker = new DirectoryMaker(store, mountId(), ownersDenied, caller);
+    for (int i = 0; i < directories.size(); i++) {
+      UfsStatus made = maker.make(directories.get(i), bodies.get(i), modes.get(i));
+      statuses.put(bodies.get(i).getId(), made);
+      maker.checkUsable(directories.get(i), bodies.get(i), made);
     }
   }
 
@@ -204,13 +219,20 @@ final class CreateChange implements StoreChange {
     }
   }
 
-  private void checkNothingInTheWay(FencedStore store) {
+  /** Returns the evidence of an object that the upload replaces, and that the namespace lacks. */
+  private List<JournalRecord> checkNothingInTheWay(FencedStore store) {
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Present present && !(overwrite && present.status().isFile())) {
       throw FencedStore.unknownToNamespace(path);
     }
     if (there instanceof StoreLookup.Unknown unknown) {
       throw FencedStore.unreadable(unknown);
+    }
+    if (known || there instanceof StoreLookup.Absent) {
+      return List.of();
+    }
+    try (AppliedView view = store.call().view()) {
+      return EvidenceRule.ofNew(view, above.get(above.size() - 1).id(), path.name());
     }
   }
 

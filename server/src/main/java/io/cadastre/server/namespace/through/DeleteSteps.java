@@ -25,6 +25,12 @@ final class DeleteSteps extends SubtreeSteps {
   /** Null before the first step and after an interruption. */
   private SubtreeComparison comparison;
 
+  /**
+   * Takes the place of {@link #comparison} in a bucket, until the delete may have changed the
+   * store.
+   */
+  private FlatComparison flat = new FlatComparison();
+
   private boolean compared;
 
   /** Whether the last step only compared again what was compared before. */
@@ -57,13 +63,16 @@ final class DeleteSteps extends SubtreeSteps {
           new SubtreeComparison(intent().getStorePaths(0), DeleteLook.directoryId(intent()));
     }
     boolean nothingSaved = progress.getPhase() == Phase.CHECKING && progress.getEntries() == 0;
-    long before = comparison.entries();
-    Optional<SubtreeComparison.Result> result = comparison.advance(store, store.endOfStep());
+    long before = entriesCompared();
+    Optional<SubtreeComparison.Result> result =
+        !touched && store.raw().supportsBatches()
+            ? flat.advance(store, intent(), store.endOfStep())
+            : comparison.advance(store, store.endOfStep());
     comparingAgain = touched;
     if (progress.getPhase() == Phase.CHECKING) {
-      progress.setEntries(progress.getEntries() + comparison.entries() - before);
+      progress.setEntries(progress.getEntries() + entriesCompared() - before);
     } else {
-      progress.setComparedAgain(progress.getComparedAgain() + comparison.entries() - before);
+      progress.setComparedAgain(progress.getComparedAgain() + entriesCompared() - before);
     }
     if (result.isEmpty()) {
       return Optional.of(new Continue());
@@ -82,6 +91,10 @@ final class DeleteSteps extends SubtreeSteps {
                   ErrorCode.STORE_UNAVAILABLE, "The store did not apply the change")));
     }
     return Optional.empty();
+  }
+
+  private long entriesCompared() {
+    return comparison.entries() + flat.entries();
   }
 
   private Outcome deleted(FencedStore store) {
@@ -146,6 +159,7 @@ final class DeleteSteps extends SubtreeSteps {
   void forgetComparison() {
     release();
     comparison = null;
+    flat = new FlatComparison();
     compared = false;
   }
 

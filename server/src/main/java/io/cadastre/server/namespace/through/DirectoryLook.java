@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,9 +108,15 @@ final class DirectoryLook {
     try {
       for (int i = made; i < paths.size(); i++) {
         InodeBody body = look.created().get(i);
+        // A store with batches creates all directories but the first concurrently.
+        Optional<UfsStatus> there =
+            look.store().raw().supportsBatches()
+                ? look.store().status(paths.get(i)).orThrow().filter(UfsStatus::isDirectory)
+                : Optional.empty();
         // The planned mode already follows the default ACL.
         RequestedMode mode = new RequestedMode(body.getMode(), body.getMode());
-        statuses.put(body.getId(), maker.make(paths.get(i), body, mode));
+        statuses.put(
+            body.getId(), there.isPresent() ? there.get() : maker.make(paths.get(i), body, mode));
       }
       return look.owners() ? giveAway(look, statuses) : look.done(statuses);
     } catch (UfsException e) {

@@ -19,6 +19,8 @@ import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -62,6 +64,21 @@ final class FencedStore {
     return store.status(path, mounted.deadline(call.callerDeadlineNanos()));
   }
 
+  /**
+   * The entries that exist at these paths.
+   *
+   * @throws MetadataException STORE_UNAVAILABLE
+   */
+  Map<String, UfsStatus> statuses(List<String> paths) {
+    try {
+      return paths.isEmpty()
+          ? Map.of()
+          : store.statuses(paths, mounted.deadline(call.callerDeadlineNanos()));
+    } catch (UfsException e) {
+      throw unreadable(new StoreLookup.Unknown(e.getMessage(), e));
+    }
+  }
+
   UfsListing list(String path, String startAfter) {
     return store.list(path, startAfter, deadline());
   }
@@ -72,6 +89,22 @@ final class FencedStore {
 
   UfsStatus createDirectory(String path, UfsAttributes attributes) {
     return change(deadline -> store.createDirectory(path, attributes, deadline));
+  }
+
+  void createDirectories(List<String> paths) {
+    change(
+        deadline -> {
+          store.createDirectories(paths, deadline);
+          return true;
+        });
+  }
+
+  void deleteFiles(Map<String, String> fingerprints) {
+    change(
+        deadline -> {
+          store.deleteFiles(fingerprints, deadline);
+          return true;
+        });
   }
 
   void delete(String path, String fingerprint) {

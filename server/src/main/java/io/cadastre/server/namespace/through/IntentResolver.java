@@ -79,6 +79,7 @@ public final class IntentResolver {
     return switch (IntentKind.valueOf(look.intent().getKind())) {
       case MKDIR -> DirectoryLook.of(look);
       case DELETE, DELETE_RECURSIVE -> DeleteLook.of(look);
+      case DELETE_FILES -> DeleteFilesChange.look(look);
       case RENAME -> RenameLook.of(look);
       case SET_ATTRIBUTES -> AttributesLook.of(look);
     };

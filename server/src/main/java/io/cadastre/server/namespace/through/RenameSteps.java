@@ -116,7 +116,7 @@ final class RenameSteps extends SubtreeSteps {
         && !fingerprints.isFinished()
         && !isFile()
         && store.raw().supportsFlatListing()) {
-      List<JournalRecord> updates = fingerprints.next(store, intent());
+      List<JournalRecord> updates = fingerprints.next(store, intent(), responses());
       if (!updates.isEmpty() || !fingerprints.isFinished()) {
         // Waiting clients see this count as progress.
         progress.setComparedAgain(progress.getComparedAgain() + 1);

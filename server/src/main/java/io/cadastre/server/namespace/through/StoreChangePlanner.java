@@ -3,12 +3,17 @@ package io.cadastre.server.namespace.through;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.balance.BareChanges;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.namespace.operation.ObjectCommit;
 import io.cadastre.server.namespace.operation.RemovalRule;
 import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.namespace.operation.StoreAccess;
@@ -21,7 +26,9 @@ import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
+import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,13 +38,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Creates the {@link StoreChange} for each kind of mutation. Thread-safe. */
 public final class StoreChangePlanner implements StoreAccess {
   private final MountedFileSystems mounted;
+  private final BareChanges bare;
 
   /**
    * Mounts whose store denies chown to this process. Their directories are created without owner.
    */
   private final Set<Long> ownersDenied = ConcurrentHashMap.newKeySet();
 
-  public StoreChangePlanner(MountedFileSystems mounted) {
+  public StoreChangePlanner(MountedFileSystems mounted, BareChanges bare) {
+    this.bare = bare;
     this.mounted = mounted;
   }
 
@@ -51,6 +60,9 @@ public final class StoreChangePlanner implements StoreAccess {
       InodeBody target,
       RequestedMode mode,
       boolean withParents) {
+    if (target.getKind() == InodeKind.DIRECTORY) {
+      bare.createDirectory(mount.mount());
+    }
     long now = context.nowMillis();
     JournalRecord created =
         Records.create(parentId, resolution.path().name(), InodeRow.encode(now, now, target), now);
@@ -90,9 +102,6 @@ public final class StoreChangePlanner implements StoreAccess {
   @Override
   public StoreChange prepareUpload(
       PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents) {
-    // The invalidation follows a rename of the parent, and is all that older format levels have.
-    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
-    records.addAll(WriteLeases.begin(context.view(), file.path()));
     return new CreateChange(
         mounted,
         mount,
@@ -101,22 +110,63 @@ public final class StoreChangePlanner implements StoreAccess {
         !parents.isEmpty(),
         Optional.empty(),
         RequestedMode.FILE,
-        records,
+        beginUpload(context.view(), file),
         ownersDenied,
         context);
   }
 
+  /** The invalidation follows a rename of the parent, and is all that older format levels have. */
+  private static List<JournalRecord> beginUpload(AppliedView view, Resolution file) {
+    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
+    records.addAll(WriteLeases.begin(view, file.path()));
+    return records;
+  }
+
   @Override
-  public StoreChange commitObject(
-      MountResolution mount, Resolution file, long inodeId, List<JournalRecord> records) {
+  public boolean supportsBatches(MountResolution mount) {
+    return mounted.of(mount.mount()).store().supportsBatches();
+  }
+
+  @Override
+  public StoreChange prepareUploads(
+      PlanContext context,
+      MountPoint mount,
+      List<Resolution> files,
+      List<NamespacePath> directories,
+      List<JournalRecord> parents,
+      boolean mayReplaceUnknown) {
+    List<JournalRecord> records = new ArrayList<>(parents);
+    files.forEach(file -> records.addAll(beginUpload(context.view(), file)));
+    Resolution[] inNewDirectories =
+        files.stream().filter(file -> !file.parentExists()).toArray(Resolution[]::new);
+    MissingMarkers markers = MissingMarkers.of(context.view(), mount, inNewDirectories);
+    return new UploadsChange(
+        mounted, mount, files, directories, markers, mayReplaceUnknown, records);
+  }
+
+  @Override
+  public StoreChange commitObjects(MountPoint mount, List<ObjectCommit> commits) {
     return new CompleteChange(
         mounted,
         mount,
-        file.path(),
-        (status, owners) ->
-            new StoreChange.Effect(
-                StoreRows.refreshed(records, Map.of(inodeId, status), owners),
-                Done.newBuilder().setInodeId(inodeId).setChanged(true).build()));
+        commits.stream().map(ObjectCommit::path).toList(),
+        (statuses, owners) -> {
+          Map<Long, UfsStatus> byId = new HashMap<>();
+          List<JournalRecord> records = new ArrayList<>();
+          Done.Builder done = Done.newBuilder().setChanged(true);
+          for (ObjectCommit commit : commits) {
+            UfsStatus object = statuses.get(commit.path());
+            Optional<ObjectCommit.Loaded> same =
+                commit
+                    .loaded()
+                    .filter(entry -> entry.fingerprint().equals(object.fingerprint()))
+                    .filter(entry -> entry.mtimeMillis() == object.mtimeMillis());
+            byId.put(commit.inodeId(), object);
+            records.addAll(same.map(ObjectCommit.Loaded::records).orElse(commit.records()));
+            done.setInodeId(same.map(ObjectCommit.Loaded::inodeId).orElse(commit.inodeId()));
+          }
+          return new StoreChange.Effect(StoreRows.refreshed(records, byId, owners), done.build());
+        });
   }
 
   @Override
@@ -124,11 +174,24 @@ public final class StoreChangePlanner implements StoreAccess {
     long now = context.nowMillis();
     return new CompleteChange(
         mounted,
-        mount,
-        file.path(),
-        (status, owners) ->
+        mount.mount(),
+        List.of(file.path()),
+        (statuses, owners) ->
             CompleteChange.completed(
-                file.path(), file.parentId(), file.existing(), status, owners, false, now));
+                file.path(),
+                file.parentId(),
+                file.existing(),
+                statuses.get(file.path()),
+                owners,
+                false,
+                now));
+  }
+
+  @Override
+  public StoreChange deleteFiles(
+      MountPoint mount, Map<NamespacePath, String> fingerprints, List<JournalRecord> records) {
+    bare.deleteFiles(mount);
+    return new DeleteFilesChange(mounted, mount, fingerprints, records);
   }
 
   @Override
@@ -150,6 +213,11 @@ public final class StoreChangePlanner implements StoreAccess {
       boolean recursive,
       boolean unchecked,
       List<JournalRecord> records) {
+    if (target.isDirectory()) {
+      bare.deleteTree(context.view(), mount.mount(), target.id());
+    } else {
+      bare.deleteFiles(mount.mount());
+    }
     return new DeleteChange(
         mounted, mount, target, recursive, unchecked, mayStep(context), records);
   }
@@ -162,6 +230,11 @@ public final class StoreChangePlanner implements StoreAccess {
       Resolution source,
       Resolution destination,
       RenameRecords records) {
+    if (source.isDirectory()) {
+      bare.renameTree(context.view(), from.mount(), source.id());
+    } else {
+      bare.renameFile(from.mount());
+    }
     return new RenameChange(
         mounted, from, to, source, destination, records, context, mayStep(context));
   }

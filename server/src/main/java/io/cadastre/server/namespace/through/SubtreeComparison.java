@@ -107,11 +107,15 @@ final class SubtreeComparison {
       return levels.isEmpty() ? Optional.of(new Result(null, missing)) : Optional.empty();
     } catch (UfsException e) {
       release();
-      throw new MetadataException(
-          ErrorCode.STORE_UNAVAILABLE,
-          "The subtree cannot be compared with its store: " + e.getMessage(),
-          e);
+      throw failed(e);
     }
+  }
+
+  static MetadataException failed(UfsException e) {
+    return new MetadataException(
+        ErrorCode.STORE_UNAVAILABLE,
+        "The subtree cannot be compared with its store: " + e.getMessage(),
+        e);
   }
 
   /** Closes the listing that is open. The comparison can continue afterwards. */

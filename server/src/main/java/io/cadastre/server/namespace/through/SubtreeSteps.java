@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,9 @@ import org.slf4j.LoggerFactory;
 abstract class SubtreeSteps implements Steps {
   private static final Logger LOG = LoggerFactory.getLogger(SubtreeSteps.class);
 
+  /** A step may work as long on the responses to its own first requests. */
+  private static final long MAX_RESPONSE_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final MountedFileSystems mounted;
 
   /** What is journaled after the step. */
@@ -63,6 +67,8 @@ abstract class SubtreeSteps implements Steps {
   private String position;
   private boolean repeated;
   private boolean interrupted;
+  private UfsStep.Responses responses = UfsStep.Responses.NONE;
+  private long respondedNanos;
 
   /** Of the last step, if it failed. */
   private MetadataException failure;
@@ -295,13 +301,23 @@ abstract class SubtreeSteps implements Steps {
                 repeated,
                 store.stepLimit(),
                 replaced,
-                check));
+                check,
+                responses()));
+    responses = result.responses();
+    respondedNanos = System.nanoTime();
     position = result.position();
     progress
         .setEntries(progress.getEntries() + result.entries())
         .setCopiedBytes(progress.getCopiedBytes() + result.bytes())
         .setKept(progress.getKept() + result.kept());
     return result;
+  }
+
+  /** What the last step has read from the store, if that is recent enough to replace a request. */
+  final UfsStep.Responses responses() {
+    return repeated || System.nanoTime() - respondedNanos > MAX_RESPONSE_AGE_NANOS
+        ? UfsStep.Responses.NONE
+        : responses;
   }
 
   final void enter(IntentProgress.Phase phase) {

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -80,6 +81,29 @@ final class BatchDeleter {
       }
     }
     return deleted;
+  }
+
+  /**
+   * Deletes the listed versions of all these objects.
+   *
+   * @throws UfsException UNKNOWN if it may have deleted some
+   */
+  void deleteAll(List<ObjectStatus> objects, StoreDeadline deadline) {
+    for (int start = 0; start < objects.size(); start += ListQuery.PAGE_KEYS) {
+      List<ObjectStatus> batch =
+          objects.subList(start, Math.min(objects.size(), start + ListQuery.PAGE_KEYS));
+      try {
+        if (delete(batch, true, () -> true, deadline) < batch.size()) {
+          throw new UfsException(Kind.UNAVAILABLE, "The store has refused some keys")
+              .afterChange(
+                  "Deleted only some of the files from " + bucket.uri(batch.get(0).key()) + " on");
+        }
+      } catch (UfsException e) {
+        throw start > 0 || S3Errors.isDisputed(e)
+            ? S3Errors.retryableIfDisputed(e).afterChange(e.getMessage())
+            : e;
+      }
+    }
   }
 
   private UfsException failed(Kind kind, ObjectStatus object, String code) {

@@ -71,7 +71,7 @@ final class BucketIdentity {
     S3Options options = bucket.options();
     boolean mistaken =
         options.foundEndpoint()
-            ? !options.aws()
+            ? !options.hasAwsEndpoint()
             : options.endpoint().filter(AwsHosts::wasMistakenForS3).isPresent();
     return mistaken && mounted.equals(of(AwsHosts.S3)) ? Optional.of(identity) : Optional.empty();
   }

@@ -4,6 +4,8 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.BackgroundCopies.Progress;
 import io.cadastre.ufs.s3.BackgroundCopies.Work;
 import io.cadastre.ufs.s3.StepPosition.Upload;
+import io.cadastre.ufs.s3.request.MarkersFirst;
+import io.cadastre.ufs.s3.request.RequestThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -27,6 +29,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>It continues these uploads; see {@link BackgroundCopies}.
  *   <li>It completes the first ones that have all their parts.
  * </ul>
+ *
+ * <p>A marker that Cadastre has created is not copied if the next key is below it. It has no
+ * attributes to keep, and that key's copy implies the directory.
  *
  * <p>A repeated step adopts the copies that carry its rename's stamp. Any other object at the
  * destination stops the rename, unless the caller asked to replace it. For one call.
@@ -57,6 +62,9 @@ final class CopyStep {
   /** The originals whose copies this step verifies, and that may have no stamp. */
   private final Set<ObjectStatus> unstamped = ConcurrentHashMap.newKeySet();
 
+  /** The markers that this step has left out. */
+  private final Set<ObjectStatus> implied = ConcurrentHashMap.newKeySet();
+
   CopyStep(S3Bucket bucket, ObjectCopier copier, UfsStep step, StoreDeadline deadline) {
     this.bucket = bucket;
     this.copier = copier;
@@ -68,7 +76,7 @@ final class CopyStep {
   }
 
   UfsStep.Result run(RequestThreads threads) {
-    ObjectRange.Page page = from.firstPage(deadline);
+    ObjectRange.Page page = SharedPage.of(step, from).orElseGet(() -> from.firstPage(deadline));
     List<ObjectStatus> objects = page.objects();
     for (ObjectStatus object : objects) {
       at.uploads().stream()
@@ -102,14 +110,18 @@ final class CopyStep {
 
   private UfsStep.Result copySmall(
       ObjectRange.Page page, List<ObjectStatus> small, RequestThreads threads) {
+    boolean checked = bucket.options().conditionsHold() || SharedPage.of(step, from).isPresent();
     Set<String> taken =
-        bucket.options().conditionsHold() && !step.repeated() && step.replaced() == null
+        checked && !step.repeated() && step.replaced() == null
             ? Set.of()
             : to.find(small.stream().map(from::name).toList(), deadline).keySet();
-    MarkersFirst<ObjectStatus> copies = new MarkersFirst<>(!bucket.options().aws());
-    for (ObjectStatus object : small) {
+    MarkersFirst<ObjectStatus> copies = new MarkersFirst<>(bucket.mayBeDirectoryTree());
+    for (int i = 0; i < small.size(); i++) {
+      ObjectStatus object = small.get(i);
+      boolean hasKeysBelow =
+          i + 1 < small.size() && small.get(i + 1).key().startsWith(object.key());
       copies.add(
-          object,
+          object.key(),
           () -> {
             Optional<Copy> copy =
                 taken.contains(from.name(object))
@@ -117,7 +129,7 @@ final class CopyStep {
                     : Optional.of(copyOf(object));
             if (copy.isPresent()) {
               checkTimeFor(object);
-              if (!copyWhole(copy.get(), deadline)) {
+              if (!copyWhole(copy.get(), hasKeysBelow, deadline)) {
                 unstamped.add(object);
               }
             }
@@ -189,9 +201,14 @@ final class CopyStep {
   }
 
   /** Returns whether the copy certainly has its stamp. */
-  private boolean copyWhole(Copy copy, StoreDeadline until) {
+  private boolean copyWhole(Copy copy, boolean hasKeysBelow, StoreDeadline until) {
     try {
-      ObjectHeaders headers = copier.headers(copy, until);
+      StampedObject original = copier.original(copy, until);
+      if (hasKeysBelow && original.isOwnMarker()) {
+        implied.add(copy.source());
+        return true;
+      }
+      ObjectHeaders headers = copier.headers(copy, original);
       copier.copyWhole(copy, headers, until);
       checkAttributes(copy, headers, until);
       return headers.hasStamp() && bucket.options().stampsHold();
@@ -312,7 +329,7 @@ final class CopyStep {
       return Optional.empty();
     }
     try {
-      return Optional.of(copyWhole(copy.get(), until) ? STAMPED : UNSTAMPED);
+      return Optional.of(copyWhole(copy.get(), false, until) ? STAMPED : UNSTAMPED);
     } catch (UfsException e) {
       if (S3Errors.isUnanswered(e)) {
         copier.background().mayArriveFor(upload, CopyMethod.timeFor(source.size()));
@@ -400,13 +417,23 @@ final class CopyStep {
 
   /** Checks that the destination lists each copy with its size, and advances the position. */
   private UfsStep.Result verified(ObjectRange.Page page, List<ObjectStatus> copied, long bytes) {
+    boolean finished = page.last() && copied.size() == page.objects().size();
+    Optional<ObjectRange.Page> all =
+        finished && at.after() == null && !at.file()
+            ? Optional.of(to.firstPage(deadline)).filter(ObjectRange.Page::last)
+            : Optional.empty();
     Map<String, ObjectStatus> copies =
-        copied.isEmpty() ? Map.of() : to.find(copied.stream().map(from::name).toList(), deadline);
+        copied.isEmpty()
+            ? Map.of()
+            : all.map(to::byName)
+                .orElseGet(() -> to.find(copied.stream().map(from::name).toList(), deadline));
     StepPosition next = at;
     for (ObjectStatus object : copied) {
       String name = from.name(object);
       ObjectStatus copy = copies.get(name);
-      if (copy == null || (copy.size() != object.size() && !object.isMarker())) {
+      if (copy == null
+          ? !implied.contains(object)
+          : copy.size() != object.size() && !object.isMarker()) {
         throw new UfsException(
             Kind.REFUSED, "The copy of " + object.key() + " is missing or has changed");
       }
@@ -419,7 +446,9 @@ final class CopyStep {
         .map(uploads::remove)
         .filter(Objects::nonNull)
         .forEach(copier.background()::forget);
-    boolean finished = page.last() && copied.size() == page.objects().size();
-    return new UfsStep.Result(finished, withUploads(next).text(), copied.size(), bytes, 0);
+    UfsStep.Responses responses =
+        all.isPresent() ? new SharedPage(to, all.get()) : UfsStep.Responses.NONE;
+    return new UfsStep.Result(
+        finished, withUploads(next).text(), copied.size(), bytes, 0, responses);
   }
 }

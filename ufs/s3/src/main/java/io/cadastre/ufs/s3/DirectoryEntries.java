@@ -15,10 +15,13 @@ import java.util.function.BooleanSupplier;
  * delimited listings show it after its last key is gone.
  *
  * <p>Such an entry is recognized by behavior: HEAD finds a key that no listing shows. AWS gets no
- * request from these checks. Stateless; thread-safe.
+ * request from these checks. Thread-safe.
  */
 final class DirectoryEntries {
   private final S3Bucket bucket;
+
+  /** Whether a directory was seen to vanish with its last file, in a store that lists by key. */
+  private volatile boolean vanish;
 
   DirectoryEntries(S3Bucket bucket) {
     this.bucket = bucket;
@@ -45,13 +48,18 @@ final class DirectoryEntries {
    * object or marker, and at the first directory that the store keeps.
    *
    * @param top the key of the tree's marker
+   * @param onlyFiles whether the tree had files and no marker, so that no delete has named a
+   *     directory
    * @param proceed asked before each delete
    * @return false if `proceed` has interrupted the work
    */
-  boolean removeEmpty(String top, BooleanSupplier proceed, StoreDeadline deadline) {
+  boolean removeEmpty(
+      String top, boolean onlyFiles, BooleanSupplier proceed, StoreDeadline deadline) {
     Deque<String> directories = new ArrayDeque<>();
-    if (isFound(top, deadline)) {
+    if (!vanish && isFound(top, deadline)) {
       directories.push(top);
+    } else if (onlyFiles && bucket.order().isByKey()) {
+      vanish = true;
     }
     while (!directories.isEmpty()) {
       String directory = directories.peek();

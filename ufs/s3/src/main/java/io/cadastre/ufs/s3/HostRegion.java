@@ -44,7 +44,8 @@ final class HostRegion {
         .or(() -> Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION")))
         .map(String::strip)
         // A name such as "auto" is meant for another store, and is not a host of AWS.
-        .filter(region -> region.matches(options.aws() ? AWS_REGION : S3Options.ANY_REGION))
+        .filter(
+            region -> region.matches(options.hasAwsEndpoint() ? AWS_REGION : S3Options.ANY_REGION))
         .orElse(DEFAULT);
   }
 

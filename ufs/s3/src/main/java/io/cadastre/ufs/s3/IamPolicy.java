@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.json.Json;
 import io.cadastre.ufs.s3.S3Permission.Resource;
+import io.cadastre.ufs.s3.request.Encryption;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,8 @@ final class IamPolicy {
     this.queue = queue;
     this.options = bucket.options();
     this.region = options.region().orElseGet(() -> HostRegion.of(options));
-    this.partition = options.aws() ? PartitionMetadata.of(Region.of(region)).id() : "aws";
+    this.partition =
+        options.hasAwsEndpoint() ? PartitionMetadata.of(Region.of(region)).id() : "aws";
   }
 
   String text(boolean writable) {
@@ -42,7 +44,7 @@ final class IamPolicy {
         S3Permission.of(options, writable, queue.isPresent()).stream()
             .filter(permission -> permission.need != S3Permission.Need.OBJECT_LOCK)
             // Other servers reject a policy with an action that they do not know.
-            .filter(permission -> options.aws() || permission.action.startsWith("s3:"))
+            .filter(permission -> options.hasAwsEndpoint() || permission.action.startsWith("s3:"))
             // The key policy of the AWS managed key grants its use.
             .filter(permission -> permission.resource() != Resource.KEY || key() != null)
             .toList();

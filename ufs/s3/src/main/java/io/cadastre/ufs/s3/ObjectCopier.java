@@ -51,13 +51,25 @@ final class ObjectCopier implements AutoCloseable {
    *     unreadable
    */
   ObjectHeaders headers(Copy copy, StoreDeadline deadline) {
+    return headers(copy, original(copy, deadline));
+  }
+
+  /**
+   * @throws UfsException PRECONDITION if the source has changed
+   */
+  StampedObject original(Copy copy, StoreDeadline deadline) {
+    String key = copy.source().key();
+    return StampedObject.read(bucket, key, deadline)
+        .filter(now -> now.status().fingerprint().equals(copy.source().fingerprint()))
+        .orElseThrow(
+            () ->
+                new UfsException(Kind.PRECONDITION, bucket.uri(key) + " has changed in the store"));
+  }
+
+  /** As {@link #headers(Copy, StoreDeadline)}, for a source that has just been read. */
+  ObjectHeaders headers(Copy copy, StampedObject original) {
     String uri = bucket.uri(copy.source().key());
-    HeadObjectResponse head =
-        StampedObject.read(bucket, copy.source().key(), deadline)
-            .filter(now -> now.status().fingerprint().equals(copy.source().fingerprint()))
-            .map(StampedObject::head)
-            .orElseThrow(
-                () -> new UfsException(Kind.PRECONDITION, uri + " has changed in the store"));
+    HeadObjectResponse head = original.head();
     if (ObjectHeaders.isRestored(head)) {
       throw new UfsException(
           Kind.REFUSED,

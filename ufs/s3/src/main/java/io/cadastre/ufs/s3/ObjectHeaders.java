@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.request.Encryption;
 import io.cadastre.ufs.spi.UfsException;
 import java.time.Instant;
 import java.util.Locale;

@@ -4,7 +4,7 @@ import io.cadastre.ufs.s3.S3Lookup.Found;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import io.cadastre.ufs.spi.UfsPath;
+import java.util.Optional;
 
 /**
  * Renames a file: copies it, verifies the copy, and then deletes the original. A process that dies
@@ -27,31 +27,13 @@ final class ObjectMover {
     this.copier = copier;
   }
 
-  void checkExpected(String path, ObjectStatus actual, String expectedFingerprint) {
-    if (expectedFingerprint != null && !expectedFingerprint.equals(actual.fingerprint())) {
-      throw disputed.changed(path, null);
-    }
-  }
-
   /**
-   * Gives the directory above a path a marker, so that it stays when its last entry goes. Nobody
-   * sees the marker: if this fails, nothing has changed.
+   * @param actual null for a directory
    */
-  void keepParent(String path, StoreDeadline deadline) {
-    String parent = UfsPath.parent(path);
-    if (parent.isEmpty()) {
-      return;
-    }
-    try {
-      String marker = bucket.directoryKey(parent);
-      if (lookup.object(marker, deadline).isEmpty()) {
-        bucket.create(marker, RequestStamp.next(), deadline);
-      }
-    } catch (UfsException e) {
-      // Any marker will do, including one of a concurrent writer.
-      if (!S3Errors.isTaken(e)) {
-        throw S3Errors.retryableIfDisputed(e.beforeChange());
-      }
+  void checkExpected(String path, ObjectStatus actual, String expectedFingerprint) {
+    if (expectedFingerprint != null
+        && (actual == null || !expectedFingerprint.equals(actual.fingerprint()))) {
+      throw disputed.changed(path, null);
     }
   }
 
@@ -82,18 +64,18 @@ final class ObjectMover {
    * Moves a file, and returns its copy.
    *
    * @param replaced the object at the destination; null if the destination is free
+   * @param original the file, if HEAD has just described it
    */
   ObjectStatus moveFile(
       String source,
       ObjectStatus file,
       String destination,
       ObjectStatus replaced,
+      Optional<StampedObject> original,
       StoreDeadline deadline) {
-    if (!UfsPath.isPrefix(UfsPath.parent(source), destination)) {
-      keepParent(source, deadline);
-    }
     Copy request = new Copy(file, bucket.keyOf(destination), replaced, RequestStamp.newRenameId());
-    ObjectHeaders headers = copier.headers(request, deadline);
+    ObjectHeaders headers =
+        copier.headers(request, original.orElseGet(() -> copier.original(request, deadline)));
     String etag = copy(source, request, headers, deadline);
     StampedObject there = readAfterChange(destination, deadline);
     ObjectStatus copy = there.status();

@@ -66,17 +66,23 @@ record ObjectRange(S3Bucket bucket, String prefix, StepPosition at) {
     }
   }
 
+  /** As {@link #find}, in the page of a range that has no other. */
+  Map<String, ObjectStatus> byName(Page only) {
+    Map<String, ObjectStatus> found = new HashMap<>();
+    only.objects().forEach(object -> found.put(name(object), object));
+    return found;
+  }
+
   /**
    * The objects that have one of these names, by name.
    *
    * @param names in ascending order; at least one
    */
   Map<String, ObjectStatus> find(List<String> names, StoreDeadline deadline) {
-    Map<String, ObjectStatus> found = new HashMap<>();
     if (at.file()) {
-      firstPage(deadline).objects().forEach(object -> found.put("", object));
-      return found;
+      return byName(firstPage(deadline));
     }
+    Map<String, ObjectStatus> found = new HashMap<>();
     Set<String> wanted = new HashSet<>(names);
     String last = names.get(names.size() - 1);
     KeyStream keys = KeyStream.after(bucket, prefix, at.after());

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.ufs.s3.request.RequestThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.UfsException;
@@ -13,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.DeleteMessageBatchRequestEntry;
@@ -28,6 +31,8 @@ import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
  * time of the last request, which tells whether messages may have grown too old meanwhile.
  */
 final class QueueEvents implements StoreEvents {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueEvents.class);
+
   /** As many as SQS gives and takes at once, and as long as it waits. */
   private static final int MESSAGES = 10;
 
@@ -54,6 +59,7 @@ final class QueueEvents implements StoreEvents {
   private String endpoint;
   private long keptSeconds;
   private boolean redrives;
+  private boolean lacksTimes;
   private volatile boolean closed;
 
   QueueEvents(QueueOptions queue, S3Options options) {
@@ -149,7 +155,14 @@ final class QueueEvents implements StoreEvents {
       for (Message message : messages) {
         receipts.add(message.receiptHandle());
         String sent = message.attributes().get(MessageSystemAttributeName.SENT_TIMESTAMP);
-        oldestMillis = Math.min(oldestMillis, sent == null ? now : Long.parseLong(sent));
+        if (sent != null) {
+          oldestMillis = Math.min(oldestMillis, Long.parseLong(sent));
+        } else if (!lacksTimes) {
+          lacksTimes = true;
+          LOG.warn(
+              "The queue sends messages without SentTimestamp, so Cadastre cannot tell when a backlog"
+                  + " nears the queue's retention. Set a sync interval for its mount");
+        }
         try {
           Notification.read(message.body()).stream()
               // An object at the top whose key is no path shows nowhere.

@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -17,6 +18,9 @@ record RequestStamp(String value) {
   static final String NAME = "cadastre-request";
   static final String HEADER = ObjectHeaders.USER_METADATA + NAME;
   static final int RENAME_ID_CHARS = 16;
+
+  private static final Pattern CREATED =
+      Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
   static RequestStamp next() {
     return new RequestStamp(UUID.randomUUID().toString());
@@ -47,6 +51,11 @@ record RequestStamp(String value) {
     return HexFormat.of()
         .formatHex(
             Md5Utils.computeMD5Hash(text.getBytes(StandardCharsets.UTF_8)), 0, RENAME_ID_CHARS / 2);
+  }
+
+  /** Whether {@link #next} has made it, so that the object is not a copy. */
+  boolean isOfCreate() {
+    return CREATED.matcher(value).matches();
   }
 
   boolean isOfRename(String renameId) {

@@ -53,6 +53,7 @@ final class S3Bucket implements AutoCloseable {
   private final RequestMeter meter;
   private final String prefix;
   private final KeyOrder order;
+  private final DirectoryEntries directories = new DirectoryEntries(this);
   private final AtomicBoolean warnedOfStorageClass = new AtomicBoolean();
   private volatile boolean closed;
 
@@ -83,12 +84,17 @@ final class S3Bucket implements AutoCloseable {
     return options;
   }
 
+  /** A store that lists by key does not walk a directory tree. */
+  boolean mayBeDirectoryTree() {
+    return !options.aws() && !order().isByKey();
+  }
+
   KeyOrder order() {
     return order;
   }
 
   DirectoryEntries directories() {
-    return new DirectoryEntries(this);
+    return directories;
   }
 
   String type() {

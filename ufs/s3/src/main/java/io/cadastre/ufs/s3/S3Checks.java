@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.ufs.s3.StepPosition.Upload;
+import io.cadastre.ufs.s3.request.Encryption;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.CommonChecks;
 import io.cadastre.ufs.spi.Finding;
@@ -173,7 +174,7 @@ final class S3Checks {
         && (WRONG_REGION.contains(S3Errors.code(refusal)) || response.statusCode() / 100 == 3)) {
       return Finding.failed(refusal.getMessage(), remedy);
     }
-    if (options.aws() && !actual.orElse(used).equals(used)) {
+    if (options.hasAwsEndpoint() && !actual.orElse(used).equals(used)) {
       return Finding.warning(
           "The bucket is in " + actual.get() + ", but each master first asks " + used, remedy);
     }

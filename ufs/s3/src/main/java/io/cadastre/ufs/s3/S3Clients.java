@@ -128,7 +128,7 @@ final class S3Clients {
                         .addExecutionInterceptor(new HiddenErrors())
                         .retryStrategy(retries(options)));
     options.endpoint().map(S3Clients::root).ifPresent(builder::endpointOverride);
-    if (options.aws()) {
+    if (options.hasAwsEndpoint()) {
       builder.crossRegionAccessEnabled(options.region().isEmpty());
     } else {
       builder.addPlugin(LegacyMd5Plugin.create());
@@ -137,7 +137,7 @@ final class S3Clients {
       String region = options.region().orElseGet(() -> HostRegion.of(options));
       S3Client client = builder.region(Region.of(region)).build();
       boolean guessed = options.region().isEmpty() && !region.equals(HostRegion.DEFAULT);
-      return guessed && !options.aws() ? HostRegion.withFallback(client) : client;
+      return guessed && !options.hasAwsEndpoint() ? HostRegion.withFallback(client) : client;
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
           "store options", "cannot create an S3 client: " + e.getMessage());

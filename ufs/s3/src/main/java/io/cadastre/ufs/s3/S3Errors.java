@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.mount.CannedAcl;
+import io.cadastre.ufs.s3.request.Encryption;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.ArrayList;

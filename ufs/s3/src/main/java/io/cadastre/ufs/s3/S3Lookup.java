@@ -141,7 +141,11 @@ final class S3Lookup {
 
   /** Whether any key lies below a path. */
   boolean isDirectory(String path, StoreDeadline deadline) {
-    return !first(bucket.directoryKey(path), 1, deadline).isEmpty();
+    return hasKeyWith(bucket.directoryKey(path), deadline);
+  }
+
+  boolean hasKeyWith(String prefix, StoreDeadline deadline) {
+    return !first(prefix, 1, deadline).isEmpty();
   }
 
   /** The object with exactly this key, whether or not a directory hides it. */

@@ -8,6 +8,8 @@ import io.cadastre.core.config.ValueType;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.core.mount.MountOption;
+import io.cadastre.ufs.s3.request.Encryption;
+import io.cadastre.ufs.s3.request.RequestPrices;
 import io.cadastre.ufs.spi.StorePrices;
 import io.cadastre.ufs.spi.UfsSettings;
 import java.net.URI;
@@ -25,6 +27,7 @@ import java.util.regex.Pattern;
  *
  * @param endpoint empty for the one that AWS has for the region
  * @param foundEndpoint whether the endpoint is not an option of the mount but named by this host
+ * @param foreignAlias whether the bucket's name is an alias of another service that speaks S3
  * @param region empty for the {@link HostRegion}, or on AWS the one that the bucket redirects to
  * @param pathStyle whether the bucket stands in the path of requests and not in the host name
  * @param credentials how requests are signed
@@ -44,6 +47,7 @@ import java.util.regex.Pattern;
 record S3Options(
     Optional<URI> endpoint,
     boolean foundEndpoint,
+    boolean foreignAlias,
     Optional<String> region,
     boolean pathStyle,
     Credentials credentials,
@@ -107,6 +111,9 @@ record S3Options(
 
   static final String ANY_REGION = "[A-Za-z0-9][A-Za-z0-9-]{0,62}";
 
+  /** The suffixes of access points for FSx, Object Lambda and Outposts. */
+  private static final Pattern FOREIGN_ALIAS = Pattern.compile(".*(-ext-s3alias|--ol-s3|--op-s3)");
+
   private static final DurationType TIMEOUTS = DurationType.between("10ms", "1h");
 
   /** AWS copies objects of up to 5 GiB by one request; a part has at least 5 MiB. */
@@ -151,7 +158,7 @@ record S3Options(
    *
    * @throws MetadataException INVALID_ARGUMENT, naming the option; never with a secret's value
    */
-  static S3Options of(UfsSettings settings, String scheme) {
+  static S3Options of(UfsSettings settings, String scheme, String bucket) {
     Set<String> known = new TreeSet<>(KNOWN);
     known.addAll(QueueOptions.KNOWN);
     known.add(MountOption.WEBHOOK_SECRET);
@@ -160,6 +167,7 @@ record S3Options(
     return new S3Options(
         endpoint,
         false,
+        FOREIGN_ALIAS.matcher(bucket).matches(),
         settings.option(REGION).map(text -> region(REGION, text)),
         bool(settings, PATH_STYLE).orElse(endpoint.isPresent()),
         credentials(settings),
@@ -337,6 +345,7 @@ record S3Options(
     return new S3Options(
         Optional.of(other),
         true,
+        foreignAlias,
         region,
         pathStyle,
         credentials,
@@ -360,8 +369,12 @@ record S3Options(
     return hidesFolderMarkers && object.size() == 0 && object.key().endsWith("_$folder$");
   }
 
-  /** Whether requests go to AWS itself, whose behaviour is known. */
+  /** Whether Amazon S3 itself holds the objects, whose behavior is known. */
   boolean aws() {
+    return hasAwsEndpoint() && !foreignAlias;
+  }
+
+  boolean hasAwsEndpoint() {
     return endpoint.map(AwsHosts::isS3).orElse(true);
   }
 

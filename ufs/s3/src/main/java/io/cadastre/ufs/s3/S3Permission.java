@@ -91,7 +91,7 @@ enum S3Permission {
                 switch (permission.need) {
                   case ALWAYS -> true;
                   case WRITABLE, OBJECT_LOCK -> writable;
-                  case AWS -> writable && options.aws();
+                  case AWS -> writable && options.hasAwsEndpoint();
                   case ACL -> writable && options.acl().isPresent();
                   case KMS -> writable && options.encryption().usesKms();
                   case EVENTS -> events;

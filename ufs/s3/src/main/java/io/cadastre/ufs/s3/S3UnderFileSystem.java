@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.ufs.s3.S3Lookup.Found;
+import io.cadastre.ufs.s3.request.RequestThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StorePlace;
@@ -16,10 +17,15 @@ import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A prefix of an S3 bucket as a store.
@@ -47,15 +53,26 @@ final class S3UnderFileSystem implements UnderFileSystem {
   /** Requests for split points under way at once. */
   private static final int PROBE_THREADS = 16;
 
+  /** Concurrent lookups before changes, apart from one that each change sends itself. */
+  private static final int LOOKUP_THREADS = 16;
+
+  /**
+   * Concurrent copies and markers, for all changes of the store; few, so that lookups get through.
+   */
+  private static final int COPY_THREADS = 16;
+
   private final S3Bucket bucket;
   private final S3Lookup lookup;
-  private final DisputedChange disputed;
+  private final ChangeChecks checks;
+  private final EmptyObjects empty;
   private final BucketIdentity identity;
   private final ObjectCopier copier;
   private final BatchDeleter batches;
   private final ObjectMover mover;
   private final TreeMover trees;
   private final RequestThreads probes;
+  private final RequestThreads lookups;
+  private final RequestThreads copies;
   private final int pageEntries;
 
   /**
@@ -65,11 +82,15 @@ final class S3UnderFileSystem implements UnderFileSystem {
     this.bucket = bucket;
     this.lookup = new S3Lookup(bucket);
     this.identity = new BucketIdentity(bucket);
-    this.disputed = new DisputedChange(bucket, lookup);
+    this.lookups = new RequestThreads("s3-lookup " + bucket.name(), LOOKUP_THREADS);
+    this.copies = new RequestThreads("s3-copy " + bucket.name(), COPY_THREADS);
+    this.checks = new ChangeChecks(bucket, lookup, lookups);
+    DisputedChange disputed = new DisputedChange(bucket, lookup);
+    this.empty = new EmptyObjects(bucket, checks, disputed, copies);
     this.batches = new BatchDeleter(bucket);
     this.copier = new ObjectCopier(bucket);
     this.mover = new ObjectMover(bucket, lookup, disputed, copier);
-    this.trees = new TreeMover(bucket, copier, batches);
+    this.trees = new TreeMover(bucket, copier, batches, copies);
     this.probes = new RequestThreads("s3-probe " + bucket.name(), PROBE_THREADS);
     this.pageEntries = pageEntries;
   }
@@ -126,6 +147,14 @@ final class S3UnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public Map<String, UfsStatus> statuses(List<String> paths, StoreDeadline deadline) {
+    paths.forEach(UfsPath::check);
+    return checks.find(paths, deadline).values().stream()
+        .filter(found -> !found.absent())
+        .collect(Collectors.toMap(Found::path, Found::status));
+  }
+
+  @Override
   public UfsListing list(String path, String startAfter, StoreDeadline deadline) {
     UfsPath.check(path);
     bucket.begin(deadline);
@@ -149,57 +178,36 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    checkFree(path, deadline);
-    create(path, bucket.directoryKey(path), deadline);
+    empty.createDirectories(List.of(path), deadline);
     return ObjectStatus.directory(UfsPath.name(path));
   }
 
   @Override
+  public void createDirectories(List<String> paths, StoreDeadline deadline) {
+    empty.createDirectories(paths, deadline);
+  }
+
+  @Override
   public UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline) {
-    checkFree(path, deadline);
-    create(path, bucket.keyOf(path), deadline);
+    empty.createFile(path, deadline);
     return mover.readAfterChange(path, deadline).status().toFile(UfsPath.name(path));
-  }
-
-  private void checkFree(String path, StoreDeadline deadline) {
-    refuseRoot(path, "create");
-    bucket.directories().checkName(path, deadline);
-    if (!lookup.findForChange(path, deadline).absent()) {
-      throw exists(path);
-    }
-    lookup.requireDirectory(UfsPath.parent(path), deadline);
-  }
-
-  private UfsException exists(String path) {
-    return new UfsException(Kind.EXISTS, bucket.uriOf(path) + " already exists");
-  }
-
-  private void create(String path, String key, StoreDeadline deadline) {
-    RequestStamp stamp = RequestStamp.next();
-    try {
-      bucket.create(key, stamp, deadline);
-    } catch (UfsException e) {
-      if (!S3Errors.isDisputed(e)) {
-        throw e;
-      }
-      disputed.checkMade(path, key, stamp, e, deadline);
-    }
   }
 
   @Override
   public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
-    refuseRoot(path, "delete");
-    Found found = findPresent(path, deadline);
+    checks.refuseRoot(path, "delete");
+    Runnable keepParent = checks.keepParents(List.of(path), deadline);
+    Found found = checks.findPresent(path, deadline);
     if (found.directory()) {
-      if (!isEmpty(path, deadline)) {
+      if (!checks.isEmpty(path, deadline)) {
         throw new UfsException(Kind.NOT_EMPTY, "The directory is not empty: " + bucket.uriOf(path));
       }
-      mover.keepParent(path, deadline);
+      keepParent.run();
       mover.delete(path, bucket.directoryKey(path), null, null, deadline);
       return;
     }
     mover.checkExpected(path, found.file(), expectedFingerprint);
-    mover.keepParent(path, deadline);
+    keepParent.run();
     mover.delete(
         path,
         bucket.keyOf(path),
@@ -208,24 +216,20 @@ final class S3UnderFileSystem implements UnderFileSystem {
         deadline);
   }
 
-  /**
-   * What is to be changed.
-   *
-   * @throws UfsException ABSENT, and as {@link S3Lookup#findForChange}
-   */
-  private Found findPresent(String path, StoreDeadline deadline) {
-    Found found = lookup.findForChange(path, deadline);
-    if (found.absent()) {
-      throw lookup.absent(path);
+  @Override
+  public void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
+    fingerprints.keySet().forEach(path -> checks.refuseRoot(path, "delete"));
+    Runnable keepParents = checks.keepParents(fingerprints.keySet(), deadline);
+    List<ObjectStatus> files = new ArrayList<>();
+    for (Found found : new TreeMap<>(checks.find(fingerprints.keySet(), deadline)).values()) {
+      if (!found.absent()) {
+        mover.checkExpected(found.path(), found.file(), fingerprints.get(found.path()));
+        files.add(found.file());
+      }
     }
-    return found;
-  }
-
-  private boolean isEmpty(String path, StoreDeadline deadline) {
-    try {
-      return lookup.isEmptyDirectory(path, deadline);
-    } catch (UfsException e) {
-      throw e.beforeChange();
+    if (!files.isEmpty()) {
+      keepParents.run();
+      batches.deleteAll(files, deadline);
     }
   }
 
@@ -272,16 +276,37 @@ final class S3UnderFileSystem implements UnderFileSystem {
       String expectedFingerprint,
       String replaced,
       StoreDeadline deadline) {
-    Found found = checkSource(source, destination, deadline);
-    ObjectStatus old = checkDestination(found, destination, replaced, deadline);
+    // A file needs a HEAD for its attributes anyway, which then also proves its version.
+    AtomicReference<Optional<StampedObject>> head = new AtomicReference<>(Optional.empty());
+    Supplier<Found> findSource =
+        () -> {
+          head.set(readVersion(source, expectedFingerprint, deadline));
+          return head.get()
+              .map(file -> new Found(source, file.status(), false))
+              .orElseGet(() -> checks.findPresent(source, deadline));
+        };
+    ChangeChecks.Rename rename =
+        checks.checkRename(source, destination, replaced, findSource, deadline);
+    Found found = rename.source();
     if (found.directory()) {
+      rename.keepParent().run();
       moveDirectory(source, destination, replaced, deadline);
       return ObjectStatus.directory(UfsPath.name(destination));
     }
     mover.checkExpected(source, found.file(), expectedFingerprint);
+    rename.keepParent().run();
     return mover
-        .moveFile(source, found.file(), destination, old, deadline)
+        .moveFile(source, found.file(), destination, rename.replaced(), head.get(), deadline)
         .toFile(UfsPath.name(destination));
+  }
+
+  /** Empty unless the file has this fingerprint. */
+  private Optional<StampedObject> readVersion(
+      String path, String fingerprint, StoreDeadline deadline) {
+    return fingerprint == null
+        ? Optional.empty()
+        : StampedObject.read(bucket, bucket.keyOf(path), deadline)
+            .filter(file -> file.status().fingerprint().equals(fingerprint));
   }
 
   @Override
@@ -302,46 +327,8 @@ final class S3UnderFileSystem implements UnderFileSystem {
     return true;
   }
 
-  /** Returns what is at the source. */
-  private Found checkSource(String source, String destination, StoreDeadline deadline) {
-    refuseRoot(source, "rename");
-    refuseRoot(destination, "rename to");
-    if (UfsPath.isPrefix(source, destination) && !source.equals(destination)) {
-      throw new UfsException(
-          Kind.REFUSED, "Cannot move " + uriOf(source) + " into itself: " + uriOf(destination));
-    }
-    return findPresent(source, deadline);
-  }
-
-  /** Returns the file that the rename replaces; null if there is none. */
-  private ObjectStatus checkDestination(
-      Found source, String destination, String replaced, StoreDeadline deadline) {
-    bucket.directories().checkName(destination, deadline);
-    Found old = lookup.findForChange(destination, deadline);
-    if (old.absent()) {
-      String parent = UfsPath.parent(destination);
-      // The source proves that its own ancestors exist.
-      if (!UfsPath.isPrefix(parent, UfsPath.parent(source.path()))) {
-        lookup.requireDirectory(parent, deadline);
-      }
-      return null;
-    }
-    if (replaced == null || source.path().equals(destination)) {
-      throw exists(destination);
-    }
-    boolean expected =
-        old.directory()
-            ? isEmpty(destination, deadline)
-            : replaced.isEmpty() || replaced.equals(old.file().fingerprint());
-    if (!expected || old.directory() != source.directory()) {
-      throw UfsException.notReplaced(uriOf(destination));
-    }
-    return old.file();
-  }
-
   private void moveDirectory(
       String source, String destination, String replaced, StoreDeadline deadline) {
-    mover.keepParent(source, deadline);
     try {
       String position = finish(Action.COPY, source, destination, replaced, "", deadline);
       finish(Action.DELETE_ORIGINALS, source, destination, replaced, position, deadline);
@@ -377,9 +364,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public UfsStep.Result step(UfsStep step, StoreDeadline deadline) {
-    refuseRoot(step.path(), step.action() == Action.DELETE ? "delete" : "rename");
+    checks.refuseRoot(step.path(), step.action() == Action.DELETE ? "delete" : "rename");
     if (step.action() != Action.DELETE) {
-      refuseRoot(step.destination(), "rename to");
+      checks.refuseRoot(step.destination(), "rename to");
     }
     return switch (step.action()) {
       case DELETE -> deleteStep(step, deadline);
@@ -391,45 +378,69 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   private UfsStep.Result deleteStep(UfsStep step, StoreDeadline deadline) {
     String path = step.path();
-    if (step.position().isEmpty()) {
-      Found found = findPresent(path, deadline);
-      if (step.deletable() != null && !step.deletable().test(path, found.status())) {
-        return new UfsStep.Result(false, "", 0, 0, 0);
-      }
-      mover.keepParent(path, deadline);
-      if (!found.directory()) {
-        mover.delete(path, bucket.keyOf(path), found.file(), null, deadline);
-        return new UfsStep.Result(true, "", 1, 0, 0);
-      }
+    ObjectRange range = ObjectRange.of(bucket, path, StepPosition.of(step));
+    TreeDeleter deleter = new TreeDeleter(bucket, batches, step, deadline);
+    if (!step.position().isEmpty()) {
+      return deleter.deleteAll(range, range.firstPage(deadline), Optional.empty());
     }
-    return new TreeDeleter(bucket, batches, step, deadline).deleteAll(lookup);
+    Runnable keepParent = checks.keepParents(List.of(path), deadline);
+    Supplier<Optional<ObjectStatus>> hidden =
+        checks.start(() -> lookup.object(bucket.keyOf(path), deadline));
+    ObjectRange.Page page = range.firstPage(deadline);
+    Found found = findDirectory(path, page, deadline);
+    if (step.deletable() != null && !step.deletable().test(path, found.status())) {
+      return new UfsStep.Result(false, "", 0, 0, 0);
+    }
+    keepParent.run();
+    if (!found.directory()) {
+      mover.delete(path, bucket.keyOf(path), found.file(), null, deadline);
+      return new UfsStep.Result(true, "", 1, 0, 0);
+    }
+    return deleter.deleteAll(
+        range, page.objects().isEmpty() ? range.firstPage(deadline) : page, hidden.get());
+  }
+
+  /** As {@link ChangeChecks#findPresent}, with the first page of the keys below the path. */
+  private Found findDirectory(String path, ObjectRange.Page below, StoreDeadline deadline) {
+    return below.objects().isEmpty()
+        ? checks.findPresent(path, deadline)
+        : new Found(path, null, true);
   }
 
   private UfsStep.Result prepareStep(UfsStep step, StoreDeadline deadline) {
-    Found found = checkSource(step.path(), step.destination(), deadline);
-    checkDestination(found, step.destination(), step.replaced(), deadline);
-    mover.keepParent(step.path(), deadline);
+    ObjectRange range =
+        ObjectRange.of(bucket, step.path(), StepPosition.start(Action.PREPARE, false));
+    Supplier<ObjectRange.Page> page = checks.start(() -> range.firstPage(deadline));
+    ChangeChecks.Rename rename =
+        checks.checkRename(
+            step.path(),
+            step.destination(),
+            step.replaced(),
+            () -> findDirectory(step.path(), page.get(), deadline),
+            deadline);
+    rename.keepParent().run();
+    String position = StepPosition.start(Action.PREPARE, !rename.source().directory()).text();
     return new UfsStep.Result(
-        true, StepPosition.start(Action.PREPARE, !found.directory()).text(), 0, 0, 0);
+        true,
+        position,
+        0,
+        0,
+        0,
+        page.get().objects().isEmpty()
+            ? UfsStep.Responses.NONE
+            : new SharedPage(range, page.get()));
   }
 
   @Override
   public UfsStatus setAttributes(String path, UfsAttributes attributes, StoreDeadline deadline) {
     UfsPath.check(path);
-    Found found = findPresent(path, deadline);
+    Found found = checks.findPresent(path, deadline);
     if (!attributes.isEmpty()) {
       throw new UfsException(
           Kind.UNSUPPORTED,
           "S3 has no owner, group, mode or modification time to set: " + uriOf(path));
     }
     return found.status();
-  }
-
-  private void refuseRoot(String path, String action) {
-    if (UfsPath.check(path).isEmpty()) {
-      throw new UfsException(
-          Kind.REFUSED, "Cannot " + action + " the root of a store: " + bucket.uriOf(""));
-    }
   }
 
   @Override
@@ -479,6 +490,11 @@ final class S3UnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean supportsBatches() {
+    return true;
+  }
+
+  @Override
   public boolean supportsFlatListing() {
     return true;
   }
@@ -501,7 +517,8 @@ final class S3UnderFileSystem implements UnderFileSystem {
 
   @Override
   public void close() {
-    trees.close();
+    copies.close();
+    lookups.close();
     copier.close();
     probes.close();
     bucket.close();

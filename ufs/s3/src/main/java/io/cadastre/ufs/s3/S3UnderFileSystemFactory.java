@@ -42,7 +42,7 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
   /** Those of the webhook or of the queue that the options configure. */
   @Override
   public Optional<StoreEvents> openEvents(UfsLocation location, UfsSettings settings) {
-    S3Options options = S3Options.of(settings, location.scheme());
+    S3Options options = S3Options.of(settings, location.scheme(), location.authority());
     return WebhookEvents.isEnabled(settings)
         ? Optional.of(new WebhookEvents(location, options))
         : QueueOptions.of(settings).map(queue -> new QueueEvents(queue, options));
@@ -66,7 +66,7 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
   }
 
   private static S3Bucket bucket(UfsLocation location, UfsSettings settings) {
-    S3Options options = S3Options.of(settings, location.scheme());
+    S3Options options = S3Options.of(settings, location.scheme(), location.authority());
     WebhookEvents.isEnabled(settings);
     QueueOptions.of(settings);
     String bucket = location.authority();

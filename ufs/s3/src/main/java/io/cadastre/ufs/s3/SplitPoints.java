@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.ufs.s3.request.RequestThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -31,6 +31,17 @@ record StampedObject(ObjectStatus status, HeadObjectResponse head) {
     return RequestStamp.of(head);
   }
 
+  /** Whether it is a marker that Cadastre has created, and to which nobody has added attributes. */
+  boolean isOwnMarker() {
+    ObjectHeaders headers = ObjectHeaders.of(head, stamp());
+    return status.isMarker()
+        && status.size() == 0
+        && stamp().isOfCreate()
+        && head.metadata().size() == 1
+        && headers.tags() == 0
+        && !headers.hasLock();
+  }
+
   boolean isCopyOf(ObjectStatus original) {
     return stamp().provesCopy(original, status);
   }

@@ -41,17 +41,21 @@ final class TreeDeleter {
   }
 
   /**
-   * Deletes the directory's objects, and first an object that has the directory's name.
+   * Deletes the objects of a directory's next page, and first an object that has the directory's
+   * name.
    *
    * @throws UfsException UNKNOWN if this step may have deleted something
    */
-  UfsStep.Result deleteAll(S3Lookup lookup) {
+  UfsStep.Result deleteAll(
+      ObjectRange range, ObjectRange.Page next, Optional<ObjectStatus> hidden) {
     try {
-      if (step.position().isEmpty() && !deleteHiddenFile(lookup)) {
+      if (!deleteHiddenFile(hidden)) {
         return new UfsStep.Result(false, "", 0, 0, 0);
       }
+      // MinIO lists nothing below the name of an object.
       return delete(
-          ObjectRange.of(bucket, step.path(), StepPosition.of(step)),
+          range,
+          deleted > 0 ? range.firstPage(deadline) : next,
           page ->
               page.stream().allMatch(this::isDeletable)
                   ? Collections.nCopies(page.size(), Verdict.DELETE)
@@ -66,8 +70,7 @@ final class TreeDeleter {
   }
 
   /** The namespace never shows this object, so a checked delete removes it only if it is empty. */
-  private boolean deleteHiddenFile(S3Lookup lookup) {
-    Optional<ObjectStatus> hidden = lookup.object(bucket.keyOf(step.path()), deadline);
+  private boolean deleteHiddenFile(Optional<ObjectStatus> hidden) {
     if (step.deletable() != null && hidden.isPresent() && hidden.get().size() > 0) {
       kept++;
       return true;
@@ -92,8 +95,8 @@ final class TreeDeleter {
    *
    * @param judge gets a page that is not empty, and returns the verdicts on its first objects
    */
-  UfsStep.Result delete(ObjectRange range, Function<List<ObjectStatus>, List<Verdict>> judge) {
-    ObjectRange.Page page = range.firstPage(deadline);
+  UfsStep.Result delete(
+      ObjectRange range, ObjectRange.Page page, Function<List<ObjectStatus>, List<Verdict>> judge) {
     List<ObjectStatus> objects = page.objects();
     List<Verdict> verdicts = objects.isEmpty() ? List.of() : judge.apply(objects);
     StepPosition at = range.at();
@@ -117,7 +120,15 @@ final class TreeDeleter {
     boolean finished = page.last() && verdicts.size() == objects.size();
     if (finished && !at.file()) {
       finished = !at.marked() || delete(List.of(new ObjectStatus(range.prefix(), 0, "", null, "")));
-      if (finished && !bucket.directories().removeEmpty(range.prefix(), step.proceed(), deadline)) {
+      boolean onlyFiles =
+          !at.marked()
+              && range.at().after() == null
+              && !objects.isEmpty()
+              && objects.stream().noneMatch(ObjectStatus::isMarker);
+      if (finished
+          && !bucket
+              .directories()
+              .removeEmpty(range.prefix(), onlyFiles, step.proceed(), deadline)) {
         finished = false;
         at = at.withoutMarker();
       }

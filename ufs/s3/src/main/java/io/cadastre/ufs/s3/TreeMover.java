@@ -1,11 +1,15 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.ufs.s3.TreeDeleter.Verdict;
+import io.cadastre.ufs.s3.request.RequestThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
+import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /**
@@ -17,15 +21,13 @@ import java.util.concurrent.Callable;
  *
  * <ul>
  *   <li>An original goes if the destination has its ETag, or a stamped copy of this version.
+ *   <li>An empty marker also goes if the destination has its directory.
  *   <li>A copy goes if it has this rename's stamp, and the source still has the copied version.
  * </ul>
  *
- * <p>Thread-safe; keeps a few threads for requests.
+ * <p>Thread-safe.
  */
-final class TreeMover implements AutoCloseable {
-  /** Concurrent requests, for all renames of the store; few, so that lookups get through. */
-  private static final int COPY_THREADS = 16;
-
+final class TreeMover {
   /** A step spends at most this fraction of its deadline on reading stamps. */
   private static final int PROOFS_PER_DEADLINE = 8;
 
@@ -34,11 +36,11 @@ final class TreeMover implements AutoCloseable {
   private final BatchDeleter batches;
   private final RequestThreads threads;
 
-  TreeMover(S3Bucket bucket, ObjectCopier copier, BatchDeleter batches) {
+  TreeMover(S3Bucket bucket, ObjectCopier copier, BatchDeleter batches, RequestThreads threads) {
     this.bucket = bucket;
     this.copier = copier;
     this.batches = batches;
-    this.threads = new RequestThreads("s3-copy " + bucket.name(), COPY_THREADS);
+    this.threads = threads;
   }
 
   UfsStep.Result copy(UfsStep step, StoreDeadline deadline) {
@@ -56,7 +58,8 @@ final class TreeMover implements AutoCloseable {
     ObjectRange doomed = ObjectRange.of(bucket, originals ? step.path() : step.destination(), at);
     ObjectRange other = ObjectRange.of(bucket, originals ? step.destination() : step.path(), at);
     return new TreeDeleter(bucket, batches, step, deadline)
-        .delete(doomed, page -> judge(step, page, doomed, other, deadline));
+        .delete(
+            doomed, doomed.firstPage(deadline), page -> judge(step, page, doomed, other, deadline));
   }
 
   private List<Verdict> judge(
@@ -66,17 +69,37 @@ final class TreeMover implements AutoCloseable {
       ObjectRange other,
       StoreDeadline deadline) {
     Map<String, ObjectStatus> others =
-        other.find(page.stream().map(doomed::name).toList(), deadline);
+        SharedPage.of(step, other)
+            .map(other::byName)
+            .orElseGet(() -> other.find(page.stream().map(doomed::name).toList(), deadline));
+    NavigableSet<String> names = new TreeSet<>(others.keySet());
     List<Callable<Verdict>> proofs = new ArrayList<>();
     for (ObjectStatus object : page) {
       ObjectStatus counterpart = others.get(doomed.name(object));
-      proofs.add(
-          step.action() == UfsStep.Action.DELETE_ORIGINALS
-              ? () -> judgeOriginal(object, counterpart, doomed.at(), deadline)
-              : () -> judgeCopy(step, counterpart, object, doomed.at(), deadline));
+      if (step.action() != UfsStep.Action.DELETE_ORIGINALS) {
+        proofs.add(() -> judgeCopy(step, counterpart, object, doomed.at(), deadline));
+      } else if (counterpart == null && object.isMarker() && object.size() == 0) {
+        proofs.add(() -> judgeMarker(doomed.name(object), names, other, deadline));
+      } else {
+        proofs.add(() -> judgeOriginal(object, counterpart, doomed.at(), deadline));
+      }
     }
     StoreDeadline end = StoreDeadline.afterMillis(deadline.remainingMillis() / PROOFS_PER_DEADLINE);
     return threads.first(proofs, () -> !end.expired());
+  }
+
+  /** Judges a marker without a copy. The copies below it may belong to a later page. */
+  private Verdict judgeMarker(
+      String name, NavigableSet<String> copies, ObjectRange destination, StoreDeadline deadline) {
+    String next = copies.ceiling(name);
+    try {
+      return (next != null && next.startsWith(name))
+              || new S3Lookup(bucket).hasKeyWith(destination.prefix() + name, deadline)
+          ? Verdict.DELETE
+          : Verdict.KEEP;
+    } catch (UfsException e) {
+      throw e.beforeChange();
+    }
   }
 
   private Verdict judgeOriginal(
@@ -113,10 +136,5 @@ final class TreeMover implements AutoCloseable {
         at.isOfEarlierRelease()
             || (original != null && now.mayBeUnstampedCopyOf(original, bucket.options()));
     return mayBeOurs ? Verdict.KEEP : Verdict.FOREIGN;
-  }
-
-  @Override
-  public void close() {
-    threads.close();
   }
 }

@@ -3,6 +3,7 @@ package io.cadastre.ufs.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.bucket.KeyOrder;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
@@ -151,7 +152,7 @@ class EndpointsTest {
       Map<String, String> options = new HashMap<>(S3Server.options(server.endpoint()));
       options.remove("s3.endpoint");
       options.put("s3.region", "us-east-1");
-      S3Options given = S3Options.of(UfsSettings.of(options), "s3");
+      S3Options given = S3Options.of(UfsSettings.of(options), "s3", "bucket");
       S3Clients.Connected connected = S3Clients.connect(given, new RequestMeter());
       connected.client().close();
       assertThat(connected.options().endpoint()).contains(server.endpoint());
@@ -210,6 +211,15 @@ class EndpointsTest {
       assertThat(store.status("f", soon())).isInstanceOf(StoreLookup.Unknown.class);
       assertThat(payer.status("f", soon())).isEqualTo(StoreLookup.ABSENT);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a-1-s3alias, true", "a-1-ext-s3alias, false", "a--ol-s3, false", "a--op-s3, false"})
+  void onlyAnAliasOfABucketIsTrusted(String alias, boolean trusted) {
+    S3Options options = S3Options.of(UfsSettings.of(Map.of()), "s3", alias);
+    assertThat(options.conditionsHold()).isEqualTo(trusted);
+    assertThat(options.rangeTrust() == KeyOrder.Trust.FULL).isEqualTo(trusted);
+    assertThat(options.hasAwsEndpoint()).isTrue();
   }
 
   @ParameterizedTest
@@ -276,7 +286,8 @@ class EndpointsTest {
   @CsvFileSource(resources = "/s3-hosts.csv")
   void onlyTheHostsOfS3AreTrusted(String host, boolean isS3) {
     S3Options options =
-        S3Options.of(UfsSettings.of(Map.of("s3.endpoint", "https://" + host + ":443")), "s3");
+        S3Options.of(
+            UfsSettings.of(Map.of("s3.endpoint", "https://" + host + ":443")), "s3", "bucket");
 
     assertThat(options.aws()).isEqualTo(isS3);
     assertThat(BucketIdentity.endpoint(options)).isEqualTo(isS3 ? "aws" : host + ":443");
@@ -323,7 +334,7 @@ class EndpointsTest {
     }
 
     assertThat(bucket.contents(""))
-        .containsOnlyKeys("root/f", "root/empty", "root/e/", "root/e/g", "root/e/reduced");
+        .containsOnlyKeys("root/f", "root/empty", "root/e/g", "root/e/reduced");
     assertThat(bucket.object("root/e/reduced").orElseThrow().attributes().storageClass())
         .isEqualTo("REDUCED_REDUNDANCY");
   }

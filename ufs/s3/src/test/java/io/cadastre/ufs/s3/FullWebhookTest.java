@@ -21,7 +21,8 @@ class FullWebhookTest {
     S3Options options =
         S3Options.of(
             UfsSettings.of(Map.of("s3.endpoint", "http://127.0.0.1:1", "s3.anonymous", "true")),
-            "s3");
+            "s3",
+            "bucket");
     String event = QueueServer.notification("ObjectCreated:Put", "bucket", "f");
     try (StoreEvents events = new WebhookEvents(UfsLocation.parse("s3://bucket/"), options)) {
       List<CompletableFuture<Void>> accepted =

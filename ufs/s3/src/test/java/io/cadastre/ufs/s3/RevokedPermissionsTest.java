@@ -286,8 +286,9 @@ class RevokedPermissionsTest {
       RequestMeter meter = new RequestMeter();
       return new S3Bucket(
           UfsLocation.parse(URI),
-          S3Clients.connect(S3Options.of(UfsSettings.of(options()), "s3"), meter).client(),
-          S3Options.of(UfsSettings.of(aws), "s3"),
+          S3Clients.connect(S3Options.of(UfsSettings.of(options()), "s3", "bucket"), meter)
+              .client(),
+          S3Options.of(UfsSettings.of(aws), "s3", "bucket"),
           meter);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
+import io.cadastre.ufs.s3.request.Encryption;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.Finding.Status;

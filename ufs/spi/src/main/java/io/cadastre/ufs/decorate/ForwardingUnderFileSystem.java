@@ -14,6 +14,7 @@ import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,6 +68,13 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
     } catch (UfsException e) {
       return StoreLookup.unknown(e);
     }
+  }
+
+  @Override
+  public Map<String, UfsStatus> statuses(List<String> paths, StoreDeadline deadline) {
+    return supportsBatches()
+        ? around(RequestType.LOOKUP, "status", deadline, () -> store.statuses(paths, deadline))
+        : UnderFileSystem.super.statuses(paths, deadline);
   }
 
   @Override
@@ -129,6 +137,16 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
         "create_directory",
         deadline,
         () -> store.createDirectory(path, attributes, deadline));
+  }
+
+  @Override
+  public void createDirectories(List<String> paths, StoreDeadline deadline) {
+    mutate("create_directory", deadline, () -> store.createDirectories(paths, deadline));
+  }
+
+  @Override
+  public void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
+    mutate("delete", deadline, () -> store.deleteFiles(fingerprints, deadline));
   }
 
   @Override
@@ -318,6 +336,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   @Override
   public boolean supportsConditionalMutations() {
     return store.supportsConditionalMutations();
+  }
+
+  @Override
+  public boolean supportsBatches() {
+    return store.supportsBatches();
   }
 
   @Override

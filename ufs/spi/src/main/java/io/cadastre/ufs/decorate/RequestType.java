@@ -4,7 +4,10 @@ package io.cadastre.ufs.decorate;
 enum RequestType {
   /** Reads the identity of the root. */
   IDENTITY,
-  /** Looks up one path. The store reports a failure in the result, and does not throw. */
+  /**
+   * Looks up paths. For a single one, the store reports a failure in the result, and does not
+   * throw.
+   */
   LOOKUP,
   /** Opens the listing of a directory. */
   LISTING,

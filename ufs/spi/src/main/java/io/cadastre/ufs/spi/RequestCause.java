@@ -7,7 +7,8 @@ public enum RequestCause {
   /** A read that found its path due, or the read-ahead for such reads. */
   READ,
   /**
-   * A client checks an object before it reads it. The only cause whose requests no master sends.
+   * A client checks an object before it reads or copies it. The only cause whose requests no master
+   * sends.
    */
   OPEN,
   /** A change through the cluster, with the lookups before it. */

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.spi;
 
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
@@ -28,6 +29,8 @@ import java.util.function.BooleanSupplier;
  * @param deletable null for an unchecked delete. Otherwise a store that deletes entry by entry
  *     tests each entry's path and current status first, on the calling thread. If the test fails,
  *     the store keeps the entry and ends the step
+ * @param responses those of the previous step, if it has just ended; otherwise {@link
+ *     Responses#NONE}
  */
 public record UfsStep(
     Action action,
@@ -37,7 +40,29 @@ public record UfsStep(
     boolean repeated,
     BooleanSupplier proceed,
     String replaced,
-    BiPredicate<String, UfsStatus> deletable) {
+    BiPredicate<String, UfsStatus> deletable,
+    Responses responses) {
+  /** A step that does not directly follow another. */
+  public UfsStep(
+      Action action,
+      String path,
+      String destination,
+      String position,
+      boolean repeated,
+      BooleanSupplier proceed,
+      String replaced,
+      BiPredicate<String, UfsStatus> deletable) {
+    this(
+        action,
+        path,
+        destination,
+        position,
+        repeated,
+        proceed,
+        replaced,
+        deletable,
+        Responses.NONE);
+  }
 
   /** A step that replaces nothing, and deletes without a check. */
   public UfsStep(
@@ -78,8 +103,31 @@ public record UfsStep(
    * @param entries how many entries it copied or deleted
    * @param bytes how many bytes it copied
    * @param kept how many entries it did not delete, because it could not prove that this was safe
+   * @param responses for the next step
    */
-  public record Result(boolean finished, String position, long entries, long bytes, long kept) {}
+  public record Result(
+      boolean finished, String position, long entries, long bytes, long kept, Responses responses) {
+    /** The result of a step that passes on no response. */
+    public Result(boolean finished, String position, long entries, long bytes, long kept) {
+      this(finished, position, entries, bytes, kept, Responses.NONE);
+    }
+  }
+
+  /**
+   * What a step has read from the store, and the next one would otherwise read again. Unlike the
+   * position, it is never saved, and a step must work without it.
+   */
+  public interface Responses {
+    Responses NONE = new Responses() {};
+
+    /**
+     * After the last step of {@link Action#COPY}: the first page of {@link
+     * UnderFileSystem#listFlat} for the destination, if the step has read it.
+     */
+    default Optional<UfsFlatListing.Page> copies() {
+      return Optional.empty();
+    }
+  }
 
   /** The name of the whole change in metrics. */
   public String operation() {

@@ -1,6 +1,8 @@
 package io.cadastre.ufs.spi;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -135,6 +137,19 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Looks up several paths as {@link #status} does, and returns the entries that exist.
+   *
+   * @param paths distinct, and without the root
+   * @throws UfsException if the result for any path is unknown
+   */
+  default Map<String, UfsStatus> statuses(List<String> paths, StoreDeadline deadline) {
+    Map<String, UfsStatus> found = new HashMap<>();
+    paths.forEach(
+        path -> status(path, deadline).orThrow().ifPresent(entry -> found.put(path, entry)));
+    return found;
+  }
+
+  /**
    * Opens a listing of a directory's children. It may be lazy, so any failure may come from this
    * method or from {@link UfsListing#next}.
    *
@@ -192,6 +207,34 @@ public interface UnderFileSystem extends AutoCloseable {
    *     directory), DENIED, REFUSED, UNSUPPORTED, UNKNOWN
    */
   UfsStatus createDirectory(String path, UfsAttributes attributes, StoreDeadline deadline);
+
+  /**
+   * Creates all of these directories without attributes, or none unless the failure is UNKNOWN. If
+   * the process dies, some may exist, but none without the first.
+   *
+   * @param paths at least one. The parent of each exists, or precedes it in the list
+   * @throws UfsException as {@link #createDirectory}; UNSUPPORTED unless {@link #supportsBatches()}
+   */
+  default void createDirectories(List<String> paths, StoreDeadline deadline) {
+    throw noBatches();
+  }
+
+  /**
+   * Deletes files, and ignores those that are absent. If one has another fingerprint, none is
+   * deleted. The call is not atomic: any failure after the first deletion is UNKNOWN.
+   *
+   * @param fingerprints the expected one for each path
+   * @throws UfsException as {@link #delete}; UNSUPPORTED unless {@link #supportsBatches()}
+   */
+  default void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
+    throw noBatches();
+  }
+
+  private UfsException noBatches() {
+    return new UfsException(
+        UfsException.Kind.UNSUPPORTED,
+        "A store of type '" + type() + "' has no batches: " + uriOf(""));
+  }
 
   /** Creates one empty file; otherwise as {@link #createDirectory}. */
   UfsStatus createFile(String path, UfsAttributes attributes, StoreDeadline deadline);
@@ -380,6 +423,14 @@ public interface UnderFileSystem extends AutoCloseable {
 
   /** Whether {@code expectedFingerprint} is checked in the same step as the change. */
   default boolean supportsConditionalMutations() {
+    return false;
+  }
+
+  /**
+   * Whether {@link #createDirectories} and {@link #deleteFiles} work, and {@link #statuses} is
+   * cheaper than single lookups. Such a store must support flat listings, and must have no owners.
+   */
+  default boolean supportsBatches() {
     return false;
   }
 

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.request;
 
 import io.cadastre.ufs.spi.DaemonThreads;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -12,7 +12,9 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,9 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** A few threads for requests of one call that need not wait for each other. Thread-safe. */
-final class RequestThreads implements AutoCloseable {
+public final class RequestThreads implements AutoCloseable {
   private static final long IDLE_SECONDS = 30;
 
   private final ExecutorService threads;
@@ -31,7 +34,7 @@ final class RequestThreads implements AutoCloseable {
   /**
    * @param most requests under way at once, for all calls
    */
-  RequestThreads(String name, int most) {
+  public RequestThreads(String name, int most) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             most,
@@ -53,7 +56,7 @@ final class RequestThreads implements AutoCloseable {
    * @throws UfsException that of the first request that failed; those behind it may not have been
    *     sent
    */
-  <T> List<T> all(List<Callable<T>> requests) {
+  public <T> List<T> all(List<Callable<T>> requests) {
     AtomicBoolean over = new AtomicBoolean();
     List<Future<T>> running = new ArrayList<>();
     requests.forEach(
@@ -86,7 +89,7 @@ final class RequestThreads implements AutoCloseable {
    * @return the responses of those that were sent, in order
    * @throws UfsException of a request that failed; one that is UNKNOWN, if there is any
    */
-  <T> List<T> first(List<Callable<T>> requests, BooleanSupplier proceed) {
+  public <T> List<T> first(List<Callable<T>> requests, BooleanSupplier proceed) {
     CompletionService<T> ended = new ExecutorCompletionService<>(threads);
     List<Future<T>> sent = new ArrayList<>();
     UfsException failure = null;
@@ -127,8 +130,21 @@ final class RequestThreads implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts a request that changes nothing, and returns the call that waits for its response. That
+   * call sends the request itself if no thread has taken it, so busy threads delay nobody.
+   */
+  public <T> Supplier<T> read(Supplier<T> request) {
+    FutureTask<T> task = new FutureTask<>(request::get);
+    Future<?> unused = start(Executors.callable(task));
+    return () -> {
+      task.run();
+      return resultOf(task);
+    };
+  }
+
   /** Queues a request, and does not wait for it. */
-  <T> Future<T> start(Callable<T> request) {
+  public <T> Future<T> start(Callable<T> request) {
     try {
       return threads.submit(request);
     } catch (RejectedExecutionException e) {
@@ -137,7 +153,7 @@ final class RequestThreads implements AutoCloseable {
   }
 
   /** Returns when the request has ended in any way, or at `end`. */
-  static void await(Future<?> request, StoreDeadline end) {
+  public static void await(Future<?> request, StoreDeadline end) {
     try {
       request.get(end.remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | CancellationException | TimeoutException e) {
@@ -149,7 +165,7 @@ final class RequestThreads implements AutoCloseable {
   }
 
   /** Returns the response of a request that has ended, or throws its failure. */
-  static <T> T resultOf(Future<T> request) {
+  public static <T> T resultOf(Future<T> request) {
     try {
       return request.get();
     } catch (ExecutionException e) {
@@ -160,7 +176,7 @@ final class RequestThreads implements AutoCloseable {
     }
   }
 
-  static boolean hasFailed(Future<?> request) {
+  public static boolean hasFailed(Future<?> request) {
     try {
       if (request.isDone()) {
         resultOf(request);

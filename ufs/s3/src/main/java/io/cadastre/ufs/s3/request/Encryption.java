@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.request;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.spi.UfsSettings;
@@ -12,14 +12,14 @@ import java.util.TreeMap;
  *
  * @param headers of each such request; empty for the bucket's default
  */
-record Encryption(Map<String, String> headers) {
-  static final String ALGORITHM = "s3.encryption";
-  static final String KEY = "s3.encryption.key";
+public record Encryption(Map<String, String> headers) {
+  public static final String ALGORITHM = "s3.encryption";
+  public static final String KEY = "s3.encryption.key";
 
   /** The header of the algorithm, and the prefix of all other encryption headers. */
-  static final String HEADER = "x-amz-server-side-encryption";
+  public static final String HEADER = "x-amz-server-side-encryption";
 
-  static final String KEY_HEADER = HEADER + "-aws-kms-key-id";
+  public static final String KEY_HEADER = HEADER + "-aws-kms-key-id";
 
   private static final String KMS = "aws:kms";
 
@@ -28,7 +28,7 @@ record Encryption(Map<String, String> headers) {
    *
    * @throws MetadataException INVALID_ARGUMENT
    */
-  static Encryption of(UfsSettings settings) {
+  public static Encryption of(UfsSettings settings) {
     Optional<String> algorithm = settings.option(ALGORITHM).map(Encryption::algorithm);
     Optional<String> key = settings.option(KEY).map(String::strip);
     if (key.isEmpty()) {
@@ -61,12 +61,12 @@ record Encryption(Map<String, String> headers) {
     return algorithm.startsWith(KMS);
   }
 
-  boolean usesKms() {
+  public boolean usesKms() {
     return isKms(headers.getOrDefault(HEADER, ""));
   }
 
   /** Adds this encryption to an object's headers, unless the object has its own KMS key. */
-  Map<String, String> on(Map<String, String> object) {
+  public Map<String, String> on(Map<String, String> object) {
     Map<String, String> all = new TreeMap<>(object);
     if (!isKms(object.getOrDefault(HEADER, ""))) {
       all.putAll(headers);

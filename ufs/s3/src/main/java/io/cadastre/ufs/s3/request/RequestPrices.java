@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.request;
 
 import io.cadastre.ufs.spi.StorePrices;
 import io.cadastre.ufs.spi.StoreRequests.Kind;
@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The prices that the option `s3.prices` names. Stateless. */
-final class RequestPrices {
-  static final String EXPECTED =
+public final class RequestPrices {
+  public static final String EXPECTED =
       "aws, none, or dollars per 1,000 requests such as LIST=0.005,HEAD=0.0004";
 
   /** Of S3 Standard in us-east-1, by the price list of 2026; deletes are free. */
@@ -28,7 +28,7 @@ final class RequestPrices {
   private RequestPrices() {}
 
   /** The prices; empty if the text cannot be read. */
-  static Optional<StorePrices> parse(String text) {
+  public static Optional<StorePrices> parse(String text) {
     return switch (text.strip().toLowerCase(Locale.ROOT)) {
       case "aws" -> Optional.of(AWS);
       case "none" -> Optional.of(StorePrices.NONE);

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.request;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
  * <p>The requests must be started in their order, so that none waits for one without a thread. Used
  * by one thread.
  */
-final class MarkersFirst<T> {
+public final class MarkersFirst<T> {
   private record Marker(String key, CountDownLatch written) {}
 
   private final boolean enabled;
@@ -22,21 +22,21 @@ final class MarkersFirst<T> {
   private final List<Callable<T>> requests = new ArrayList<>();
 
   /**
-   * @param enabled false for a store that is known to have no directories
+   * @param enabled false for a store that keeps no directory tree, whose writes need not wait
    */
-  MarkersFirst(boolean enabled) {
+  public MarkersFirst(boolean enabled) {
     this.enabled = enabled;
   }
 
   /** Adds the write of an object. Objects are added in key order. */
-  void add(ObjectStatus object, Callable<T> write) {
-    while (!enclosing.isEmpty() && !object.key().startsWith(enclosing.peek().key())) {
+  public void add(String key, Callable<T> write) {
+    while (!enclosing.isEmpty() && !key.startsWith(enclosing.peek().key())) {
       enclosing.pop();
     }
     Marker above = enclosing.peek();
     CountDownLatch written = new CountDownLatch(1);
-    if (enabled && object.isMarker()) {
-      enclosing.push(new Marker(object.key(), written));
+    if (enabled && key.endsWith("/")) {
+      enclosing.push(new Marker(key, written));
     }
     requests.add(
         () -> {
@@ -51,7 +51,7 @@ final class MarkersFirst<T> {
         });
   }
 
-  List<Callable<T>> requests() {
+  public List<Callable<T>> requests() {
     return requests;
   }
 }

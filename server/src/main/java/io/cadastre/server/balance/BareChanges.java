@@ -1,0 +1,43 @@
+package io.cadastre.server.balance;
+
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+
+/**
+ * Credits a bucket's mount with the requests that every bare client sends for a change: those that
+ * write, and the HEAD before a copy. Clients report their other lookups themselves. Thread-safe.
+ */
+public record BareChanges(LocalCounts counts) {
+  public void createDirectory(MountPoint mount) {
+    credit(mount, 1);
+  }
+
+  /** One delete request for up to a page of files. */
+  public void deleteFiles(MountPoint mount) {
+    credit(mount, 1);
+  }
+
+  /** The listing that shows a directory, and then a listing and a delete for each page. */
+  public void deleteTree(AppliedView view, MountPoint mount, long directoryId) {
+    credit(mount, 1 + 2 * ServedReads.pages(files(view, directoryId)));
+  }
+
+  public void renameFile(MountPoint mount) {
+    credit(mount, 3);
+  }
+
+  public void renameTree(AppliedView view, MountPoint mount, long directoryId) {
+    credit(mount, 2 * files(view, directoryId));
+    deleteTree(view, mount, directoryId);
+  }
+
+  private static long files(AppliedView view, long directoryId) {
+    return view.hasTotals() ? view.totals(directoryId).files() : 0;
+  }
+
+  private void credit(MountPoint mount, long requests) {
+    if (mount.isBucket()) {
+      counts.of(mount).saved(requests);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.cadastre.server.http.routes;
+
+import io.cadastre.core.api.FrameLimits;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.GetStatus;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.Json;
+import io.cadastre.core.json.StatusJson;
+import io.cadastre.server.http.request.ApiCalls;
+import io.cadastre.server.http.request.ApiExchange;
+import io.cadastre.server.http.request.HttpStatus;
+import io.cadastre.server.http.request.ReadFields;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * One request for the statuses of many paths. Each path is an ordinary call, with its own
+ * admission, sync and audit line. Confined to the request's event loop.
+ */
+final class StatusBatch {
+  /** Well below one user's share of the calls in progress. */
+  private static final int MAX_OPEN_CALLS = 32;
+
+  private final ApiCalls calls;
+  private final ApiExchange exchange;
+  private final SyncOptions sync;
+  private final Iterator<String> paths;
+  private final List<Json> entries = new ArrayList<>();
+  private final List<String> missing = new ArrayList<>();
+  private int open;
+  private boolean failed;
+
+  StatusBatch(ApiCalls calls, ApiExchange exchange) {
+    List<String> all = exchange.arguments().list("paths");
+    if (all.isEmpty() || all.size() > FrameLimits.MAX_BATCH_PATHS) {
+      throw MetadataException.invalid(
+          "paths", "expected 1 to " + FrameLimits.MAX_BATCH_PATHS + " paths, got " + all.size());
+    }
+    this.calls = calls;
+    this.exchange = exchange;
+    this.sync = ReadFields.sync(exchange);
+    this.paths = all.iterator();
+  }
+
+  /** Starts as many calls as may be open, or responds after the last one. */
+  void start() {
+    while (open < MAX_OPEN_CALLS && paths.hasNext() && !exchange.http().hasClientLeft()) {
+      String path = paths.next();
+      open++;
+      calls.read(
+          exchange,
+          CallRequest.newBuilder().setGetStatus(GetStatus.newBuilder().setPath(path).setSync(sync)),
+          response -> {
+            entries.add(
+                ApiCalls.served(StatusJson.of(response.getStatus(), path), response.getServed()));
+            ended();
+          },
+          failure -> refused(path, failure));
+    }
+    if (open == 0) {
+      exchange.answer(HttpStatus.OK, Json.object().put("entries", entries).put("missing", missing));
+    }
+  }
+
+  /** A failure of the cluster or a store would repeat for each path, so it ends the request. */
+  private void refused(String path, MetadataException failure) {
+    if (failure.code() == ErrorCode.NOT_FOUND) {
+      missing.add(path);
+    } else if (failure.code().fault() != ErrorCode.Fault.CALLER && !failed) {
+      failed = true;
+      exchange.fail(failure);
+    }
+    ended();
+  }
+
+  private void ended() {
+    open--;
+    if (!failed) {
+      start();
+    }
+  }
+}

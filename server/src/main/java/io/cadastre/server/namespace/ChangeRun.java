@@ -1,0 +1,181 @@
+package io.cadastre.server.namespace;
+
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.Delete;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.sync.ChangeSyncs;
+import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.transaction.CallContext;
+import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.Operation;
+import io.cadastre.server.transaction.Resolution;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The syncs and attempts of one change. The paths that it depends on are synced first if they are
+ * due. A new path in a bucket is not, because the store looks it up under the change's lock anyway.
+ * That path is synced only after a refusal, and the change is planned again if the sync has found
+ * something. Its steps run one after the other, and never block.
+ */
+final class ChangeRun {
+  private static final CompletableFuture<String> NOTHING = CompletableFuture.completedFuture("");
+
+  private final Leadership leadership;
+  private final CallContext call;
+  private final CallRequest request;
+  private final List<NamespacePath> paths;
+  private final SyncService sync;
+  private final ResponseFilter filter;
+
+  /** The paths whose sync waits for a refusal, with the number of their components that exist. */
+  private final Map<NamespacePath, Integer> postponed = new LinkedHashMap<>();
+
+  private boolean maySyncAbove;
+
+  ChangeRun(
+      Leadership leadership,
+      CallContext call,
+      CallRequest request,
+      Operation operation,
+      List<NamespacePath> paths,
+      SyncService sync,
+      ResponseFilter filter) {
+    this.leadership = leadership;
+    this.call = call;
+    this.request = request;
+    this.paths = paths;
+    this.sync = sync;
+    this.filter = filter;
+    this.maySyncAbove =
+        request.getCreateFile().getParents() || request.getCreateDirectory().getParents();
+    try (AppliedView view = leadership.view()) {
+      for (NamespacePath path : paths) {
+        boolean inBucket =
+            view.mounts()
+                .resolve(path)
+                .map(MountResolution::mount)
+                .filter(on -> on.isBucket() && on.writable())
+                .isPresent();
+        if (inBucket && operation.storeChecksNewPath(view, path, call.caller())) {
+          resolve(view, path)
+              .filter(found -> !found.exists())
+              .ifPresent(found -> postponed.put(path, found.existingDepth()));
+        }
+      }
+    }
+  }
+
+  private Optional<Resolution> resolve(AppliedView view, NamespacePath path) {
+    return sync.freshness(leadership).rules().resolve(view, path);
+  }
+
+  private ChangeSyncs syncs() {
+    return sync.changes(leadership, call.caller().share(), call.deadlineNanos());
+  }
+
+  /** Syncs what the first attempt needs. */
+  CompletableFuture<String> prepare() {
+    return NOTHING
+        .thenCompose(unused -> syncAncestors())
+        .thenCompose(unused -> each(paths, this::syncFirst))
+        .thenCompose(unused -> syncDeleted());
+  }
+
+  private CompletableFuture<String> syncFirst(NamespacePath path) {
+    Integer existing = postponed.get(path);
+    return existing == null
+        ? syncs().beforeChange(path, request.getChangeSync())
+        : syncs().beforeNewEntry(path.ancestor(existing), request.getChangeSync());
+  }
+
+  /** Due directories are compared before they authorize a change, even one that needs no store. */
+  private CompletableFuture<String> syncAncestors() {
+    if (request.hasStartLoad()) {
+      return syncs().beforeLoad(NamespacePath.of(request.getStartLoad().getPath()));
+    }
+    if (request.getCreateFile().getParents()) {
+      return syncs().beforeParents(paths.get(0), request.getChangeSync());
+    }
+    return each(
+        request.hasDelete() ? List.of(NamespacePath.of(request.getDelete().getPath())) : paths,
+        path -> syncs().beforeAccess(path, request.getChangeSync()));
+  }
+
+  /** A delete also depends on the entries below its path. */
+  private CompletableFuture<String> syncDeleted() {
+    Delete delete = request.getDelete();
+    if (!request.hasDelete() || delete.getCadastreOnly() || delete.getUnchecked()) {
+      return NOTHING;
+    }
+    return syncs()
+        .beforeDelete(
+            NamespacePath.of(delete.getPath()),
+            delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
+            request.getChangeSync());
+  }
+
+  /** Syncs what may have caused a refusal, and returns whether another attempt can differ. */
+  CompletableFuture<Boolean> syncAfter(MetadataException refusal) {
+    if (refusal.advice().outcome() != RetryAdvice.Outcome.FAILED) {
+      return CompletableFuture.completedFuture(false);
+    }
+    if (maySyncAbove && refusal.code() == ErrorCode.OUT_OF_SYNC) {
+      // A create with parents finds out only in the store that a known directory has vanished.
+      maySyncAbove = false;
+      List<NamespacePath> above =
+          paths.stream()
+              .flatMap(path -> IntStream.range(1, path.depth()).mapToObj(path::ancestor))
+              .toList();
+      return syncPaths(above, SyncOptions.newBuilder().setIntervalMillis(0).build())
+          .thenApply(unused -> true);
+    }
+    if (postponed.isEmpty() || refusal.code().fault() == ErrorCode.Fault.STORE) {
+      return CompletableFuture.completedFuture(false);
+    }
+    Map<NamespacePath, Integer> before = Map.copyOf(postponed);
+    List<NamespacePath> due = List.copyOf(postponed.keySet());
+    postponed.clear();
+    return syncPaths(due, request.getChangeSync()).thenApply(unused -> hasChanged(before));
+  }
+
+  private boolean hasChanged(Map<NamespacePath, Integer> existing) {
+    try (AppliedView view = leadership.view()) {
+      return existing.keySet().stream()
+          .anyMatch(
+              path ->
+                  !resolve(view, path)
+                      .map(Resolution::existingDepth)
+                      .equals(Optional.of(existing.get(path))));
+    }
+  }
+
+  private CompletableFuture<String> syncPaths(List<NamespacePath> which, SyncOptions options) {
+    return each(which, path -> syncs().beforeChange(path, options))
+        .exceptionally(
+            failure -> {
+              throw filter.syncError(call.caller(), paths, failure);
+            });
+  }
+
+  private static CompletableFuture<String> each(
+      List<NamespacePath> paths, Function<NamespacePath, CompletableFuture<String>> step) {
+    CompletableFuture<String> done = NOTHING;
+    for (NamespacePath path : paths) {
+      done = done.thenCompose(unused -> step.apply(path));
+    }
+    return done;
+  }
+}

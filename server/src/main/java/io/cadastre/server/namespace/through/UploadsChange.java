@@ -1,0 +1,120 @@
+package io.cadastre.server.namespace.through;
+
+import io.cadastre.core.api.proto.Done;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.transaction.EvidenceRule;
+import io.cadastre.server.transaction.IntentKind;
+import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.transaction.StoreCall;
+import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Prepares a bucket for many uploads: checks that no directory has one of their names, and creates
+ * their missing parents.
+ *
+ * @param directories the missing parents; each follows its own parent
+ * @param mayReplaceUnknown whether an upload may replace an object that the namespace lacks
+ */
+record UploadsChange(
+    MountedFileSystems mounted,
+    MountPoint mount,
+    List<Resolution> files,
+    List<NamespacePath> directories,
+    MissingMarkers markers,
+    boolean mayReplaceUnknown,
+    List<JournalRecord> records)
+    implements StoreChange {
+  @Override
+  public long mountId() {
+    return mount.mountId();
+  }
+
+  @Override
+  public Optional<OpenIntent.Builder> intent() {
+    if (directories.isEmpty()) {
+      return Optional.empty();
+    }
+    OpenIntent.Builder intent =
+        OpenIntent.newBuilder().setMountId(mountId()).setKind(IntentKind.MKDIR.name());
+    for (NamespacePath directory : directories) {
+      intent
+          .addStorePaths(inStore(directory))
+          .addBefore(StoreState.ABSENT)
+          .addAfter(StoreState.DIRECTORY);
+    }
+    // A new leader takes these locks. The effect also invalidates the files in existing
+    // directories.
+    files.stream()
+        .map(
+            file ->
+                file.path()
+                    .ancestor(Math.min(file.existingDepth() + 1, file.path().depth()))
+                    .toString())
+        .distinct()
+        .forEach(intent::addPaths);
+    return Optional.of(intent);
+  }
+
+  private String inStore(NamespacePath path) {
+    return path.relativeTo(mount.path());
+  }
+
+  @Override
+  public Effect plannedEffect() {
+    String uri = mounted.of(mount).store().uriOf(inStore(files.get(0).path()));
+    return new Effect(records, Done.newBuilder().setChanged(true).setStoreUri(uri).build());
+  }
+
+  @Override
+  public Effect execute(StoreCall call) {
+    FencedStore store = new FencedStore(mounted, mount, call);
+    List<JournalRecord> evidence = checkNothingInTheWay(store);
+    if (!directories.isEmpty()) {
+      markers.write(store);
+      try {
+        store.createDirectories(directories.stream().map(this::inStore).toList());
+      } catch (UfsException e) {
+        throw store.failure(CreateChange.error(e, directories.get(0)));
+      }
+    }
+    return plannedEffect().and(evidence);
+  }
+
+  /** Returns the evidence of the objects that the namespace lacks. */
+  private List<JournalRecord> checkNothingInTheWay(FencedStore store) {
+    List<Resolution> checked = files.stream().filter(Resolution::parentExists).toList();
+    Map<String, UfsStatus> found =
+        store.statuses(checked.stream().map(file -> inStore(file.path())).toList());
+    Set<JournalRecord> evidence = new LinkedHashSet<>();
+    for (Resolution file : checked) {
+      UfsStatus there = found.get(inStore(file.path()));
+      if (there == null || (there.isFile() && file.exists())) {
+        continue;
+      }
+      if (!there.isFile() || !mayReplaceUnknown) {
+        throw FencedStore.unknownToNamespace(file.path());
+      }
+      try (AppliedView view = store.call().view()) {
+        evidence.addAll(EvidenceRule.ofNew(view, file.parentId(), file.path().name()));
+      }
+    }
+    return List.copyOf(evidence);
+  }
+
+  @Override
+  public String toString() {
+    return "prepare " + files.size() + " uploads, from " + files.get(0).path() + " on";
+  }
+}

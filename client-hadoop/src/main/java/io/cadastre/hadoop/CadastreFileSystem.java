@@ -496,7 +496,9 @@ public final class CadastreFileSystem extends FileSystem {
         name -> {
           Copies.beforeMkdirs(side, qualified(path));
           trashRoots.beforeMkdirs(qualified(path));
-          return cluster.create("mkdir", mode, "path", name, "parents", true);
+          Map<String, Object> done = cluster.create("mkdir", mode, "path", name, "parents", true);
+          cluster.savings().ofMkdirs(name, Boolean.TRUE.equals(done.get("changed")));
+          return done;
         });
     return true;
   }
@@ -505,6 +507,7 @@ public final class CadastreFileSystem extends FileSystem {
   public boolean delete(Path path, boolean recursive) throws IOException {
     try {
       Copies.guardDelete(routineCheck, side, qualified(path));
+      cluster.savings().ofDelete(makeQualified(path).toUri().getPath());
       if (!find(path, name -> Copies.delete(side, qualified(path)))) {
         find(path, name -> delete(name, recursive));
       }
@@ -580,6 +583,7 @@ public final class CadastreFileSystem extends FileSystem {
   }
 
   private void rename(String from, String to, boolean overwrite) throws IOException {
+    cluster.savings().ofRename(from, to);
     try {
       if (overwrite) {
         cluster.replace(from, to);

@@ -56,6 +56,7 @@ public final class Masters {
   private final Routing routing;
   private final Epochs epochs;
   private final OperationIds operationIds = new OperationIds();
+  private final Savings savings = new Savings();
 
   /**
    * @param caller the headers that name the user; empty for the user of the token
@@ -85,6 +86,10 @@ public final class Masters {
     }
     routing = new Routing(masters, ROUTING_SEED, System::nanoTime);
     epochs = new Epochs(masters, this::probe, graceMillis);
+  }
+
+  public Savings savings() {
+    return savings;
   }
 
   /** Reads a successful response. If it throws, the request is sent again. */
@@ -129,6 +134,7 @@ public final class Masters {
     long start = System.nanoTime();
     epochs.survey();
     request.headers().putAll(syncHeaders);
+    savings.report(request.headers());
     List<Integer> order = routing.order(request.isChange());
     int limitedAnswers = 0;
     String progressId = null;

@@ -4,6 +4,7 @@ import io.cadastre.hadoop.config.Identity;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.hadoop.http.Masters;
 import io.cadastre.hadoop.http.Refusal;
+import io.cadastre.hadoop.http.Savings;
 import io.cadastre.hadoop.namespace.ListedEntry.Style;
 import io.cadastre.hadoop.store.Mounts;
 import java.io.IOException;
@@ -57,7 +58,22 @@ public final class Cluster {
 
   /** A status that the caller has requested, and that would have cost a request to the store. */
   public Entry requestedStatus(String path) throws IOException {
-    return new Entry(masters.get("/v1/status", reading(path)));
+    try {
+      Entry entry = new Entry(masters.get("/v1/status", reading(path)));
+      if (entry.isDirectory()) {
+        savings().ofStatusWithoutObject(path, false);
+      }
+      return entry;
+    } catch (Refusal e) {
+      if (e.is("NOT_FOUND")) {
+        savings().ofStatusWithoutObject(path, true);
+      }
+      throw e;
+    }
+  }
+
+  public Savings savings() {
+    return masters.savings();
   }
 
   /** A status for an open, a write or a copy. */

@@ -95,10 +95,14 @@ public final class Reads {
             openInStore(stores.of(place), place, listed, parameters), () -> reopen(file, planned)));
   }
 
+  /** Whether s3a would open the file without a HEAD. */
+  private static boolean isListed(OpenFileParameters parameters) {
+    return parameters.getStatus() != null || parameters.getOptions().get(LENGTH) != null;
+  }
+
   /** An empty file needs the HEAD, because s3a sends no GET for it. */
   private boolean mayDeferCheck(Entry file, OpenFileParameters parameters) throws IOException {
-    boolean listed = parameters.getStatus() != null || parameters.getOptions().get(LENGTH) != null;
-    return (listed || opensLazily)
+    return (isListed(parameters) || opensLazily)
         && checksLength
         && file.size() > 0
         && !file.etag().isEmpty()
@@ -138,6 +142,9 @@ public final class Reads {
   private FSDataInputStream open(Entry file, OpenFileParameters parameters) throws IOException {
     Path place = Stores.path(file.storeUri());
     FileSystem store = stores.of(place);
+    if (isListed(parameters)) {
+      cluster.savings().add(file.path(), -1);
+    }
     FileStatus actual = store.getFileStatus(place);
     if (actual.isDirectory()) {
       throw new FileNotFoundException(file.path() + " is a directory in its store");

@@ -22,11 +22,19 @@ final class ObjectWrite implements Write {
   /** Sends If-None-Match. An option and a path capability of s3a since Hadoop 3.4.2. */
   private static final String IF_ABSENT = "fs.option.create.conditional.overwrite";
 
+  /**
+   * Omits the listing that looks for a directory of this name, which the master has just sent. An
+   * option and a path capability of s3a since Hadoop 3.3.5.
+   */
+  private static final String WITHOUT_LOOKUP = "fs.s3a.create.performance";
+
   /** What a master gives a new file if the request has no mode. */
   private static final String DEFAULT_MODE = "0644";
 
   private final Cluster cluster;
   private final Announced file;
+  private final FileSystem store;
+  private final Path place;
   private final String mode;
   private final boolean conditional;
   private final FSDataOutputStream bytes;
@@ -44,6 +52,8 @@ final class ObjectWrite implements Write {
       throws IOException {
     this.cluster = cluster;
     this.file = file;
+    this.store = store;
+    this.place = place;
     mode = overwrite ? modeForOverwrite(wish) : Cluster.octal(wish.mode);
     conditional = !overwrite && store.hasPathCapability(place, IF_ABSENT);
     FSDataOutputStreamBuilder<?, ?> builder = store.createFile(place);
@@ -53,6 +63,10 @@ final class ObjectWrite implements Write {
     }
     if (conditional) {
       builder.must(IF_ABSENT, "true");
+      cluster.savings().add(file.path(), 2);
+    } else if (overwrite && store.hasPathCapability(place, WITHOUT_LOOKUP)) {
+      builder.opt(WITHOUT_LOOKUP, "true");
+      cluster.savings().add(file.path(), 1);
     }
     bytes = builder.build();
   }
@@ -108,8 +122,10 @@ final class ObjectWrite implements Write {
     try {
       cluster.change("complete", "path", file.path(), "overwrite", true, "mode", mode);
     } catch (Refusal e) {
-      // A permission was revoked during the upload, or the leader runs an earlier release.
-      if (!cluster.tryRefresh(file.path()).filter(Entry::isCompleteFile).isPresent()) {
+      // A permission was revoked during the upload, the leader runs an earlier release, or another
+      // program has already removed the object.
+      if (!cluster.tryRefresh(file.path()).filter(Entry::isCompleteFile).isPresent()
+          && store.exists(place)) {
         throw e;
       }
     }

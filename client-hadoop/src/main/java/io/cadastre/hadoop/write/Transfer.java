@@ -180,6 +180,9 @@ public final class Transfer {
       } catch (IOException | RuntimeException e) {
         out.discard(e);
         throw e;
+      } catch (Error e) {
+        out.discard(new IOException(e));
+        throw e;
       }
       out.publish();
     }

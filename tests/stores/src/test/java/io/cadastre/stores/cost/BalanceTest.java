@@ -1,6 +1,7 @@
 package io.cadastre.stores.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
@@ -10,9 +11,11 @@ import io.cadastre.core.api.proto.MountRequests;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.MasterCluster;
+import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -41,7 +44,7 @@ class BalanceTest {
   private final LongAdder ofClients = new LongAdder();
 
   @Test
-  void sentRequestsEqualTheBucketsCountAndSavedOnesAreWithinAFifthOfS3a() throws Exception {
+  void sentRequestsEqualTheBucketsCountAndSavedOnesAreWithinATenthOfS3a() throws Exception {
     for (int i = 0; i < PARTITIONS * FILES; i++) {
       bucket.write("table/day=" + i / FILES + "/part-" + i % FILES, new byte[] {1});
     }
@@ -87,10 +90,7 @@ class BalanceTest {
                 assertThat(sent.values().stream().mapToLong(Long::longValue).sum())
                     .isEqualTo(ofMasters.sum());
               });
-      Configuration bare = s3a();
-      bare.set("fs.s3a.endpoint", server.endpoint().toString());
-      bare.set("fs.s3a.endpoint.region", "us-east-1");
-      bare.set("fs.s3a.path.style.access", "true");
+      Configuration bare = bare(server);
       for (int member = 0; member < MasterCluster.SIZE; member++) {
         query(URI.create("s3a://bucket/table"), bare);
       }
@@ -104,8 +104,82 @@ class BalanceTest {
               + total(client).getSentMap()
               + ", bucket "
               + ofMasters.sum());
-      assertThat(saved).isCloseTo(avoided, withinPercentage(20));
+      assertThat(saved).isCloseTo(avoided, withinPercentage(10));
     }
+  }
+
+  @Test
+  void aCommitSendsFewerRequestsThanS3aAndTheBalanceShowsHowMany() throws Exception {
+    bucket.write("tables/other", new byte[] {1});
+    try (MemoryS3 server = new MemoryS3(bucket);
+        TestMaster master = TestMaster.in(directory).withHttp().start()) {
+      Map<String, String> options =
+          Map.of(
+              "s3.endpoint",
+              server.endpoint().toString(),
+              "s3.anonymous",
+              "true",
+              "s3.conditions",
+              "on");
+      MetadataClient client = master.client();
+      client.mount(
+          "/lake", "s3://bucket/", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+      LongAdder requests = new LongAdder();
+      server.between(
+          (request, store) -> {
+            requests.increment();
+            return store.get();
+          });
+      Configuration configuration = bare(server);
+      commit(URI.create("s3a://bucket/tables/bare"), configuration);
+      long ofS3a = requests.sumThenReset();
+      configuration.set("fs.cadastre.masters", "127.0.0.1:" + master.httpAddress().getPort());
+
+      commit(URI.create("cadastre:///lake/tables/ours"), configuration);
+
+      assertThat(requests.sum()).isLessThan(ofS3a);
+      await()
+          .untilAsserted(
+              () -> {
+                MountRequests total = total(client);
+                long sent = total.getSentMap().values().stream().mapToLong(Long::longValue).sum();
+                assertThat(total.getSaved() - sent).isCloseTo(ofS3a - requests.sum(), within(5L));
+              });
+    }
+  }
+
+  /** The calls of Spark's default committer, for one task that writes 20 partitions. */
+  private static void commit(URI table, Configuration configuration) throws Exception {
+    try (FileSystem files = FileSystem.newInstance(table, configuration, "admin")) {
+      Path top = new Path(table);
+      Path attempt = new Path(top, "_temporary/0/_temporary/attempt");
+      Path task = new Path(top, "_temporary/0/task");
+      assertThat(files.exists(top)).isFalse();
+      files.mkdirs(task.getParent());
+      for (int day = 0; day < 20; day++) {
+        Path file = new Path(attempt, "day=" + day + "/part");
+        try (OutputStream out = files.create(file, false)) {
+          out.write(1);
+        }
+        assertThat(files.getFileStatus(file).getLen()).isEqualTo(1);
+      }
+      assertThat(files.rename(attempt, task)).isTrue();
+      for (FileStatus partition : files.listStatus(task)) {
+        Path target = new Path(top, partition.getPath().getName());
+        assertThat(!files.exists(target) && files.rename(partition.getPath(), target)).isTrue();
+      }
+      assertThat(files.delete(new Path(top, "_temporary"), true)).isTrue();
+      files.create(new Path(top, "_SUCCESS")).close();
+      assertThat(files.listStatus(top)).hasSize(21);
+    }
+  }
+
+  private static Configuration bare(MemoryS3 server) {
+    Configuration bare = s3a();
+    bare.set("fs.s3a.endpoint", server.endpoint().toString());
+    bare.set("fs.s3a.endpoint.region", "us-east-1");
+    bare.set("fs.s3a.path.style.access", "true");
+    return bare;
   }
 
   private static MountRequests total(MetadataClient client) {

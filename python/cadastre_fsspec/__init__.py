@@ -1,7 +1,8 @@
 """The namespace of a Cadastre cluster for fsspec, and so for pandas, Dask, PyArrow and others.
 
 Names and attributes come from the cluster, bytes from the store's own driver (s3fs for S3 and so on) with its own
-credentials. Nothing is cached: each listing is what the cluster knows at that moment. Manual: docs/clients/python.md.
+credentials. By default nothing is cached: each listing is what the cluster knows at that moment.
+Manual: docs/clients/python.md.
 """
 
 from .errors import ERRORS, UNSETTLED, NoAnswer

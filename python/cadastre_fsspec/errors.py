@@ -57,6 +57,11 @@ class Refusal(NamedTuple):
         return error
 
 
+def is_partly_done(error: NoAnswer) -> bool:
+    """Whether a change has ended, and the store may have made a part of it."""
+    return bool(error.refusal and error.refusal.code == "OUTCOME_UNKNOWN" and not error.temporary)
+
+
 class CutOff(Exception):
     """A listing has ended with an error in place of its last line."""
 

@@ -3,38 +3,45 @@
 import hashlib
 import io
 import os
+import posixpath
 from contextlib import nullcontext, suppress
 from datetime import datetime, timezone
 from glob import has_magic
+from itertools import groupby
 from operator import itemgetter
-from typing import Any, Callable, Optional, Sequence, Union
+from typing import Any, Callable, Iterable, Optional, Sequence, Union
 from weakref import WeakValueDictionary
 
 from fsspec import AbstractFileSystem
 from fsspec.callbacks import NoOpCallback
 from fsspec.compression import compr
 from fsspec.core import get_compression
+from fsspec.dircache import DirCache
 from fsspec.utils import isfilelike
 
+from .batches import delete_files
 from .buckets import BucketSettings
+from .bulk import Progress, Transfer, Transfers
+from .cache import ListingsCache
 from .identity import Identity
 from .inventory import read_inventory
 from .links import check_target, follow_links, refuse_linked_directory
+from .lookups import Lookups
 from .masters import Masters
 from .namespace import NAME_FIELDS, Entry, Namespace
 from .newfile import NewCompressedFile, NewFile, NewTextFile
 from .options import warn_of_bare_number, warn_of_unknown
 from .pairing import local, pair_copies, pair_moves
 from .paths import PathLike, Paths, normalize, topmost
-from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, may_enter
+from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern
 from .plans import Pairs
 from .reading import Reader, is_absent
-from .savings import COST, NEUTRAL
-from .stores import Drivers, StoreFile
+from .stores import Drivers, StoreFile, is_object
 from .transactions import FileTransaction
-from .transfers import Copier, Mover
+from .transfers import Copier, Mover, copy_bytes
 from .waiting import Timeout, wait_for
 from .watching import PAGE_CHANGES, Watch, read_page
+from .workers import concurrently, worker_count
 from .writing import Writer, is_listed
 
 _WHOLE = "_reads_whole_file"  # An argument that fsspec's `open` passes on to `_open`.
@@ -52,7 +59,7 @@ class CadastreFileSystem(AbstractFileSystem):
                  timeout: Union[float, str] = 60, sync_tables: Union[bool, str] = True, list_gzip: Union[bool, str] = True,
                  length_check: Union[bool, str] = True, commit_wait: Union[float, str] = 3,
                  groups: Union[str, list[str], None] = None, s3_from_mount: Union[bool, str] = False, **kwargs: Any) -> None:
-        super().__init__(**kwargs)
+        super().__init__(**{name: value for name, value in kwargs.items() if name != "max_paths"})
         warn_of_unknown(kwargs, CadastreFileSystem.__init__)
         # Options from environment variables and INI files are strings.
         tables, gzip = _flag("sync_tables", sync_tables), _flag("list_gzip", list_gzip)
@@ -61,9 +68,14 @@ class CadastreFileSystem(AbstractFileSystem):
         interval = "" if sync_interval is None else str(sync_interval)
         warn_of_bare_number("sync_interval", interval)
         self._namespace = Namespace(Masters(addresses, Identity(token, user, groups), tls_ca, seconds), interval, tables, gzip)
+        self._one_call = self._namespace.calls.one
+        self._savings = self._namespace.savings
+        cache = _listings_cache(kwargs, self)
+        self._lookups = Lookups(self._namespace, cache)
         buckets = BucketSettings(lambda: self._namespace.mounts().entries(), _flag("s3_from_mount", s3_from_mount))
-        drivers = Drivers(store_options or {}, buckets)
-        self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait))
+        drivers = Drivers(store_options or {}, buckets, self._namespace.calls)
+        self._reader = Reader(self._namespace, drivers, _flag("length_check", length_check), _seconds("commit_wait", commit_wait),
+                              sizes_are_cached=bool(cache))
         self._writer = Writer(self._namespace, drivers)
         self._copier = Copier(self._namespace, self._reader, self._writer, drivers)
         self._new_files: WeakValueDictionary[str, NewFile] = WeakValueDictionary()
@@ -74,22 +86,47 @@ class CadastreFileSystem(AbstractFileSystem):
 
     # Attributes and listings
 
-    def info(self, path: PathLike, **kwargs: Any) -> Entry:
-        entry = self._namespace.status(normalize(path), self._namespace.savings.of_status(normalize(path)))
+    def info(self, path: PathLike, refresh: bool = False, **kwargs: Any) -> Entry:
+        path = normalize(path)
+        if refresh:
+            self._lookups.invalidate_cache(path, below=False)
+        return self._shown(self._lookups.full_status(path, self._savings.of_status(path)))
+
+    def _shown(self, entry: Entry) -> Entry:
         if is_absent(entry):
             raise FileNotFoundError(f"{entry['name']} does not exist yet: its writer has not closed it")
-        return follow_links(self._namespace, [entry])[0]
+        return follow_links(self._namespace, [entry.copy()])[0]
 
-    def _type(self, path: PathLike) -> str:
-        entry = self._namespace.lookup(normalize(path), effect=self._namespace.savings.of_status(normalize(path)))
-        return str(follow_links(self._namespace, [entry])[0]["type"]) if entry and not is_absent(entry) else ""
+    def _visible(self, path: PathLike) -> Optional[Entry]:
+        entry = self._lookups.lookup(normalize(path), self._savings.of_status(normalize(path)))
+        return self._shown(entry) if entry and not is_absent(entry) else None
 
-    def exists(self, path: PathLike, **kwargs: Any) -> bool:
-        return bool(self._type(path))
+    def sizes(self, paths: Iterable[PathLike]) -> list[int]:
+        names = [normalize(path) for path in paths]
+        with self._one_call():
+            self._lookups.prefetch(names)
+            return [self._shown(self._status_to_read(name))["size"] for name in names]
+
+    def invalidate_cache(self, path: Optional[PathLike] = None) -> None:
+        """Drops the cached listings at, above and below a path, or all. To make the cluster sync a path, use `invalidate`."""
+        self._lookups.invalidate_cache(normalize(path or "/"), below=True)
+
+    def isdir(self, path: PathLike) -> bool:
+        with suppress(OSError):
+            if (entry := self._visible(path)) and entry["type"] == "directory":
+                self._savings.add_pages(entry["name"], entry.get("childCount") or 0)
+                return True
+        return False
+
+    def exists(self, path: PathLike, refresh: bool = False, **kwargs: Any) -> bool:
+        if refresh:
+            self._lookups.invalidate_cache(normalize(path), below=False)
+        return bool(self._visible(path))
 
     def isfile(self, path: PathLike) -> bool:
         """Also true for an object that this instance is writing: after a failure, DuckDB deletes only what is a file."""
-        return self._type(path) == "file" or bool(self._being_written(normalize(path)))
+        entry = self._visible(path)
+        return bool(entry and entry["type"] == "file") or bool(self._being_written(normalize(path)))
 
     def _being_written(self, path: str) -> Optional[NewFile]:
         file = self._new_files.get(path)
@@ -112,9 +149,11 @@ class CadastreFileSystem(AbstractFileSystem):
     def checksum(self, path: PathLike) -> int:
         return int(self.ukey(path), 16)
 
-    def ls(self, path: PathLike, detail: bool = True, **kwargs: Any) -> list[Any]:
+    def ls(self, path: PathLike, detail: bool = True, refresh: bool = False, **kwargs: Any) -> list[Any]:
         path = normalize(path)
-        entries = self._follow_links(path, self._namespace.children(path, fields="" if detail else NAME_FIELDS))
+        if refresh:
+            self._lookups.invalidate_cache(path, below=False)
+        entries = self._follow_links(path, self._lookups.children(path, False, "" if detail else NAME_FIELDS))
         return [entry if detail else entry["name"] for entry in entries if is_listed(entry)]
 
     def _follow_links(self, path: str, listing: list[Entry]) -> list[Entry]:
@@ -128,6 +167,8 @@ class CadastreFileSystem(AbstractFileSystem):
         if maxdepth is not None and maxdepth < 1:
             return super().find(path, maxdepth, withdirs, detail=detail)  # Old versions of fsspec use 0; new ones refuse it.
         path = normalize(path)
+        if kwargs.get("refresh"):
+            self.invalidate_cache(path)
         fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
         found = self._find(path, maxdepth, withdirs, fields, directory_steps(kwargs.get("_pattern", ""), path))
         return found if detail else list(found)
@@ -151,9 +192,9 @@ class CadastreFileSystem(AbstractFileSystem):
 
     def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, steps: Sequence[str] = ()) -> dict[str, Entry]:
         try:
-            found = [self._namespace.status(path)] if withdirs else []
+            found = [self._lookups.full_status(path)] if withdirs else []
             if not found or found[0]["type"] == "directory":
-                found += self._below(path, maxdepth, fields, steps)
+                found += self._lookups.below(path, maxdepth, fields, steps)
         except FileNotFoundError:
             return {}
         except NotADirectoryError:
@@ -165,18 +206,6 @@ class CadastreFileSystem(AbstractFileSystem):
             return {}
         return {entry["name"]: entry for entry in sorted(self._follow_links(path, found), key=itemgetter("name"))
                 if is_listed(entry) and (withdirs or entry["type"] != "directory")}
-
-    def _below(self, directory: str, maxdepth: Optional[int], fields: str, steps: Sequence[str]) -> list[Entry]:
-        """Enters only the directories that match `steps`, which has one pattern for each level."""
-        if maxdepth == 1 or maxdepth is None and not steps:
-            return self._namespace.children(directory, maxdepth is None, fields)
-        entries = self._namespace.children(directory, False, fields)
-        # As in fsspec's `walk`. A listing without a depth is complete, or it fails.
-        skipped = (FileNotFoundError, NotADirectoryError, *([PermissionError] if maxdepth else []))
-        for child in [entry["name"] for entry in entries if entry["type"] == "directory" and may_enter(entry["name"], steps)]:
-            with suppress(*skipped):
-                entries += self._below(child, maxdepth and maxdepth - 1, fields, steps[1:])
-        return entries
 
     def du(self, path: PathLike, total: bool = True, maxdepth: Optional[int] = None, withdirs: bool = False, **kwargs: Any) -> Any:
         """Uses the directory's totals, or else a listing. fsspec's own `du` requests the status of each file."""
@@ -196,7 +225,9 @@ class CadastreFileSystem(AbstractFileSystem):
         path = normalize(path)
         if not literal and ("*" in path or "?" in path):
             raise ValueError("wait does not expand wildcards; pass one path, or literal=True if * or ? is part of its name")
-        return wait_for(self._namespace, path, timeout)
+        entry = wait_for(self._namespace, path, timeout)
+        self.invalidate_cache(posixpath.dirname(path))  # It may be the marker of a job that has written beside it.
+        return entry
 
     def invalidate(self, paths: Union[PathLike, Sequence[PathLike]], recursive: bool = False) -> None:
         """Reports paths that another program has created, changed or deleted in their stores. They are not patterns."""
@@ -272,8 +303,12 @@ class CadastreFileSystem(AbstractFileSystem):
             raise NotADirectoryError(f"Not a directory: {entry['name']}")
         self._namespace.change("delete", path=entry["name"], id=entry["id"])
 
-    def rm(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None) -> None:
+    def rm(self, path: Paths, recursive: bool = False, maxdepth: Optional[int] = None, batch_size: Optional[int] = None) -> None:
         """A missing path does not stop the others. In a list of a bucket's paths it is no error at all, as with s3fs."""
+        with self._one_call():
+            self._rm_all(path, recursive, maxdepth, worker_count(batch_size))
+
+    def _rm_all(self, path: Paths, recursive: bool, maxdepth: Optional[int], workers: int) -> None:
         targets = expand_to_remove(self, path)
         if maxdepth is not None:
             # fsspec counts the depth of a pattern's matches in its own way, so it gets the patterns.
@@ -282,12 +317,18 @@ class CadastreFileSystem(AbstractFileSystem):
             present = [each for each in named if each not in absent]
             targets = absent + (self.expand_path(list(present), recursive, maxdepth) if present else [])
             recursive = False
+        targets = topmost(list(set(targets))) if recursive else sorted(set(targets), reverse=True)
+        deleted = delete_files(self._namespace, [each for each in targets if not self._being_written(each)], workers)
+        targets = [each for each in targets if each not in deleted]
         missing = {}
-        for target in topmost(list(set(targets))) if recursive else sorted(set(targets), reverse=True):
+
+        def delete(target: str) -> None:
             try:
                 self._delete(target, recursive)
             except (FileNotFoundError, NotADirectoryError) as error:
                 missing[target] = error
+
+        concurrently(delete, targets, workers if len(topmost(targets)) == len(targets) else 1)
         if missing and not (isinstance(path, list) and all(map(self._namespace.mounts().is_in_bucket, missing))):
             raise missing[min(missing)]
 
@@ -297,8 +338,10 @@ class CadastreFileSystem(AbstractFileSystem):
         if maxdepth is not None and maxdepth < 1:
             raise ValueError("maxdepth must be at least 1")
         # The arguments of S3's API, such as SSEKMSKeyId, apply to the copies of a move between mounts.
-        mover = Mover(self._namespace, self._copier, overwrite, {name: kwargs[name] for name in kwargs if name[0].isupper()})
-        mover.move(pair_moves(self, path1, path2, recursive), maxdepth if recursive else None)
+        arguments = {name: kwargs[name] for name in kwargs if name[0].isupper()}
+        mover = Mover(self._namespace, self._copier, overwrite, arguments, worker_count(kwargs.get("batch_size")))
+        with self._one_call():
+            mover.move(pair_moves(self, path1, path2, recursive), maxdepth if recursive else None)
 
     # Bytes
 
@@ -325,13 +368,19 @@ class CadastreFileSystem(AbstractFileSystem):
     def _open(self, path: str, mode: str = "rb", autocommit: bool = True, **kwargs: Any) -> Any:
         if mode == "rb":
             whole = kwargs.pop(_WHOLE, False)
-            entry = self._namespace.status(normalize(path), self._namespace.savings.of_open(normalize(path)))
+            entry = self._lookups.status(normalize(path)) if whole else self._status_to_read(normalize(path))
             return self._reader.open(entry, kwargs, whole)
         if mode not in ("wb", "xb"):
             raise ValueError(f"Mode {mode} is not supported: a file can be replaced, but not changed or appended to")
         file = NewFile(*self._writer.open(normalize(path), mode == "xb", autocommit, kwargs), autocommit)
         self._new_files[file.path] = file
         return file
+
+    def _status_to_read(self, path: str) -> Entry:
+        entry = self._lookups.status(path)
+        if is_object(entry.get("storeUri", "")):
+            self._savings.add_head(path)
+        return entry
 
     @property
     def transaction(self) -> FileTransaction:
@@ -344,11 +393,23 @@ class CadastreFileSystem(AbstractFileSystem):
         return self.transaction
 
     def cat_file(self, path: PathLike, start: Optional[int] = None, end: Optional[int] = None, **kwargs: Any) -> bytes:
-        effect = NEUTRAL if start is None and end is None else COST  # A range needs a HEAD.
-        return self._reader.read(self._namespace.status(normalize(path), effect), start, end, kwargs)
+        path = normalize(path)
+        entry = self._status_to_read(path) if start is None and end is None else self._lookups.status(path)
+        return self._reader.read(entry, start, end, kwargs)
+
+    def cat(self, path: Paths, recursive: bool = False, on_error: str = "raise", batch_size: Optional[int] = None,
+            **kwargs: Any) -> Any:
+        with self._one_call():
+            paths = self.expand_path(path, recursive, kwargs.pop("maxdepth", None))
+            if not isinstance(path, list) and paths == [self._strip_protocol(path)]:
+                return self.cat_file(paths[0], **kwargs)
+            self._lookups.prefetch(paths)
+            read = _returning(() if on_error == "raise" else (Exception,), lambda each: self.cat_file(each, **kwargs))
+            contents = zip(paths, concurrently(read, paths, worker_count(batch_size)))
+            return {each: data for each, data in contents if on_error == "return" or not isinstance(data, Exception)}
 
     def cat_ranges(self, paths: list[PathLike], starts: Any, ends: Any, max_gap: Optional[int] = None, on_error: str = "return",
-                   **kwargs: Any) -> list[Any]:
+                   batch_size: Optional[int] = None, **kwargs: Any) -> list[Any]:
         if max_gap is not None:
             raise NotImplementedError("cat_ranges: max_gap is not supported")
         if not isinstance(paths, list):
@@ -356,7 +417,22 @@ class CadastreFileSystem(AbstractFileSystem):
         starts, ends = (list(each) if hasattr(each, "__iter__") else [each] * len(paths) for each in (starts, ends))
         if not len(paths) == len(starts) == len(ends):
             raise ValueError("cat_ranges: expected as many starts and ends as paths")
-        return self._reader.read_ranges(list(zip(map(normalize, paths), starts, ends)), on_error == "return", kwargs)
+        names = list(map(normalize, paths))
+        with self._one_call():
+            self._lookups.prefetch(names)
+            read = _returning((OSError,) if on_error == "return" else (), lambda each: self.cat_file(*each, **kwargs))
+            return concurrently(read, list(zip(names, starts, ends)), worker_count(batch_size))
+
+    def pipe(self, path: Any, value: Optional[bytes] = None, batch_size: Optional[int] = None, callback: Any = None,
+             **kwargs: Any) -> None:
+        if not isinstance(path, dict):
+            super().pipe(path, value, **kwargs)
+            return
+        values = {normalize(name): data for name, data in path.items()}
+        with self._one_call():
+            transfers = self._transfers(lambda name, _, child: self.pipe_file(name, values[name], **kwargs),
+                                        Progress(callback, len(values)), worker_count(batch_size), kwargs)
+            transfers.run([(name, name) for name in values])
 
     def pipe_file(self, path: PathLike, value: bytes, mode: str = "overwrite", **kwargs: Any) -> None:
         with self.open(path, "xb" if mode == "create" else "wb", **kwargs) as file:
@@ -372,8 +448,11 @@ class CadastreFileSystem(AbstractFileSystem):
     # Copies
 
     def put(self, lpath: Paths, rpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
-            **kwargs: Any) -> None:
-        self._each(self.put_file, pair_copies(self, "put", lpath, rpath, recursive, maxdepth), callback, kwargs)
+            batch_size: Optional[int] = None, **kwargs: Any) -> None:
+        with self._one_call():
+            pairs = pair_copies(self, "put", lpath, rpath, recursive, maxdepth)
+            self._each(lambda source, target, child: self.put_file(source, target, callback=child, **kwargs), pairs,
+                       _local_type, callback, batch_size, kwargs)
 
     def put_file(self, lpath: PathLike, rpath: PathLike, callback: Any = None, mode: str = "overwrite", **kwargs: Any) -> None:
         if os.path.isdir(lpath):
@@ -381,63 +460,109 @@ class CadastreFileSystem(AbstractFileSystem):
             return
         callback = callback or NoOpCallback()
         callback.set_size(os.path.getsize(lpath))
-        with self._copier.upload(local(lpath), normalize(rpath)) as source:
+        with self._one_call(), self._copier.upload(local(lpath), normalize(rpath)) as source:
             with self.open(rpath, "xb" if mode == "create" else "wb", **kwargs) as file:
-                while data := source.read(self.blocksize):
-                    callback.relative_update(file.write(data))
+                copy_bytes(source, file, callback)
 
     def get(self, rpath: Paths, lpath: Paths, recursive: bool = False, callback: Any = None, maxdepth: Optional[int] = None,
-            **kwargs: Any) -> None:
+            batch_size: Optional[int] = None, **kwargs: Any) -> None:
         if isinstance(rpath, list) and isinstance(lpath, list) and any(map(isfilelike, lpath)):  # Open files have no paths to plan.
             super().get(rpath, lpath, recursive, callback or NoOpCallback(), **kwargs)
             return
-        self._each(self.get_file, pair_copies(self, "get", rpath, lpath, recursive, maxdepth), callback, kwargs)
+        with self._one_call():
+            pairs = self._pair_own("get", rpath, lpath, recursive, maxdepth)
+            self._each(lambda source, target, child: self.get_file(source, target, callback=child, **kwargs), pairs,
+                       self._own_type, callback, batch_size, None)
 
     def get_file(self, rpath: PathLike, lpath: Any = None, callback: Any = None, outfile: Any = None, **kwargs: Any) -> None:
         if outfile is None and isfilelike(lpath):
             outfile = lpath
-        entry = self._namespace.status(normalize(rpath))
-        if outfile is None and entry["type"] == "directory":
-            os.makedirs(lpath, exist_ok=True)
-            return
-        callback = callback or NoOpCallback()
-        kwargs[_WHOLE] = True
-        with self.open(rpath, "rb", **kwargs) as source:
-            callback.set_size(getattr(source, "size", None))
-            with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
-                while data := source.read(self.blocksize):
-                    out.write(data)
-                    callback.relative_update(len(data))
-
-    def _each(self, transfer: Callable[..., None], pairs: Pairs, callback: Any, options: dict[str, Any]) -> None:
-        self._copier.check(pairs)
-        callback = callback or NoOpCallback()
-        callback.set_size(len(pairs))
-        for source, target in callback.wrap(pairs):
-            if hasattr(type(callback), "branched"):
-                with callback.branched(source, target) as child:
-                    transfer(source, target, callback=child, **options)
-            else:  # Old versions of fsspec add the child to the options.
-                callback.branch(source, target, options)
-                transfer(source, target, **options)
+        with self._one_call():
+            entry = self._lookups.status(normalize(rpath))
+            if outfile is None and entry["type"] == "directory":
+                os.makedirs(lpath, exist_ok=True)
+                return
+            callback = callback or NoOpCallback()
+            kwargs[_WHOLE] = True
+            with self.open(rpath, "rb", **kwargs) as source:
+                callback.set_size(getattr(source, "size", None))
+                with self._copier.download(entry, local(lpath)) if outfile is None else nullcontext(outfile) as out:
+                    copy_bytes(source, out, callback)
 
     def copy(self, path1: Paths, path2: Paths, recursive: bool = False, maxdepth: Optional[int] = None,
-             on_error: Optional[str] = None, **kwargs: Any) -> None:
-        pairs = pair_copies(self, "copy", path1, path2, recursive, maxdepth)
-        self._copier.check(pairs)
-        for source, target in pairs:
-            try:
+             on_error: Optional[str] = None, batch_size: Optional[int] = None, callback: Any = None, **kwargs: Any) -> None:
+        raises = on_error == "raise" or on_error is None and not recursive
+
+        def copy_one(source: str, target: str, child: Any) -> None:
+            with nullcontext() if raises else suppress(FileNotFoundError):
                 self.cp_file(source, target, **kwargs)
-            except FileNotFoundError:
-                if on_error == "raise" or on_error is None and not recursive:
-                    raise
+
+        with self._one_call():
+            pairs = self._pair_own("copy", path1, path2, recursive, maxdepth)
+            self._each(copy_one, pairs, self._own_type, callback, batch_size, kwargs)
 
     def cp_file(self, path1: PathLike, path2: PathLike, **kwargs: Any) -> None:
-        entry = self._namespace.status(normalize(path1))
-        if entry["type"] == "directory":
-            self.makedirs(path2, exist_ok=True)
-        else:
-            self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
+        with self._one_call():
+            entry = self._status_to_read(normalize(path1))
+            if entry["type"] == "directory":
+                self.makedirs(path2, exist_ok=True)
+            else:
+                self._copier.copy(entry, normalize(path2), kwargs, deferred=self.transaction.files if self._intrans else None)
+
+    def _pair_own(self, method: str, sources: Paths, targets: Paths, recursive: bool, maxdepth: Optional[int]) -> Pairs:
+        pairs = pair_copies(self, method, sources, targets, recursive, maxdepth)
+        self._lookups.prefetch(source for source, _ in pairs)
+        return pairs
+
+    def _own_type(self, path: str) -> str:
+        with suppress(OSError):
+            entry = self._lookups.status(path)
+            return "" if entry["incomplete"] else str(entry["type"])
+        return ""
+
+    def _each(self, transfer: Transfer, pairs: Pairs, type_of: Callable[[str], str], callback: Any, batch_size: Optional[int],
+              write_options: Optional[dict[str, Any]]) -> None:
+        """A source without a type waits for those before it, so that a missing one stops the call there."""
+        workers = 1 if self._copier.check(pairs).is_ordered else worker_count(batch_size)
+        transfers = self._transfers(transfer, Progress(callback, len(pairs)), workers, write_options)
+        for exist, run in groupby(pairs, lambda pair: workers > 1 and bool(type_of(pair[0]))):
+            if exist:
+                transfers.run(list(run), lambda source: type_of(source) == "directory")
+            else:
+                transfers.run_in_order(list(run))
+
+    def _transfers(self, transfer: Transfer, progress: Progress, workers: int,
+                   write_options: Optional[dict[str, Any]]) -> Transfers:
+        """`write_options` is None unless the targets are in the namespace."""
+        plain = write_options is not None and write_options.get("mode") != "create" and "autocommit" not in write_options
+        return Transfers(self._namespace, transfer, progress, workers, plain and not self._intrans)
+
+
+def _local_type(path: str) -> str:
+    return "directory" if os.path.isdir(path) else "file" if os.path.exists(path) else ""
+
+
+def _returning(errors: tuple[type[Exception], ...], work: Callable[[Any], Any]) -> Callable[[Any], Any]:
+    """Makes a function return these errors instead of raising them."""
+
+    def attempt(item: Any) -> Any:
+        try:
+            return work(item)
+        except errors as error:
+            return error
+
+    return attempt
+
+
+def _listings_cache(options: dict[str, Any], fs: AbstractFileSystem) -> Optional[ListingsCache]:
+    """Unlike in fsspec, the cache is off unless it is asked for."""
+    seconds, paths = options.get("listings_expiry_time"), options.get("max_paths")
+    if not _flag("use_listings_cache", options.get("use_listings_cache", False)):
+        return None
+    if paths is not None and not str(paths).strip().isdigit():
+        raise ValueError(f"max_paths: expected a number of directories, got {paths!r}")
+    fs.dircache = DirCache(True, None if seconds is None else _seconds("listings_expiry_time", seconds))
+    return ListingsCache(fs.dircache, int(paths or 0))
 
 
 def _seconds(option: str, value: Union[float, str]) -> float:

@@ -48,6 +48,7 @@ class Masters:
         if identity.token and not all(_PRIVATE_URL.match(master) for master in self._urls):
             raise ValueError("token: a token is sent to another machine only over HTTPS. Set tls_ca")
         self._identity = identity
+        self.extra_headers: Callable[[], dict[str, str]] = dict  # Called once for each request.
         self._timeout = timeout
         if tls_ca:
             tls_context(tls_ca)  # Reports a wrong file even if no master uses TLS.
@@ -62,6 +63,10 @@ class Masters:
     def get(self, route: str, query: dict[str, str], headers: dict[str, str], read: Callable[[Any], T]) -> T:
         """Sends a GET. If `read` raises OSError or ValueError, the response was cut off and the request is repeated."""
         return self._ask(f"{route}?{parse.urlencode(query)}", None, headers, read)
+
+    def query(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
+        """Sends a POST that changes nothing."""
+        return self._ask(route, json.dumps(body).encode(), headers | {"Content-Type": "application/json"}, json.load)
 
     @contextmanager
     def stream(self, route: str, query: dict[str, str], headers: dict[str, str]) -> Iterator[HTTPResponse]:
@@ -79,17 +84,18 @@ class Masters:
 
     def _ask(self, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
              owner: Optional[ExitStack] = None) -> T:
-        """Tries one master after the other, for as long as their errors advise it. A request with data is a change."""
+        """Tries one master after the other, for as long as their errors advise it. A change has an operation id."""
         try:
-            headers = headers | self._identity.headers()
+            headers = headers | self._identity.headers() | self.extra_headers()
         except (OSError, UnicodeError) as error:
             raise NoAnswer(f"token: {self._identity.token} cannot be read: {error}") from None
         end = time.monotonic() + self._timeout
         self._epochs.survey()
+        change = "Operation-Id" in headers
         sent = False
         limited = 0
         progress_id = ""
-        for attempt, master in enumerate(itertools.cycle(self._routing.order(change=bool(data))), 1):
+        for attempt, master in enumerate(itertools.cycle(self._routing.order(change)), 1):
             try:
                 result = self._send(master, route, data, headers, read, owner)
                 self._routing.served(master)
@@ -105,10 +111,10 @@ class Masters:
                 refusal = refused.refusal
                 if refusal.retry not in ("elsewhere", "later"):
                     self._routing.served(master)
-                elif not data:  # A refused change says nothing about this master: any other would forward it to the leader.
+                elif not change:  # A refused change says nothing about this master: any other would forward it to the leader.
                     self._routing.failed(master)
                 # Only an error about the path may fail a read as OSError, because fsspec takes that for "absent".
-                if refusal.outcome == "failed" if data else refusal.code in ERRORS:
+                if refusal.outcome == "failed" if change else refusal.code in ERRORS:
                     raise refusal.exception() from None
             except BadRedirect as redirect:
                 sent = True
@@ -133,7 +139,7 @@ class Masters:
                 break
             if end_of_round or refusal.retry != "elsewhere":
                 time.sleep(PAUSE_SECONDS)
-        unknown = ". It is not known whether the change took effect" if data and sent else ""
+        unknown = ". It is not known whether the change took effect" if change and sent else ""
         no_answer = NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
         no_answer.temporary = refusal.retry in RETRIES
         no_answer.refusal = refusal
@@ -147,23 +153,23 @@ class Masters:
         request = self._endpoints[master].request(f"/v1/{route}", data, headers, self._timeout + _SLACK_SECONDS, works)
         if owner:
             with ExitStack() as stack:
-                if self._succeeded(master, response := stack.enter_context(request), data):
+                if self._succeeded(master, response := stack.enter_context(request), "Operation-Id" in headers):
                     owner.push(stack.pop_all())
                     return read(response)
                 body = response.read()
         else:  # In Python 3.15, ExitStack imports a module, which fails for a file that is closed while the interpreter exits.
             with request as response:
-                if self._succeeded(master, response, data):
+                if self._succeeded(master, response, "Operation-Id" in headers):
                     return read(response)
                 body = response.read()
         raise _Refused(Refusal.read(response.status, response.reason, body))
 
-    def _succeeded(self, master: str, response: HTTPResponse, data: Optional[bytes]) -> bool:
+    def _succeeded(self, master: str, response: HTTPResponse, change: bool) -> bool:
         """Also notes the epoch and the leader that the response names."""
         self._epochs.saw(master, response.headers)
         succeeded = 200 <= response.status < 300  # A proxy may turn 200 into 203.
         # A master that has just made a change is the best guess while the leader is unknown.
-        self._routing.saw_leader(response.headers[_LEADER_HEADER], master if data and succeeded else None)
+        self._routing.saw_leader(response.headers[_LEADER_HEADER], master if change and succeeded else None)
         return succeeded
 
     def _lost(self, master: str) -> None:

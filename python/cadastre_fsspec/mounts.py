@@ -19,6 +19,10 @@ class Mounts:
                 return mount, path.removeprefix(mount["path"].rstrip("/"))
         return {}, path
 
+    def point(self, path: str) -> str:
+        """The path of the mount that holds this path; empty outside mounts."""
+        return str(self._resolve(path)[0].get("path", ""))
+
     def uri(self, path: str) -> str:
         mount, rest = self._resolve(path)
         if not mount:

@@ -3,9 +3,10 @@
 import json
 import posixpath
 from contextlib import contextmanager, suppress
-from typing import Any, Iterator, Optional
+from typing import Any, Callable, Iterator, Optional, Sequence
 
-from .errors import Interrupted, NoAnswer, Refusal, code_of
+from .calls import Calls
+from .errors import Interrupted, NoAnswer, Refusal, code_of, is_partly_done
 from .identity import header_value
 from .listing import ACCEPT, Batch, Listing, for_fsspec, of_one_state, warn_once_if_stale
 from .masters import Masters
@@ -14,17 +15,36 @@ from .savings import NEUTRAL, Headers, Savings
 
 Entry = dict[str, Any]
 NAME_FIELDS = "path,type,incomplete"  # What a listing of names needs.
-_ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
-_MAX_INVALIDATED_PATHS = 1000
-_MAX_INVALIDATED_CHARS = 50_000
+ABSENT = ("NOT_FOUND", "NOT_A_DIRECTORY", "INVALID_PATH")
+_MAX_BATCH_PATHS = 1000
+_MAX_BATCH_BYTES = 50_000
+_MAY_CHANGE_SUBTREE = ("delete", "rename", "attributes", "invalidate")
+
+
+def in_batches(paths: Sequence[str]) -> Iterator[list[str]]:
+    """Cuts a list into parts that one call accepts."""
+    batch: list[str] = []
+    size = 0
+    for path in paths:
+        length = len(path.encode(errors="replace"))
+        if batch and (len(batch) == _MAX_BATCH_PATHS or size + length > _MAX_BATCH_BYTES):
+            yield batch
+            batch, size = [], 0
+        batch.append(path)
+        size += length
+    if batch:
+        yield batch
 
 
 class Namespace:
-    """Names and attributes in the cluster. Caches nothing."""
+    """Names and attributes in the cluster. Caches nothing but the mount table, during one call."""
 
     def __init__(self, masters: Masters, sync_interval: str, sync_tables: bool, list_gzip: bool) -> None:
         self._masters = masters
         self.savings = Savings()
+        self.calls = Calls()
+        self.on_change: Callable[[str, bool], None] = lambda path, below: None  # Also called if a change may have happened.
+        masters.extra_headers = self.savings.report
         self._query = {"sync-interval": sync_interval} if sync_interval else {}
         # These are headers because masters of earlier releases refuse fields that they do not know.
         self._read_headers = {"Cadastre-Sync-Tables": "true"} if sync_tables else {}
@@ -35,6 +55,34 @@ class Namespace:
     def status(self, path: str, effect: Headers = NEUTRAL) -> Entry:
         """`effect` is from `savings`. By default, the status is a step of another call, and saves the store nothing."""
         return for_fsspec(self._masters.get("status", {"path": path, **self._query}, self._read_headers | effect, json.load))
+
+    def statuses(self, paths: Sequence[str], sync: bool = True) -> dict[str, Optional[Entry]]:
+        """The status of each path, or None if it is missing. Leaves out other errors, and all paths on masters before 0.4.0."""
+        found: dict[str, Optional[Entry]] = {}
+        query = self._query if sync else {"sync-interval": "-1"}
+        for batch in in_batches(paths):
+            try:
+                result = self._masters.query("batch/status", {"paths": batch, **query}, self._read_headers | NEUTRAL)
+            except (OSError, NoAnswer) as error:
+                if isinstance(error, NoAnswer) and error.temporary:
+                    raise
+                break
+            found |= {entry["path"]: for_fsspec(entry) for entry in result["entries"]} | dict.fromkeys(result["missing"])
+        return found
+
+    def try_batch(self, route: str, paths: list[str]) -> Optional[Entry]:
+        """Changes many files of a bucket. Returns None if it has changed nothing, and each file needs its own call."""
+        try:
+            return self.change("batch/" + route, paths=paths)
+        except (OSError, NoAnswer) as error:
+            if isinstance(error, NoAnswer) and (error.temporary or is_partly_done(error)):
+                raise
+            return None
+
+    def loaded_totals(self, path: str) -> Entry:
+        """Counts what the cluster has loaded, without a request to the store."""
+        totals: Entry = self._masters.get("count", {"path": path, "skipSync": "true"}, {}, json.load)
+        return totals
 
     def status_within(self, path: str, sync_interval: str) -> Entry:
         """The status at this sync interval, even inside a table."""
@@ -47,7 +95,7 @@ class Namespace:
             warn_once_if_stale(count.get("staleReason", ""))
             return int(count["bytes"])
         except OSError as error:
-            if code_of(error) in _ABSENT:
+            if code_of(error) in ABSENT:
                 return 0
             raise
 
@@ -65,6 +113,8 @@ class Namespace:
             if access and error.refusal and error.refusal.code == "INVALID_ARGUMENT":  # Masters of earlier releases lack `access`.
                 return self.refresh(path)
             raise
+        finally:
+            self.on_change(path, False)
 
     def try_refresh(self, path: str) -> None:
         """For callers whose own result does not depend on it."""
@@ -76,7 +126,7 @@ class Namespace:
         try:
             return self.refresh(path) if fresh else self.status(path, effect)
         except OSError as error:
-            if code_of(error) in _ABSENT:
+            if code_of(error) in ABSENT:
                 return None
             raise
 
@@ -85,11 +135,13 @@ class Namespace:
         entry = self.lookup(path)
         return str(entry["type"]) if entry else ""
 
-    def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False) -> list[Entry]:
+    def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False,
+                 effect: Optional[Headers] = None) -> list[Entry]:
         """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields."""
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
         query |= {"sync-interval": "0"} if fresh else {}
-        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | self.savings.of_listing(path, recursive)
+        effect = self.savings.of_listing(path, recursive) | (effect or {})
+        headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | effect
         listing = Listing(path)
         while not listing.complete:
             with suppress(Interrupted):
@@ -111,7 +163,7 @@ class Namespace:
         return page
 
     def mounts(self) -> Mounts:
-        return Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"])
+        return self.calls.once("mounts", lambda: Mounts(self._masters.get("mounts", {}, {}, json.load)["mounts"]))
 
     def create(self, route: str, path: str, parents: bool = True, **body: Any) -> Entry:
         """`route` is "create" or "mkdir". The cluster refuses if one of its directories has vanished from the store."""
@@ -150,13 +202,13 @@ class Namespace:
         self.change("delete", path=path, id=entry["id"])
 
     def invalidate(self, paths: list[str], recursive: bool) -> None:
-        """Splits the paths into calls that the cluster accepts."""
-        if len(paths) > _MAX_INVALIDATED_PATHS or len(paths) > 1 and sum(map(len, paths)) > _MAX_INVALIDATED_CHARS:
-            self.invalidate(paths[:len(paths) // 2], recursive)
-            self.invalidate(paths[len(paths) // 2:], recursive)
-        elif paths:
-            self.change("invalidate", paths=paths, recursive=recursive)
+        for batch in in_batches(paths):
+            self.change("invalidate", paths=batch, recursive=recursive)
 
     def change(self, route: str, **body: Any) -> Entry:
-        done: Entry = self._masters.post(route, body, self._change_headers)
-        return done
+        try:
+            done: Entry = self._masters.post(route, body, self._change_headers)
+            return done
+        finally:
+            for path in (*body.get("paths", ()), *(body[name] for name in ("path", "source", "destination") if name in body)):
+                self.on_change(path, route in _MAY_CHANGE_SUBTREE)

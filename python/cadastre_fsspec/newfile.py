@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any, Callable, Optional
 
 from .endings import Closer, Ending, Failure
+from .objects import error_code
 from .stores import is_object
 from .writing import Draft
 
@@ -84,8 +85,7 @@ class _Upload:
         except BaseException as error:
             self.discard(upload_failed=True)
             # s3fs recognizes a lost exclusive upload only by a field that stores other than AWS leave out.
-            response = getattr(error.__cause__, "response", None)
-            if self._draft.exclusive and isinstance(response, dict) and response["Error"].get("Code") == "PreconditionFailed":
+            if self._draft.exclusive and error_code(error) == "PreconditionFailed":
                 raise FileExistsError(f"File exists: {self._path}") from error
             raise
 

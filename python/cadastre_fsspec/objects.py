@@ -23,6 +23,12 @@ _MAX_PARTS = 10_000
 _PART_BYTES = 50 << 20
 
 
+def error_code(error: BaseException) -> str:
+    """S3's code for an error of s3fs; empty for other errors."""
+    response = getattr(error.__cause__, "response", None)
+    return str(response.get("Error", {}).get("Code", "")) if isinstance(response, dict) else ""
+
+
 def mount_encryption(options: dict[str, str]) -> Arguments:
     """Reads the options as the masters do, which have validated them."""
     key = options.get("s3.encryption.key", "").strip()
@@ -108,6 +114,12 @@ class Original:
         self._address = {"Bucket": bucket, "Key": key, **driver.req_kw}
         self._head = driver.call_s3("head_object", **self._address)
 
+    def is_small(self) -> bool:
+        """Whether s3fs would use one CopyObject, after a HEAD of its own."""
+        from s3fs.core import MANAGED_COPY_THRESHOLD
+
+        return bool(self._head["ContentLength"] <= MANAGED_COPY_THRESHOLD)
+
     def encryption(self, destination_uri: str, of_mount: Arguments, moving: bool) -> Arguments:
         """Within its bucket, a move keeps a KMS key, as a rename does. A copy keeps it unless the mount names a key.
 
@@ -123,13 +135,11 @@ class Original:
 
         Only CopyObject, which s3fs uses for small objects, keeps headers, tags and annotations itself.
         """
-        from s3fs.core import MANAGED_COPY_THRESHOLD
-
         kept = self._fields(_RESET_BY_COPY_OBJECT)
         if (until := self._head.get("ObjectLockRetainUntilDate")) and until.timestamp() > time.time():  # S3 refuses a past date.
             kept |= self._fields(_RETENTION)
         size = self._head["ContentLength"]
-        if not uploaded and size <= MANAGED_COPY_THRESHOLD:
+        if not uploaded and self.is_small():
             return kept, False
         try:
             self._check_no_annotations()

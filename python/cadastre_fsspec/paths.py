@@ -3,7 +3,7 @@
 import os
 import posixpath
 import re
-from typing import Callable, Union
+from typing import Callable, Iterator, Union
 
 from fsspec import AbstractFileSystem
 
@@ -27,6 +27,17 @@ def normalize(path: PathLike) -> str:
 
 def is_below(path: str, directory: str) -> bool:
     return path != directory and path.startswith(directory.rstrip("/") + "/")
+
+
+def is_job_marker(path: str) -> bool:
+    """Readers take this file for the end of a job's other files."""
+    return posixpath.basename(path) == "_SUCCESS"
+
+
+def parents(path: str) -> Iterator[str]:
+    """From the nearest to the topmost."""
+    while (parent := posixpath.dirname(path)) not in ("", path):
+        yield (path := parent)
 
 
 def topmost(paths: list[str]) -> list[str]:

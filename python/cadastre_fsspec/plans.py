@@ -1,14 +1,13 @@
 """Checks all sources and targets of a call before anything changes, by their names and by their physical places."""
 
 import os
-import posixpath
 import shutil
 from functools import lru_cache
-from typing import Any, Callable, Iterator
+from typing import Any, Callable
 
 from .mounts import Mounts
 from .namespace import Namespace
-from .paths import is_below
+from .paths import is_below, parents
 from .stores import local_path
 
 Pairs = list[tuple[str, str]]  # Each source with its exact target, in order.
@@ -22,15 +21,24 @@ def same_file(source: str, target: str) -> OSError:
     return shutil.SameFileError(f"{source} and {target} are the same file or directory. Choose another destination")
 
 
+def _has_hard_links(target: str) -> bool:
+    """A download overwrites such a file in place while another thread has it open under one of its other names."""
+    try:
+        return isinstance(target, LocalPath) and os.path.isfile(target) and os.stat(target).st_nlink > 1
+    except OSError:
+        return False
+
+
 class Plan:
     """A move names only the tops of its trees. A copy names every file and directory."""
 
     def __init__(self, namespace: Namespace, mounts: Mounts, pairs: Pairs, moving: bool) -> None:
         self._namespace = namespace
-        self._mounts = mounts
+        self.mounts = mounts
         self._pairs = pairs
         self._moving = moving
         self._verb, self._nothing = ("move", "Nothing was moved") if moving else ("copy", "Nothing was copied")
+        self.is_ordered = False  # After `check`: whether the result may depend on the order of the pairs.
         self._real_directory: Any = lru_cache(maxsize=None)(os.path.realpath)
 
     def check(self) -> None:
@@ -38,6 +46,7 @@ class Plan:
         for source, target in self._pairs:
             if self._is_same_local_file(source, target):
                 raise same_file(source, target)
+            self.is_ordered |= len(self._pairs) > 1 and _has_hard_links(target)
         for locate in (self._by_name, self._in_cluster, self._on_this_host):
             self._check_overlaps(locate)
 
@@ -47,7 +56,7 @@ class Plan:
         return "" if isinstance(path, LocalPath) else path
 
     def _in_cluster(self, path: str, is_target: bool) -> str:
-        return "" if isinstance(path, LocalPath) else self._mounts.place(path)
+        return "" if isinstance(path, LocalPath) else self.mounts.place(path)
 
     def _on_this_host(self, path: str, is_target: bool) -> str:
         """A copy reads through a symbolic link, and a download writes through one. All other calls mean the link itself."""
@@ -60,7 +69,7 @@ class Plan:
         return os.path.normpath(os.path.join(self._real_directory(directory), name))
 
     def _local(self, path: str) -> str:
-        return path if isinstance(path, LocalPath) else local_path(self._mounts.find_uri(path) or "")
+        return path if isinstance(path, LocalPath) else local_path(self.mounts.find_uri(path) or "")
 
     def _is_same_local_file(self, source: str, target: str) -> bool:
         """Finds links and bind mounts. A move may replace a link to its source, and may change the case of a name."""
@@ -89,20 +98,24 @@ class Plan:
                 # If /a/d merges into /a, its child /a/d/d lands on /a/d itself.
                 if new in above_later_sources or is_below(old, new) and self._exists(source + old.removeprefix(new.rstrip("/"))):
                     raise self._overwrite(source, target, above_later_sources.get(new, source))
-                if any(parent in later_sources for parent in _parents(new)) and self._exists(target):
+                if any(parent in later_sources for parent in parents(new)) and self._exists(target):
                     raise self._overwrite(source, target, target)
-                above_later_sources |= dict.fromkeys(_parents(old), source)
+                above_later_sources |= dict.fromkeys(parents(old), source)
+            self.is_ordered |= self._moving and old in later_sources
             if old:
                 later_sources[old] = source
             if new:
                 targets[new] = source
         if self._moving:
             self._check_nested_targets(targets)
+        places = later_sources.keys() | targets.keys()
+        nested = self._moving and any(parent in places for place in places for parent in parents(place))
+        self.is_ordered |= nested or not later_sources.keys().isdisjoint(targets)
 
     def _check_nested_targets(self, targets: dict[str, str]) -> None:
         """One source must not land on an entry that moves with another."""
         for place, source in targets.items():
-            for parent in filter(targets.__contains__, _parents(place)):
+            for parent in filter(targets.__contains__, parents(place)):
                 inner = targets[parent] + place.removeprefix(parent.rstrip("/"))
                 if inner != source and self._exists(inner):
                     raise self._collision(source, inner, dict(self._pairs)[source])
@@ -121,8 +134,3 @@ class Plan:
     def _overwrite(self, source: str, target: str, victim: str) -> ValueError:
         return ValueError(f"Cannot {self._verb} {source} to {target}: that could overwrite {victim}, which is also a source. "
                           f"{self._nothing}; {self._verb} it to a temporary name first")
-
-
-def _parents(place: str) -> Iterator[str]:
-    while (parent := posixpath.dirname(place)) not in ("", place):
-        yield (place := parent)

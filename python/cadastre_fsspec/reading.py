@@ -2,19 +2,17 @@
 
 import os
 import time
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
-from typing import Any, Callable, Optional, TypeVar, Union
+from contextlib import ExitStack, suppress
+from typing import Any, Callable, Optional, TypeVar
 
 from .links import check_target
 from .namespace import Entry, Namespace
-from .savings import COST
 from .stores import Drivers, is_object, outside_mounts
+from .workers import concurrently
 
 T = TypeVar("T")
 # Masters of earlier releases delete a file before they rename another over it. Each further attempt needs another such rename.
 _MAX_ATTEMPTS = 10
-_MAX_CONCURRENT_RANGES = 16
 _MAX_PAUSE_SECONDS = 0.2
 
 
@@ -26,20 +24,56 @@ def is_absent(entry: Entry) -> bool:
 class Reader:
     """Reads files by the store's driver, and refreshes an entry that turns out to differ from its store."""
 
-    def __init__(self, namespace: Namespace, drivers: Drivers, checks_length: bool, commit_wait_seconds: float) -> None:
+    def __init__(self, namespace: Namespace, drivers: Drivers, checks_length: bool, commit_wait_seconds: float,
+                 sizes_are_cached: bool = False) -> None:
         self._namespace = namespace
         self._drivers = drivers
         self._checks_length = checks_length
+        self._sizes_are_cached = sizes_are_cached
         self._commit_wait_seconds = commit_wait_seconds
 
     def open(self, entry: Entry, options: dict[str, Any], whole: bool = False) -> Any:
-        """Fails if the size has changed, unless the caller reads the `whole` file. Others may have split it by its listed size."""
+        """Fails if the size has changed, unless the caller reads the `whole` file. Others may have split it by its listed size.
+
+        For an object, that is usually the failure of the first read.
+        """
+        if not (whole or self._checks_length) or options.get("size") not in (None, entry["size"]):
+            return self._open_checked(entry, options, whole)
+        if entry["size"] and (located := self._locate_listed(entry, options)):  # An empty object has no range to get.
+            from .pinned import PinnedFile, Resized, Version
+
+            def look_up() -> Version:
+                with self._open_checked(entry, {"cache_type": "none"}, whole) as now:
+                    return Version(now.size, now.details.get("ETag", ""))
+
+            with suppress(Resized):  # Some caches read when the file opens.
+                opened = PinnedFile(*located, look_up, options)
+                if whole:  # A copy must fail before it creates its target.
+                    opened.read(1)
+                    opened.seek(0)
+                return opened
+        return self._open_checked(entry, options, whole)
+
+    def _locate_listed(self, entry: Entry, options: dict[str, Any]) -> Optional[tuple[Any, str, Any]]:
+        """The driver, its path and the entry's version, if a GET can verify that."""
+        if not _etag(readable(entry)):
+            return None
+        driver, path = self._drivers.locate(entry["storeUri"])
+        if not any(base.__module__.startswith("s3fs.") for base in type(driver).__mro__):
+            return None
+        from .pinned import Version, is_supported
+
+        return (driver, path, Version(entry["size"], _etag(entry))) if is_supported(driver, options) else None
+
+    def _open_checked(self, entry: Entry, options: dict[str, Any], whole: bool) -> Any:
+        """Looks the file up in its store."""
         checked = self._checks_length and not whole
         planned = options.get("size")
         # With a size from the caller, s3fs would neither look the object up nor pin its ETag.
         options = {name: value for name, value in options.items() if name != "size"}
 
         def attempt(driver: Any, path: str, file: Entry) -> Any:
+            self._namespace.savings.add(file["name"], -1 if is_object(file["storeUri"]) else 0)
             with ExitStack() as on_failure:
                 opened = on_failure.enter_context(driver.open(path, "rb", **options))
                 size = getattr(opened, "size", None)
@@ -58,6 +92,10 @@ class Reader:
 
     def _check_replaced_by_cluster(self, file: Entry) -> None:
         """Returns if this read has only raced with a writer of the cluster, as it could in the store itself."""
+        if self._sizes_are_cached:  # That write may be long past.
+            if (current := self._namespace.refresh(file["name"])) and current["size"] != file["size"]:
+                raise _replaced(file, file["size"], current["size"])
+            return
         if is_object(file["storeUri"]) and self._awaits_commit(file):
             return
         # Other writers rename a new inode over the file, and the refresh waits for that rename.
@@ -78,40 +116,40 @@ class Reader:
         """Fetches exactly one range. Negative offsets count from the end."""
 
         def whole(driver: Any, path: str, file: Entry) -> bytes:
-            data: bytes = driver.cat_file(path, **options)
+            data = self._read_object(file) if not options else None
+            data = driver.cat_file(path, **options) if data is None else data
             if _is_stale(file, len(data)):
                 self._namespace.try_refresh(file["name"])
             return data
 
         if start is None and end is None:
             return self.in_store(entry, whole)
+        first, last, _ = slice(start, end).indices(entry["size"])
+        if first < last and not options and (located := self._locate_listed(entry, {})):
+            from .pinned import get_listed
+
+            if part := get_listed(*located[:2], (first, last), located[2]):
+                return part[0]
         return self._read_range(entry, self._size_in_store(entry, options), start, end, options)
 
-    def read_ranges(self, ranges: list[tuple[str, Optional[int], Optional[int]]], return_errors: bool,
-                    options: dict[str, Any]) -> list[Union[bytes, OSError]]:
-        """Fetches each (path, start, end) concurrently, and looks each file up once."""
+    def _read_object(self, file: Entry) -> Optional[bytes]:
+        """s3fs would send a HEAD first, and would not notice if the parts of a large object were of two versions."""
+        if not (located := self._locate_listed(file, {})):
+            return None
+        from .pinned import get, get_listed
 
-        def look_up(path: str) -> tuple[Entry, int]:
-            entry = self._namespace.status(path, COST)
-            return entry, self._size_in_store(entry, options)
-
-        def read(path: str, start: Optional[int], end: Optional[int]) -> Union[bytes, OSError]:
-            try:
-                entry, size = lookups[path].result()
-                return self._read_range(entry, size, start, end, options)
-            except OSError as error:
-                if not return_errors:
-                    raise
-                return error
-
-        with ThreadPoolExecutor(_MAX_CONCURRENT_RANGES) as pool:
-            # The pool starts tasks in order, so no read waits for a lookup that has no thread.
-            lookups = {path: pool.submit(look_up, path) for path in {each[0] for each in ranges}}
-            return list(pool.map(lambda each: read(*each), ranges))
+        driver, path, listed = located
+        size, block = file["size"], driver.default_block_size
+        if size > block and (workers := getattr(driver, "max_concurrency", 1)) > 1:
+            parts = concurrently(lambda start: get_listed(driver, path, (start, min(size, start + block)), listed),
+                                 range(0, size, block), workers)
+            if all(parts):
+                return b"".join(part[0] for part in parts if part)
+        return get(driver, path)[0]
 
     def _size_in_store(self, entry: Entry, options: dict[str, Any]) -> int:
         """A range does not show that an entry is stale, and the caller may have computed it from the entry's size."""
-        with self.open(entry, options | {"cache_type": "none"}) as opened:
+        with self._open_checked(entry, options | {"cache_type": "none"}, whole=False) as opened:
             opened.seek(0, os.SEEK_END)
             return int(opened.tell())
 

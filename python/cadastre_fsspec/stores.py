@@ -2,11 +2,13 @@
 
 import re
 import sys
+from functools import partial
 from typing import Any, NamedTuple, Optional
 
 from fsspec import get_filesystem_class
 
 from .buckets import BucketSettings
+from .calls import Calls
 
 MIN_S3FS = "2022.11.0"  # As in pyproject.toml.
 
@@ -22,12 +24,21 @@ class StoreFile(NamedTuple):
 class Drivers:
     """The stores' own file systems. They use the caller's credentials, not those of the mount."""
 
-    def __init__(self, options: dict[str, dict[str, Any]], buckets: Optional[BucketSettings] = None) -> None:
+    def __init__(self, options: dict[str, dict[str, Any]], buckets: Optional[BucketSettings] = None,
+                 calls: Optional[Calls] = None) -> None:
+        self._calls = calls or Calls()
         self._options = options
         self._buckets = buckets
 
     def locate(self, uri: str) -> tuple[Any, str]:
         """The driver for a store URI, and the path to pass to it."""
+        scheme, _, rest = uri.partition("://")
+        # Old versions of fsspec would create a driver, with its connections, for each thread of a call.
+        driver: Any = self._calls.once((scheme, rest.partition("/")[0]), partial(self._driver, uri))
+        # Store URIs are not escaped. The HDFS drivers would parse one as a URL, and take the file `a?b` for `a`.
+        return driver, "/" + rest.partition("/")[2] if scheme == "hdfs" else driver._strip_protocol(uri)
+
+    def _driver(self, uri: str) -> Any:
         scheme, _, rest = uri.partition("://")
         driver = get_filesystem_class(scheme)
         _check_s3fs(driver)
@@ -37,9 +48,7 @@ class Drivers:
         options |= self._options.get(scheme, self._options.get("s3", {}) if is_object(uri) else {})
         if self._buckets and any(base.__module__.startswith("s3fs.") for base in driver.__mro__):
             options = self._buckets.complete(rest.partition("/")[0], options)
-        # Store URIs are not escaped. The HDFS drivers would parse one as a URL, and take the file `a?b` for `a`.
-        path = "/" + rest.partition("/")[2] if scheme == "hdfs" else driver._strip_protocol(uri)
-        return driver(**options), path
+        return driver(**options)
 
     def share_endpoint(self, uri: str, other: str) -> bool:
         """Whether one request can copy between two objects."""

@@ -9,24 +9,36 @@ A write without a source opens a `NewFile` directly. A bucket copies objects its
 """
 
 import posixpath
-import shutil
 from contextlib import contextmanager
+from itertools import groupby
 from typing import IO, Any, Iterator, Optional
 
 from .attributes import inherit_in_cluster
+from .calls import outside_call
 from .downloads import local_target
 from .errors import code_of
 from .mounts import Mounts
 from .moved import check_movable, keep_time_in_cluster, keep_xattrs
 from .namespace import Entry, Namespace
 from .newfile import NewFile
-from .objects import Arguments, Original, copy_object, mount_encryption, restore_tags, with_acl, with_encryption
+from .objects import Arguments, Original, copy_object, error_code, mount_encryption, restore_tags, with_acl, with_encryption
+from .paths import is_job_marker
 from .plans import LocalPath, Pairs, Plan, same_file
 from .reading import Reader, check_complete, readable
 from .stores import Drivers, is_object
+from .workers import check_not_interrupted, concurrently
 from .writing import Writer, is_listed, temporary_beside
 
 _BLOCK_BYTES = 4 << 20
+
+
+def copy_bytes(source: IO[bytes], target: Any, callback: Any = None) -> None:
+    while data := source.read(_BLOCK_BYTES):
+        check_not_interrupted()
+        target.write(data)
+        if callback:
+            with outside_call():
+                callback.relative_update(len(data))
 
 
 class Copier:
@@ -38,10 +50,10 @@ class Copier:
         self._writer = writer
         self._drivers = drivers
 
-    def check(self, pairs: Pairs, moving: bool = False) -> Mounts:
-        mounts = self._namespace.mounts()
-        Plan(self._namespace, mounts, pairs, moving).check()
-        return mounts
+    def check(self, pairs: Pairs, moving: bool = False) -> Plan:
+        plan = Plan(self._namespace, self._namespace.mounts(), pairs, moving)
+        plan.check()
+        return plan
 
     @contextmanager
     def download(self, entry: Entry, target: LocalPath) -> Iterator[IO[bytes]]:
@@ -60,9 +72,19 @@ class Copier:
     def copy(self, entry: Entry, target: str, options: dict[str, Any], moving: bool = False, exclusive: bool = False,
              deferred: Optional[list[NewFile]] = None) -> None:
         """In a transaction, `deferred` receives the file that is to be committed."""
-        mounts = self.check([(entry["name"], target)], moving)
+        mounts = self.check([(entry["name"], target)], moving).mounts
         if moving and self._is_second_name(entry, target, mounts, options):
             raise same_file(entry["name"], target)
+        try:
+            self._copy(entry, target, mounts, options, moving, exclusive, deferred)
+        except OSError as error:
+            if not moving or error_code(error) != "InvalidStorageClass" or "StorageClass" in options:
+                raise
+            # MinIO reports the remote tier of an object as its storage class, and refuses that name in a request.
+            self._copy(entry, target, mounts, options | {"StorageClass": "STANDARD"}, moving, exclusive, deferred)
+
+    def _copy(self, entry: Entry, target: str, mounts: Mounts, options: dict[str, Any], moving: bool, exclusive: bool,
+              deferred: Optional[list[NewFile]]) -> None:
         autocommit = deferred is None
         in_bucket = _are_objects(entry, target, mounts) and autocommit and not exclusive
         in_bucket = in_bucket and self._drivers.share_endpoint(entry["storeUri"], mounts.uri(target))
@@ -76,7 +98,7 @@ class Copier:
                 with NewFile(*self._writer.open(target, exclusive, autocommit, options, moved), autocommit) as new:
                     if deferred is not None:
                         deferred.append(new)
-                    shutil.copyfileobj(old, new, _BLOCK_BYTES)
+                    copy_bytes(old, new)
         if "Tagging" in options and not tagged_by_caller:
             copy = self._namespace.status(target)
             self._reader.in_store(copy, lambda driver, path, file: restore_tags(driver, path, options["Tagging"]))
@@ -109,11 +131,12 @@ class Copier:
         """Adds what one object takes over from another to the caller's options, and says whether it needs CopyObject."""
 
         def describe(driver: Any, path: str, file: Entry) -> tuple[Arguments, bool]:
+            self._namespace.savings.add(file["name"], -1)
             original = Original(driver, path)
             encryption = original.encryption(mounts.uri(target), mount_encryption(mounts.options(target)), moving)
             chosen = with_acl(driver, with_encryption(driver, options, encryption), mounts.options(target))
             kept, whole = original.properties(uploaded) if moving else ({}, False)
-            return kept | chosen, whole
+            return kept | chosen, whole or original.is_small() and not options.get("preserve_etag")
 
         return self._reader.in_store(entry, describe) if _are_objects(entry, target, mounts) else (options, False)
 
@@ -125,7 +148,8 @@ def _are_objects(entry: Entry, target: str, mounts: Mounts) -> bool:
 class Mover:
     """Moves files and directory trees, by renames in the cluster. Only a move between mounts copies bytes."""
 
-    def __init__(self, namespace: Namespace, copier: Copier, overwrite: bool, options: dict[str, Any]) -> None:
+    def __init__(self, namespace: Namespace, copier: Copier, overwrite: bool, options: dict[str, Any], workers: int) -> None:
+        self._workers = workers
         self._namespace = namespace
         self._copier = copier
         self._options = options
@@ -134,12 +158,20 @@ class Mover:
     def move(self, pairs: Pairs, maxdepth: Optional[int]) -> None:
         """Merges a directory into an existing one. Entries more than `maxdepth` levels below a source stay there."""
         pairs = list(dict.fromkeys(pairs))
-        self._copier.check(pairs, moving=True)
-        for source, target in pairs:
-            self._move(source, target, maxdepth)
+        self._move_all(pairs, self._copier.check(pairs, moving=True), maxdepth)
 
-    def _move(self, source: str, target: str, maxdepth: Optional[int]) -> None:
-        entry = self._namespace.status(source)
+    def _move_all(self, pairs: Pairs, plan: Plan, maxdepth: Optional[int]) -> None:
+        """Consecutive files move concurrently. Anything else waits for them, so a missing source stops the call there."""
+        known = {} if plan.is_ordered or len(pairs) < 2 else self._namespace.statuses([source for source, _ in pairs])
+        if known and self._workers > 1:
+            pairs = sorted(pairs, key=lambda pair: is_job_marker(pair[0]))
+        files = {source: entry for source, entry in known.items()
+                 if entry and entry["type"] == "file" and not entry["incomplete"] and not is_job_marker(source)}
+        for are_files, run in groupby(pairs, lambda pair: pair[0] in files):
+            concurrently(lambda pair: self._move(*pair, maxdepth, files.get(pair[0])), list(run), self._workers if are_files else 1)
+
+    def _move(self, source: str, target: str, maxdepth: Optional[int], known: Optional[Entry]) -> None:
+        entry = known or self._namespace.status(source)
         check_complete(entry)
         if source == target:
             return
@@ -186,13 +218,12 @@ class Mover:
         children = [child["name"] for child in self._namespace.children(source, fresh=True) if is_listed(child)]
         pairs = [(child, posixpath.join(target, posixpath.basename(child))) for child in children]
         check_movable(directory)
-        mounts = self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
+        plan = self._copier.check(pairs, moving=True)  # A link among them may lead to its own target.
         created = self._namespace.create("mkdir", target, mode="0700")["changed"]
         if created:  # A repeated move finds the directory, and leaves its attributes alone.
-            keep_xattrs(self._namespace, directory, target, mounts.find_uri(target) or "")
+            keep_xattrs(self._namespace, directory, target, plan.mounts.find_uri(target) or "")
             inherit_in_cluster(self._namespace, target, directory, filling=True)
-        for pair in pairs:
-            self._move(*pair, maxdepth and maxdepth - 1)
+        self._move_all(pairs, plan, maxdepth and maxdepth - 1)
         if created:
             keep_time_in_cluster(self._namespace, directory, target)
             inherit_in_cluster(self._namespace, target, directory)

@@ -12,6 +12,7 @@ import posixpath
 import re
 import uuid
 from contextlib import suppress
+from functools import partial
 from typing import IO, Any, Callable, Optional
 
 from .attributes import PRIVATE, create_local, inherit_in_cluster, inherit_locally, local_permissions, make_private
@@ -23,6 +24,7 @@ from .stores import Drivers, is_object, local_path, outside_mounts
 
 _TEMPORARY = re.compile(r".*/\.cadastre-[0-9a-f-]{36}\.tmp")
 _MAX_RENAME_ATTEMPTS = 5
+BATCH = "batch"  # Among the values of a call: the drafts that a batch has begun and no writer has taken, by path.
 
 
 def is_listed(entry: Entry) -> bool:
@@ -58,6 +60,7 @@ class Draft:
         self._moved = original if original and original["name"] != destination else None
         self._local_file: Optional[os.stat_result] = None
         self._stored = False  # Whether this writer has made a file in the store that `withdraw` must remove.
+        self.is_in_store: Callable[[], bool] = lambda: True  # Asks the writer's own driver for the object.
 
     def open_local(self) -> IO[bytes]:
         descriptor = create_local(local_path(self.uri), private=bool(self._original))
@@ -125,8 +128,8 @@ class Draft:
         except OSError as refusal:
             with suppress(OSError):
                 entry = self._namespace.refresh(self._path)
-                if entry and entry["type"] == "file" and not entry["incomplete"]:
-                    return
+                if entry and entry["type"] == "file" and not entry["incomplete"] or not entry and not self.is_in_store():
+                    return  # In the second case, another program has already moved or deleted the object.
             raise NoAnswer(f"The bytes are at {self.uri}, but the cluster has not recorded them: {refusal}") from None
 
     def _rename(self) -> None:
@@ -209,6 +212,10 @@ class Writer:
     def _draft(self, path: str, exclusive: bool, original: Optional[Entry]) -> Draft:
         if exclusive:
             return self._create(path, path, exclusive, original)
+        call = self._namespace.calls.running()
+        begun: Optional[Draft] = call.values.get(BATCH, {}).pop(path, None) if call and not original else None
+        if begun:
+            return begun
         try:
             try:
                 return self._create(path, path, exclusive, original, overwrite=True)
@@ -250,6 +257,7 @@ class Writer:
 
     def _open_with_driver(self, draft: Draft, autocommit: bool, options: dict[str, Any]) -> Any:
         driver, path = self._drivers.locate(draft.uri)
+        draft.is_in_store = partial(driver.exists, path)
         # Not `open`, which would add the file to the driver's own transaction.
         options = options | {"autocommit": autocommit or not is_object(draft.uri)}
         if is_object(draft.uri):
@@ -265,6 +273,8 @@ class Writer:
         """Replaces an object by a call that takes its URI."""
         draft = self._draft(path, exclusive=False, original=original)
         try:
+            driver, key = self._drivers.locate(draft.uri)
+            draft.is_in_store = partial(driver.exists, key)
             send(draft.uri)
         except BaseException:
             draft.withdraw_after_failed_upload()

@@ -9,12 +9,14 @@ MEMORY_S3_ENDPOINT      a bucket with tags, locks and encryption. /memory, /memo
 
 import os
 import uuid
+from collections import Counter
 from typing import Any, NamedTuple
 
 import fsspec
 import pytest
 
 from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.masters import Masters
 
 fsspec.register_implementation("cadastre", CadastreFileSystem, clobber=True)
 
@@ -95,3 +97,24 @@ def files_in(fs: CadastreFileSystem, place: Place) -> dict[str, str]:
     listed = {name.removeprefix(place.path + "/"): entry["size"] for name, entry in fs.find(place.path, detail=True).items()}
     assert listed == {name: len(data) for name, data in stored.items()}
     return {name: data.decode() for name, data in stored.items()}
+
+
+@pytest.fixture
+def master_calls(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """Records the route of each request to a master."""
+    routes: list[str] = []
+    send = Masters._send
+
+    def recorded(self: Masters, master: str, route: str, *arguments: Any) -> Any:
+        routes.append(route.partition("?")[0])
+        return send(self, master, route, *arguments)
+
+    monkeypatch.setattr(Masters, "_send", recorded)
+    return routes
+
+
+def operations(calls: S3Calls) -> dict[str, int]:
+    """Counts the recorded requests by operation, and forgets them."""
+    counts = dict(Counter(operation for operation, _, _ in calls))
+    calls.clear()
+    return counts

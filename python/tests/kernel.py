@@ -2,12 +2,14 @@
 
 import ctypes
 import os
+import platform
 import struct
 import sys
 from contextlib import contextmanager, suppress
 from typing import ContextManager, Iterator
 
-AVAILABLE = sys.platform == "linux" and os.geteuid() == 0
+_SYS_SETGROUPS = {"x86_64": 116, "aarch64": 159}
+AVAILABLE = sys.platform == "linux" and os.geteuid() == 0 and platform.machine() in _SYS_SETGROUPS
 NAMED_USER = 70001
 GROUP = "daemon"
 # The id and the group of each user whose rights are checked. None of them owns a file.
@@ -42,22 +44,24 @@ def rights(path: str) -> set[str]:
 
 
 def _rights(path: str) -> set[str]:
+    """Changes only this thread's ids. Those of `os` would change for the other threads of a call too."""
     granted = set()
-    file, group, groups = os.open(path, os.O_PATH), os.getegid(), os.getgroups()
+    libc = ctypes.CDLL(None)
+    file, groups = os.open(path, os.O_PATH), os.getgroups()
     try:
-        os.setgroups([])
+        assert libc.syscall(_SYS_SETGROUPS[platform.machine()], 0, None) == 0
         for user, (uid, gid) in USERS.items():
-            os.setegid(gid)
-            os.seteuid(uid)
+            libc.setfsgid(gid)
+            libc.setfsuid(uid)
+            assert libc.setfsuid(uid) == uid  # It returns the previous id, and never an error.
             for right, flags in (("reads", os.O_RDONLY), ("writes", os.O_WRONLY)):
                 with suppress(PermissionError):
                     os.close(os.open(f"/proc/self/fd/{file}", flags))
                     granted.add(f"{user} {right}")
-            os.seteuid(0)
     finally:
-        os.seteuid(0)
-        os.setegid(group)
-        os.setgroups(groups)
+        libc.setfsuid(0)
+        libc.setfsgid(os.getegid())
+        libc.syscall(_SYS_SETGROUPS[platform.machine()], len(groups), (ctypes.c_uint32 * len(groups))(*groups))
         os.close(file)
     return granted
 

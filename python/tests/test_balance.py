@@ -1,24 +1,27 @@
-"""The mount's balance agrees with the requests that the same work costs through s3fs alone."""
+"""No job sends more requests than through s3fs alone, and the mount's balance shows the difference."""
 
 import json
 import urllib.request
-from typing import Any
+from pathlib import Path
+from typing import Any, Callable
 
 import pytest
 import s3fs
+from aiobotocore.client import AioBaseClient
 
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, S3Calls, fill
+from conftest import Place, fill
 
 pytestmark = pytest.mark.s3
 PARTITIONS = 20
+Job = Callable[[Any, str, Path], Any]
 
 
-def saved_by_clients(options: dict[str, Any]) -> int:
+def balance_of_bucket(options: dict[str, Any]) -> dict[str, int]:
     master = options["masters"].split(",")[0].rpartition("//")[2]
     with urllib.request.urlopen(f"http://{master}/v1/mounts?state=true") as response:
         balance = next(mount for mount in json.load(response)["mounts"] if mount["path"] == "/bucket")["state"]["balance"]
-    return int(balance["saved"] - balance["sent"].get("open", 0))
+    return {"saved": balance["saved"], "cost": balance["cost"], "open": balance["sent"].get("open", 0)}
 
 
 def scan(fs: Any, top: str, files: int) -> None:
@@ -30,15 +33,49 @@ def scan(fs: Any, top: str, files: int) -> None:
                 assert file.read()
 
 
-@pytest.mark.parametrize("files", [2, PARTITIONS])
-def test_the_balance_is_within_a_fifth_of_s3fs(fs: CadastreFileSystem, bucket: Place, options: dict[str, Any], s3_calls: S3Calls,
-                                               files: int) -> None:
-    fill(fs, bucket, *(f"day={day}/a.csv" for day in range(PARTITIONS)))
-    s3_calls.clear()
-    scan(s3fs.S3FileSystem(skip_instance_cache=True), bucket.store_path, files)
-    bare, before = len(s3_calls), saved_by_clients(options)
-    s3_calls.clear()
+def known_paths(top: str) -> list[str]:
+    return [f"{top}/day={day}/a.csv" for day in range(PARTITIONS)]
 
-    scan(CadastreFileSystem(**options, skip_instance_cache=True), bucket.path, files)
 
-    assert saved_by_clients(options) - before == pytest.approx(bare - len(s3_calls), rel=0.2)
+def open_known(fs: Any, top: str, scratch: Path) -> None:
+    for path in known_paths(top):
+        with fs.open(path) as file:
+            assert file.read()
+
+
+# Each with its requests that carry data.
+JOBS: dict[str, tuple[Job, int]] = {
+    "selective scan": (lambda fs, top, scratch: scan(fs, top, 2), 4),
+    "scan": (lambda fs, top, scratch: scan(fs, top, PARTITIONS), 2 * PARTITIONS),
+    "open": (open_known, PARTITIONS),
+    "find and cat": (lambda fs, top, scratch: fs.cat(fs.find(top)), PARTITIONS),
+    "get": (lambda fs, top, scratch: fs.get(top, str(scratch / "copy"), recursive=True), PARTITIONS),
+    "pipe": (lambda fs, top, scratch: fs.pipe({f"{top}/new/{number}": b"x" for number in range(50)}), 50),
+}
+
+
+@pytest.mark.parametrize("name", JOBS)
+def test_a_job_sends_its_data_requests_and_the_balance_is_right(fs: CadastreFileSystem, bucket: Place, options: dict[str, Any],
+                                                                tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    fill(fs, bucket, *(path[1:] for top in ("/bare", "/ours") for path in known_paths(top)))
+    job, data_requests = JOBS[name]
+    sent: list[str] = []  # Unlike `s3_calls`, it includes the requests that fail.
+    call = AioBaseClient._make_api_call
+
+    def recorded(self: Any, operation: str, arguments: dict[str, Any]) -> Any:
+        sent.append(operation)
+        return call(self, operation, arguments)
+
+    monkeypatch.setattr(AioBaseClient, "_make_api_call", recorded)
+    job(s3fs.S3FileSystem(skip_instance_cache=True), bucket.store_path + "/bare", tmp_path / "bare")
+    bare, before = len(sent), balance_of_bucket(options)
+    sent.clear()
+    ours = CadastreFileSystem(**options, skip_instance_cache=True)
+
+    job(ours, bucket.path + "/ours", tmp_path / "ours")
+
+    ours.exists("/")  # A client reports with its next request.
+    after = balance_of_bucket(options)
+    saved, cost, by_client = (after[field] - before[field] for field in ("saved", "cost", "open"))
+    assert len(sent) == data_requests and cost - by_client <= 5
+    assert saved - cost == pytest.approx(bare - len(sent) - (cost - by_client), rel=0.1, abs=5)

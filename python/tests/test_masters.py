@@ -89,9 +89,9 @@ def test_a_listing_that_is_cut_off_is_not_taken_for_a_whole_one(serve: Serve, cu
                                       error(401, "UNAUTHENTICATED"), b"HTTP/1.0 404 Not Found\r\n\r\n<html>"])
 def test_a_failure_is_not_taken_for_an_absent_path(serve: Serve, response: bytes) -> None:
     fs = CadastreFileSystem(serve(response).address, timeout=0)
-    for call in (fs.exists, fs.isfile, fs.isdir):
+    for call in ("exists", "isfile", "isdir"):
         with pytest.raises(NoAnswer):
-            call("/t")
+            getattr(fs, call)("/t")
 
 
 def test_a_change_without_an_answer_has_an_unknown_outcome(serve: Serve) -> None:

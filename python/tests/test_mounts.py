@@ -223,9 +223,10 @@ def test_a_directory_merges_into_a_mount_point(fs: CadastreFileSystem, mount: Mo
 @pytest.mark.parametrize("method", ["CopyObject", "multipart copy", "upload"])
 def test_a_moved_object_keeps_its_properties(
         memory_fs: CadastreFileSystem, memory: Place, method: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    properties = {"ContentType": "text/x-mine", "Metadata": {"k": "v"}, "StorageClass": "STANDARD_IA",
-                  "ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "mine", "ObjectLockLegalHoldStatus": "ON",
-                  "ObjectLockMode": "GOVERNANCE", "ObjectLockRetainUntilDate": datetime(2200, 1, 1, tzinfo=timezone.utc)}
+    properties: dict[str, Any] = {
+        "ContentType": "text/x-mine", "Metadata": {"k": "v"}, "StorageClass": "STANDARD_IA",
+        "ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "mine", "ObjectLockLegalHoldStatus": "ON",
+        "ObjectLockMode": "GOVERNANCE", "ObjectLockRetainUntilDate": datetime(2200, 1, 1, tzinfo=timezone.utc)}
     memory_fs.pipe(memory.path + "/a", b"a", Tagging="team=a%20b", **properties)
     memory_fs._namespace.change("attributes", path=memory.path + "/a", mode="0640", owner="alice", group="staff")
     if method == "multipart copy":

@@ -4,7 +4,9 @@ import errno
 import gc
 import gzip
 import io
+import itertools
 import posixpath
+import threading
 from asyncio import CancelledError
 from collections import Counter
 from contextlib import ExitStack
@@ -13,7 +15,7 @@ from unittest.mock import patch
 
 import fsspec
 import kernel
-from cadastre_fsspec import CadastreFileSystem, NoAnswer
+from cadastre_fsspec import CadastreFileSystem, NoAnswer, workers
 from cadastre_fsspec.masters import Masters
 from fsspec.callbacks import Callback
 
@@ -93,8 +95,8 @@ class _Call:
         self._options |= {"user": "root"} if self._restricted else {}
         self._fs = CadastreFileSystem(**self._options)
         self._fs.blocksize = _BLOCK_BYTES
-        self._steps = 0
-        self._paused = False
+        self._steps = itertools.count()
+        self._thread = threading.local()
         self.happened = self.abandoned = False
         self.violations: list[str] = []
 
@@ -107,6 +109,8 @@ class _Call:
             if in_bucket:
                 driver = fsspec.get_filesystem_class("s3")
                 hooks.enter_context(patch.object(driver, "call_s3", self._in_steps(driver.call_s3)))
+            if isinstance(self._attempt.event, OtherWriter):  # The audit must know exactly what that writer replaces.
+                hooks.enter_context(patch.object(workers, "Thread", side_effect=RuntimeError("can't start new thread")))
             if self._restricted:
                 hooks.enter_context(kernel.without_chown())
             try:
@@ -123,20 +127,19 @@ class _Call:
             try:
                 self._step(isinstance(sender, Masters))
             except BaseException:
-                self.abandoned = name == "create"
+                self.abandoned |= name == "create"
                 raise
             return response
 
         return send
 
     def _step(self, is_request: bool = False) -> None:
-        if self._paused:
+        if getattr(self._thread, "in_step", False):
             return
-        self._paused = True
+        self._thread.in_step = True
         try:
             self.violations += self._audit.during()
-            self._steps += 1
-            if (event := self._attempt.event) and event.step == self._steps - 1:
+            if (event := self._attempt.event) and event.step == next(self._steps):
                 self.happened = True
                 if isinstance(event, Failure):
                     raise NoAnswer("no response") if is_request and event.kind == "OSError" else _FAILURES[event.kind]()
@@ -146,7 +149,7 @@ class _Call:
                 if event.synced:
                     self._world.sync(event.name)
         finally:
-            self._paused = False
+            self._thread.in_step = False
 
     def _transfer(self) -> None:
         attempt, step = self._attempt, self._step

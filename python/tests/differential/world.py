@@ -120,8 +120,12 @@ class World:
         places = {os.path.join(directory, name): posixpath.normpath(f"{area}/{os.path.relpath(directory, root)}/{name}")
                   for area, root in self._stored.items() if self._is_on_disk(area)
                   for directory, _, names in os.walk(root) for name in names}
-        return {place: Node(link=self._place_of(os.readlink(path))) if os.path.islink(path)
-                else Node(Path(path).read_bytes(), os.stat(path).st_ino) for path, place in places.items()}
+        nodes = {}
+        for path, place in places.items():
+            with suppress(FileNotFoundError):  # Another thread of the running call has renamed it.
+                nodes[place] = (Node(link=self._place_of(os.readlink(path))) if os.path.islink(path)
+                                else Node(Path(path).read_bytes(), os.stat(path).st_ino))
+        return nodes
 
     def _place_of(self, path: str) -> str:
         return next(area + path.removeprefix(root) for area, root in self._stored.items() if path.startswith(root + "/"))

@@ -6,6 +6,7 @@ dependencies:
   - python=3.12
   - awscli>=2
   - boto3
+  - dask-core
   - minio-client
   - minio-server
   - nodejs

@@ -17,7 +17,44 @@ java_with_engines() { # the Hadoop client's jar or classes, arguments of java...
       java.util.concurrent.atomic sun.nio.ch sun.nio.cs sun.security.action sun.util.calendar; do
     opens+=("--add-opens=java.base/$package=ALL-UNNAMED")
   done
-  SPARK_LOCAL_IP=127.0.0.1 AWS_EC2_METADATA_DISABLED=true java -Xmx2g "${opens[@]}" -cp "$client:$ENGINES_CLASS_PATH" "$@"
+  # Spark 4.1 would choose the magic committer, because spark-hadoop-cloud is on the class path.
+  local committer=(-Dspark.hadoop.fs.s3a.committer.name=file
+    -Dspark.sql.parquet.output.committer.class=org.apache.parquet.hadoop.ParquetOutputCommitter
+    -Dspark.sql.sources.commitProtocolClass=org.apache.spark.sql.execution.datasources.SQLHadoopMapReduceCommitProtocol)
+  SPARK_LOCAL_IP=127.0.0.1 AWS_EC2_METADATA_DISABLED=true java -Xmx2g "${opens[@]}" "${committer[@]}" -cp "$client:$ENGINES_CLASS_PATH" "$@"
+}
+
+store_option() { store_options "$1" | sed -n "s/^--option=$2=//p"; } # store, option
+store_control() { sed -n "s/^$1 control //p" "$WORK/stores.out"; } # store
+
+# Points every S3 client at the test's own servers, whatever the caller's environment says. All servers accept the same key.
+# $TEST_BUCKETS has a line "BUCKET ENDPOINT [ENCRYPTION]" for each of them, and $TEST_PROXIES "STORE URL" for each that records requests.
+configure_s3_clients() { # stores...
+  unset "${!AWS_@}"
+  export AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_REGION=us-east-1
+  export TEST_BUCKETS='' TEST_PROXIES
+  TEST_PROXIES=$(sed -n 's/ control / /p' "$WORK/stores.out" 2>/dev/null || true)
+  local store
+  for store in "$@"; do
+    AWS_ENDPOINT_URL=$(store_option "$store" s3.endpoint)
+    AWS_ACCESS_KEY_ID=$(cat "$(store_option "$store" s3.access.key.id | sed 's/^file://')")
+    AWS_SECRET_ACCESS_KEY=$(cat "$(store_option "$store" s3.secret.key | sed 's/^file://')")
+    export AWS_ENDPOINT_URL AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
+    TEST_BUCKETS+="$(store_uri "$store" | cut -d / -f 3) $AWS_ENDPOINT_URL $(store_option "$store" s3.encryption)"$'\n'
+  done
+}
+
+# Prints a JDK 25 or later: the wanted one, or else one in JAVA_HOME or /usr/lib/jvm.
+find_trino_jdk() { # the wanted JDK, or nothing
+  local jdk candidates=("${JAVA_HOME:-}" /usr/lib/jvm/*)
+  [ -z "$1" ] || candidates=("$1")
+  for jdk in "${candidates[@]}"; do
+    if [ -x "$jdk/bin/javac" ] && grep -qsE '^JAVA_VERSION="(2[5-9]|[3-9][0-9])' "$jdk/release"; then
+      realpath "$jdk"
+      return
+    fi
+  done
+  return 1
 }
 
 TRINO_HOME=$ROOT/tests/engines/target/trino

@@ -67,6 +67,13 @@
             <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
           </exclusions>
         </dependency>
+        <!-- s3a's magic committer for Spark. Hadoop and the AWS SDK come from above. -->
+        <dependency>
+          <groupId>org.apache.spark</groupId>
+          <artifactId>spark-hadoop-cloud_2.13</artifactId>
+          <version>${spark.version}</version>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>1.9.0</version></dependency>
         <!-- Hadoop's contract tests, and the versions of JUnit and AssertJ that they were compiled with. -->
         <dependency>

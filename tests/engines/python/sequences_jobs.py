@@ -51,7 +51,8 @@ def client(endpoint: str, key: str, secret: str) -> Any:
 
 
 def take_requests() -> Counter[str]:
-    with urllib.request.urlopen(os.environ["TEST_GATEWAY_PROXY"] + "/requests", b"") as response:
+    proxy = next(line.split()[1] for line in os.environ["TEST_PROXIES"].splitlines() if line.startswith("gateway "))
+    with urllib.request.urlopen(proxy + "/requests", b"") as response:
         lines = response.read().decode().splitlines()
     kinds: Counter[str] = Counter()
     for line in lines:

@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs jobs on each store, bare and through Cadastre, and prints the table of engine by store. A
- * job passes only if both runs succeed with the same result: two equal failures are a failure.
+ * job passes only if both runs succeed with the same result: two equal failures are a failure. On
+ * a store that records requests, it must also keep to the limit of its {@link Cost}.
  */
 final class Matrix {
   static final String DIRECTORY_PREFIX = "job-";
@@ -26,6 +28,11 @@ final class Matrix {
       return jobs == 0 ? "-" : passed + "/" + jobs + (passed == jobs ? "" : " FAIL");
     }
   }
+
+  /**
+   * @param cost empty unless the store records requests, and the leader stays
+   */
+  private record Run(List<String> result, Optional<Cost> cost) {}
 
   Matrix(Cluster cluster, List<Store> stores, PrintStream out) {
     this.cluster = cluster;
@@ -53,17 +60,28 @@ final class Matrix {
     long start = System.nanoTime();
     String stage = "on the bare store";
     try {
-      List<String> expected =
-          job.expected().isPresent() ? job.expected().get() : runBare(job, store);
+      Run expected =
+          job.expected().isPresent()
+              ? new Run(job.expected().get(), Optional.empty())
+              : run(job, store, store.bare(newDirectory(), () -> {}));
       stage = "through Cadastre";
-      List<String> actual = runMounted(job, store);
-      if (!actual.equals(expected)) {
-        out.printf("  WRONG %s%n%s", title, differences(expected, actual));
+      Run actual = runMounted(job, store);
+      if (!actual.result().equals(expected.result())) {
+        out.printf("  WRONG %s%n%s", title, differences(expected.result(), actual.result()));
         return false;
       }
-      System.err.println("Result: " + actual);
-      out.printf("  ok    %s (%d s)%n", title, (System.nanoTime() - start) / 1_000_000_000);
-      return true;
+      System.err.println("Result: " + actual.result());
+      long seconds = (System.nanoTime() - start) / 1_000_000_000;
+      if (expected.cost().isEmpty()) {
+        out.printf("  ok    %s (%d s)%n", title, seconds);
+        return true;
+      }
+      Cost bare = expected.cost().get();
+      Cost cost = actual.cost().orElseThrow();
+      boolean allowed = cost.requests() <= cost.limit(bare);
+      String verdict = cost.isWithin(bare) ? "ok" : allowed ? "more" : "WRONG";
+      out.printf("  %-5s %s (%d s; %s)%n", verdict, title, seconds, cost.beside(bare));
+      return allowed;
     } catch (Exception e) {
       e.printStackTrace();
       out.printf("  WRONG %s%n    failed %s: %s%n", title, stage, rootCause(e));
@@ -95,11 +113,20 @@ final class Matrix {
     }
   }
 
-  private static List<String> runBare(Job job, Store store) throws Exception {
-    return job.body().run(store.bare(newDirectory(), () -> {}));
+  private Run run(Job job, Store store, Place place) throws Exception {
+    Optional<StoreProxy> proxy = StoreProxy.of(store.name());
+    if (proxy.isEmpty() || job.killsLeader() || job.expected().isPresent()) {
+      return new Run(job.body().run(place), Optional.empty());
+    }
+    proxy.get().take(place);
+    long calls = cluster.calls();
+    List<String> result = job.body().run(place);
+    List<String> requests = proxy.get().take(place);
+    requests.forEach(request -> System.err.println("Request: " + request));
+    return new Run(result, Optional.of(Cost.of(requests, cluster.calls() - calls)));
   }
 
-  private List<String> runMounted(Job job, Store store) throws Exception {
+  private Run runMounted(Job job, Store store) throws Exception {
     AtomicBoolean killed = new AtomicBoolean();
     Runnable killOnce =
         () -> {
@@ -109,7 +136,7 @@ final class Matrix {
         };
     try {
       Place place = store.mounted(newDirectory(), job.atStorePath(), killOnce);
-      List<String> result = job.body().run(place);
+      Run result = run(job, store, place);
       if (store.usesGateway()) {
         checkGatewayListing(place);
       }

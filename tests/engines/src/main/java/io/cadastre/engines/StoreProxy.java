@@ -5,40 +5,58 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/** Controls the proxy through which every program reaches the server behind the gateway. */
-final class StoreProxy {
+/** Controls the proxy through which every program reaches a store's server. */
+record StoreProxy(String url) {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-  private StoreProxy() {}
+  /** Empty if the store has none. tests/engines/lib.sh describes the variable. */
+  static Optional<StoreProxy> of(String store) {
+    return System.getenv("TEST_PROXIES")
+        .lines()
+        .filter(line -> line.startsWith(store + " "))
+        .map(line -> new StoreProxy(line.substring(store.length() + 1)))
+        .findFirst();
+  }
 
-  static void setLatency(int millis) throws IOException, InterruptedException {
+  void setLatency(int millis) throws IOException, InterruptedException {
     post("/latency", String.valueOf(millis));
   }
 
   /**
-   * Counts the requests since the last call, by kind. It omits the masters' background work: the
-   * periodic check of a mount's root, and syncs of other jobs' directories.
+   * The requests since the last call, as {@code METHOD TARGET}. It omits the masters' background
+   * work: the periodic check of a mount's root, and syncs of other jobs' directories.
    */
-  static Map<String, Integer> takeCounts(Place place) throws IOException, InterruptedException {
+  List<String> take(Place place) throws IOException, InterruptedException {
+    return post("/requests", "")
+        .lines()
+        .filter(
+            request ->
+                request.contains(place.name())
+                    || !(request.contains(Matrix.DIRECTORY_PREFIX)
+                        || request.matches(".*max-keys=1\\b.*")))
+        .toList();
+  }
+
+  /** As {@link #take}, by kind. */
+  Map<String, Integer> takeCounts(Place place) throws IOException, InterruptedException {
     Map<String, Integer> counts = new TreeMap<>(Map.of("LIST", 0, "HEAD", 0, "GET", 0));
-    for (String request : post("/requests", "").lines().toList()) {
-      boolean background =
-          request.contains(Matrix.DIRECTORY_PREFIX) || request.matches(".*max-keys=1\\b.*");
-      if (request.contains(place.name()) || !background) {
-        boolean listing = request.matches("GET /[^/]+/?(\\?.*)?");
-        counts.merge(listing ? "LIST" : request.split(" ")[0], 1, Integer::sum);
-      }
+    for (String request : take(place)) {
+      boolean listing = request.matches("GET /[^/]+/?(\\?.*)?");
+      counts.merge(listing ? "LIST" : request.split(" ")[0], 1, Integer::sum);
     }
     return counts;
   }
 
-  private static String post(String path, String body) throws IOException, InterruptedException {
-    URI uri = URI.create(System.getenv("TEST_GATEWAY_PROXY") + path);
+  private String post(String path, String body) throws IOException, InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString(body)).build();
+        HttpRequest.newBuilder(URI.create(url + path))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
     return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 }

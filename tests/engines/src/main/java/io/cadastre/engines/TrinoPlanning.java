@@ -30,10 +30,10 @@ final class TrinoPlanning {
 
   private record Run(String rows, long millis, Map<String, Integer> requests) {
     static Run of(Session session, String statement, Place place) throws Exception {
-      StoreProxy.takeCounts(place);
+      proxy().takeCounts(place);
       long start = System.nanoTime();
       String rows = session.execute(statement);
-      return new Run(rows, (System.nanoTime() - start) / 1_000_000, StoreProxy.takeCounts(place));
+      return new Run(rows, (System.nanoTime() - start) / 1_000_000, proxy().takeCounts(place));
     }
 
     @Override
@@ -63,6 +63,10 @@ final class TrinoPlanning {
                     withoutLists,
                     withoutLists)),
         new Job("times at 40 ms a request", this::times).expecting(List.of(SUMS)));
+  }
+
+  private static StoreProxy proxy() {
+    return StoreProxy.of("gateway").orElseThrow();
   }
 
   private static void createTable(Session hive, String format, String directory) throws Exception {
@@ -142,13 +146,13 @@ final class TrinoPlanning {
 
   private String timed(String title, Session session, String statement, Place place)
       throws Exception {
-    StoreProxy.setLatency(LATENCY_MILLIS);
+    proxy().setLatency(LATENCY_MILLIS);
     try {
       Run run = Run.of(session, statement, place);
       figures.printf("        %-30s %6d ms  %s%n", title, run.millis(), run.requests());
       return run.rows();
     } finally {
-      StoreProxy.setLatency(0);
+      proxy().setLatency(0);
     }
   }
 

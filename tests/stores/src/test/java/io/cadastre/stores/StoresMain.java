@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * closes.
  *
  * <p>It prints `STORE uri URI` and `STORE option NAME=VALUE` for each store, `hdfs webhdfs-port
- * PORT` for HDFS, `gateway control URL` for {@link GatewayStoreFixture}, `entry PATH` for each
+ * PORT` for HDFS, `STORE control URL` for a {@link RecordedStoreFixture}, `entry PATH` for each
  * entry of the tree, and `ready`. Each input line is one of the {@link BucketCommands}; the reply
  * is printed as `reply TEXT`.
  */
@@ -43,7 +43,8 @@ final class StoresMain {
         () -> new DemandingStoreFixture(directory.resolve("limited"), DemandingBucket.LIMITED));
     for (RealS3 kind : RealS3.values()) {
       known.put(
-          kind.toString(), () -> new RealStoreFixture(directory.resolve(kind.toString()), kind));
+          kind.toString(),
+          () -> new RecordedStoreFixture(directory.resolve(kind.toString()), kind));
     }
     known.put("gateway", () -> GatewayStoreFixture.start(directory.resolve("gateway")));
     List<String> wanted = List.of(arguments).subList(1, arguments.length);
@@ -89,8 +90,8 @@ final class StoresMain {
     if (store instanceof HdfsStoreFixture hdfs) {
       int port = hdfs.cluster().cluster().getNameNode().getHttpAddress().getPort();
       System.out.println(name + " webhdfs-port " + port);
-    } else if (store instanceof GatewayStoreFixture gateway) {
-      System.out.println(name + " control " + gateway.controlUrl());
+    } else if (store instanceof RecordedStoreFixture recorded) {
+      System.out.println(name + " control " + recorded.controlUrl());
     }
   }
 }

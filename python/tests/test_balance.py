@@ -10,6 +10,7 @@ import s3fs
 from aiobotocore.client import AioBaseClient
 
 from cadastre_fsspec import CadastreFileSystem
+from cadastre_fsspec.savings import Savings
 from conftest import Place, fill
 
 pytestmark = pytest.mark.s3
@@ -79,3 +80,10 @@ def test_a_job_sends_its_data_requests_and_the_balance_is_right(fs: CadastreFile
     saved, cost, by_client = (after[field] - before[field] for field in ("saved", "cost", "open"))
     assert len(sent) == data_requests and cost - by_client <= 5
     assert saved - cost == pytest.approx(bare - len(sent) - (cost - by_client), rel=0.1, abs=5)
+
+
+def test_the_pages_of_a_large_directory_are_credited_once() -> None:
+    savings = Savings()
+    for children in (1000, 20_000, 20_000):
+        savings.add_pages("/a b", children)
+    assert savings.report() == {"Cadastre-Saved": "19=/a%20b"}

@@ -5,12 +5,15 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.SecretReference;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.file.ParsedFiles;
+import io.cadastre.core.time.TimeSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -20,7 +23,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 
 /** The gateway's own credentials for the store, loaded off the event loops. Thread-safe. */
 final class StoreCredentials {
@@ -58,9 +62,16 @@ final class StoreCredentials {
         ? AwsCredentialsProviderChain.of(
             EnvironmentVariableCredentialsProvider.create(),
             WebIdentityTokenFileCredentialsProvider.create())
-        : DefaultCredentialsProvider.builder()
-            .profileFile(ProfileFileSupplier.defaultSupplier())
-            .build();
+        : DefaultCredentialsProvider.builder().profileFile(profileFiles()).build();
+  }
+
+  /** The SDK's own supplier misses a replaced file that has an older modification time. */
+  private static Supplier<ProfileFile> profileFiles() {
+    return new ParsedFiles<>(
+        List.of(
+            ProfileFileLocation.credentialsFilePath(), ProfileFileLocation.configurationFilePath()),
+        ProfileFile::defaultProfileFile,
+        TimeSource.system());
   }
 
   private static String read(

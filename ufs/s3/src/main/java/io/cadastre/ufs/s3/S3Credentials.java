@@ -1,5 +1,9 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.file.ParsedFiles;
+import io.cadastre.core.time.TimeSource;
+import java.util.List;
+import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -14,7 +18,8 @@ import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
@@ -44,7 +49,7 @@ final class S3Credentials implements AwsCredentialsProvider, SdkAutoCloseable {
       return new S3Credentials(
           ProfileCredentialsProvider.builder()
               .profileName(profile.name())
-              .profileFile(ProfileFileSupplier.defaultSupplier())
+              .profileFile(profileFiles())
               .build());
     }
     return new S3Credentials(ofEnvironment());
@@ -62,9 +67,16 @@ final class S3Credentials implements AwsCredentialsProvider, SdkAutoCloseable {
           EnvironmentVariableCredentialsProvider.create(),
           WebIdentityTokenFileCredentialsProvider.create());
     }
-    return DefaultCredentialsProvider.builder()
-        .profileFile(ProfileFileSupplier.defaultSupplier())
-        .build();
+    return DefaultCredentialsProvider.builder().profileFile(profileFiles()).build();
+  }
+
+  /** The SDK's own supplier misses a replaced file that has an older modification time. */
+  private static Supplier<ProfileFile> profileFiles() {
+    return new ParsedFiles<>(
+        List.of(
+            ProfileFileLocation.credentialsFilePath(), ProfileFileLocation.configurationFilePath()),
+        ProfileFile::defaultProfileFile,
+        TimeSource.system());
   }
 
   @Override

@@ -17,6 +17,8 @@ import io.cadastre.ufs.spi.UnderFileSystem;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -261,7 +263,10 @@ class EndpointsTest {
         Map.of("s3.endpoint", server.endpoint().toString(), "s3.profile", "p");
     try (UnderFileSystem store = S3Server.open("root", options)) {
       assertThat(store.status("f", soon())).isInstanceOf(StoreLookup.Unknown.class);
-      Files.writeString(file, profile("NEWER"));
+      // A file that was prepared earlier and moved into place has an older modification time.
+      Path prepared = Files.writeString(directory.resolve("prepared"), profile("NEWER"));
+      Files.setLastModifiedTime(prepared, FileTime.fromMillis(0));
+      Files.move(prepared, file, StandardCopyOption.ATOMIC_MOVE);
       StoreDeadline patience = soon();
       while (store.status("f", soon()) != StoreLookup.ABSENT) {
         patience.check();

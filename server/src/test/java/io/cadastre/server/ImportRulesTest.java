@@ -38,6 +38,8 @@ class ImportRulesTest {
           List.of("replica", "balance"),
           List.of("sync"),
           List.of("transaction"),
+          List.of("effects"),
+          List.of("access"),
           List.of("lock", "cache", "mount"),
           List.of("admission"));
 

@@ -23,6 +23,12 @@ public final class ErrorInfos {
    */
   public static final String STALE = "stale";
 
+  /**
+   * In the context of a refusal that a mount's exclusions have caused, or may have caused: the
+   * value of that option.
+   */
+  public static final String EXCLUDED = "excluded";
+
   /** In the context of OUTCOME_UNKNOWN: the change is still running, and this is how far it is. */
   public static final String PROGRESS = "progress";
 

@@ -35,6 +35,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long changesFrom;
   private final long leaseCount;
   private final long skippedRows;
+  private final long hiddenRows;
   private final long evidenceFrom;
   private final long aclsFrom;
   private final long firstAclInodeId;
@@ -68,6 +69,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.changesFrom = state.changesFrom;
     this.leaseCount = state.leaseCount;
     this.skippedRows = state.skippedRows;
+    this.hiddenRows = state.hiddenRows;
     this.evidenceFrom = state.evidenceFrom;
     this.aclsFrom = state.aclsFrom;
     this.firstAclInodeId = state.firstAclInodeId;
@@ -181,6 +183,11 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** False if no directory has {@link SkippedRows}, so that a read need not look them up. */
   public boolean hasSkipped() {
     return skippedRows > 0;
+  }
+
+  /** False if there are no {@link HiddenRows}, so that nobody needs to look them up. */
+  public boolean hasHidden() {
+    return hiddenRows > 0;
   }
 
   /** The state index of the upgrade to format level 7, or 0. Older sync marks may be wrong. */

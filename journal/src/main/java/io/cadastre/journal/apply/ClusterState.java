@@ -33,6 +33,7 @@ final class ClusterState {
   long changesFrom;
   long leaseCount;
   long skippedRows;
+  long hiddenRows;
   long evidenceFrom;
   long aclsFrom;
   long firstAclInodeId;
@@ -71,6 +72,7 @@ final class ClusterState {
     state.changesFrom = number(store, StateKeys.CHANGES_FROM);
     state.leaseCount = number(store, StateKeys.LEASE_COUNT);
     state.skippedRows = number(store, StateKeys.SKIPPED_ROWS);
+    state.hiddenRows = number(store, StateKeys.HIDDEN_ROWS);
     state.evidenceFrom = number(store, StateKeys.EVIDENCE_FROM);
     state.aclsFrom = number(store, StateKeys.ACLS_FROM);
     state.firstAclInodeId = number(store, StateKeys.FIRST_ACL_INODE_ID);
@@ -104,6 +106,9 @@ final class ClusterState {
     }
     if (formatLevel >= FormatVersion.SKIPPED_ENTRIES) {
       put(batch, StateKeys.SKIPPED_ROWS, KeyLayout.id(skippedRows));
+    }
+    if (formatLevel >= FormatVersion.HIDDEN_ENTRIES) {
+      put(batch, StateKeys.HIDDEN_ROWS, KeyLayout.id(hiddenRows));
     }
     if (evidenceFrom > 0) {
       put(batch, StateKeys.EVIDENCE_FROM, KeyLayout.id(evidenceFrom));

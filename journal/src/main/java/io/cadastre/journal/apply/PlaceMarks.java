@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Invalidates what shows a place in a store that has changed, on whichever mounts that is. Where
- * that is can only be said here, where nothing else changes meanwhile: a directory may be loaded,
- * renamed or removed between the plan of a record and its turn. Used by the apply thread.
+ * Invalidates a changed place of a store on each mount that shows it. Only apply can resolve the
+ * place, because a directory may be loaded, renamed or removed after the record was planned. Used
+ * by the apply thread.
  */
 final class PlaceMarks {
   private static final String SLASH = "/";
@@ -76,7 +76,9 @@ final class PlaceMarks {
   private void changed(StoreChanged change, Root root, MountTable mounts) {
     String path = change.getPath();
     NamespacePath at = root.mount().path();
-    if (path.equals(root.place()) || (change.getBelow() && isBelow(root.place(), path))) {
+    if (path.equals(root.place()) && change.getEntries() && !change.getBelow()) {
+      marks.invalidEntries(directory(at));
+    } else if (path.equals(root.place()) || (change.getBelow() && isBelow(root.place(), path))) {
       subtree(directory(at));
     } else if (isBelow(path, root.place())) {
       String within = root.place().isEmpty() ? path : path.substring(root.place().length() + 1);
@@ -113,6 +115,8 @@ final class PlaceMarks {
             last ? change.getFile() : StoreChanged.File.NONE);
         if (last && change.getBelow() && isDirectory) {
           subtree(InodeRow.id(row));
+        } else if (last && change.getEntries() && isDirectory) {
+          marks.invalidEntries(InodeRow.id(row));
         }
         return;
       }

@@ -49,6 +49,7 @@ final class RecordApplier {
   private final DirectoryTotals totals;
   private final FeedLog feeds;
   private final SkippedRows skipped;
+  private final HiddenRows hidden;
   private final TreeRows tree;
   private AppliedChanges changes = new AppliedChanges();
   private MountTable mounts;
@@ -77,9 +78,10 @@ final class RecordApplier {
     this.totals = new DirectoryTotals(batch, state);
     this.feeds = new FeedLog(batch, state);
     this.skipped = new SkippedRows(batch, state);
+    this.hidden = new HiddenRows(batch, state);
     // The feeds read the totals of a moved directory, so the totals come first.
     List<TreeObserver> observers =
-        List.of(totals, new FeedObserver(batch, state, feeds, this::mounts), skipped);
+        List.of(totals, new FeedObserver(batch, state, feeds, this::mounts), skipped, hidden);
     this.tree = new TreeRows(batch, state, marks, observers, () -> changes);
   }
 
@@ -180,6 +182,7 @@ final class RecordApplier {
       case DROP_FEED -> feeds.drop(record.getDropFeed().getId());
       case TRIM_FEED -> feeds.trim(record.getTrimFeed());
       case PUT_SKIPPED -> skipped.put(record.getPutSkipped());
+      case PUT_HIDDEN -> hidden.put(record.getPutHidden());
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
@@ -215,6 +218,9 @@ final class RecordApplier {
     require(
         change.getFileValue() == 0 || state.formatLevel >= FormatVersion.FILE_EVENTS,
         "StoreChanged with a file is too new");
+    require(
+        !change.getEntries() || state.formatLevel >= FormatVersion.DIRECTORY_CHANGES,
+        "StoreChanged with entries is too new");
     placeMarks.changed(change, mounts);
     if (!change.getTold()) {
       storeChanges.add(change);

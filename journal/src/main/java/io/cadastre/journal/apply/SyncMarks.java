@@ -126,6 +126,14 @@ final class SyncMarks {
     noteAbove(id, index);
   }
 
+  /** Any entry of a directory may have changed. */
+  void invalidEntries(long id) {
+    if (isThere(id)) {
+      put(id, row(id).withUnannouncedEntries(state.stateIndex()));
+      noteAbove(id, state.stateIndex());
+    }
+  }
+
   private void invalidPath(PutSyncMark mark) {
     directoryAt(mark)
         .ifPresentOrElse(id -> invalidSubtree(id, mark.getStateIndex()), () -> invalidEntry(mark));

@@ -116,5 +116,11 @@ public final class FormatVersion {
   /** From this level on, one intent may delete many files. */
   public static final int BATCH_DELETES = 13;
 
+  /** From this level on, an excluded entry of a bucket keeps its permissions. */
+  public static final int HIDDEN_ENTRIES = 13;
+
+  /** From this level on, a change of a store may name all entries of a directory. */
+  public static final int DIRECTORY_CHANGES = 13;
+
   private FormatVersion() {}
 }

@@ -2,6 +2,7 @@ package io.cadastre.journal.record;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.BeginLife;
 import io.cadastre.journal.record.proto.CloseIntent;
@@ -14,6 +15,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutHidden;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPeer;
@@ -196,6 +198,22 @@ public final class Records {
 
   public static JournalRecord of(PutPosition position) {
     return JournalRecord.newBuilder().setPutPosition(position).build();
+  }
+
+  /** Saves the permissions of an excluded entry. */
+  public static JournalRecord hide(long parentId, String name, InodeBody body) {
+    return JournalRecord.newBuilder()
+        .setPutHidden(
+            PutHidden.newBuilder()
+                .setParentId(parentId)
+                .setName(ByteString.copyFromUtf8(name))
+                .setBody(body.toByteString()))
+        .build();
+  }
+
+  /** Drops the saved permissions of an entry. */
+  public static JournalRecord dropHidden(long parentId, String name) {
+    return hide(parentId, name, InodeBody.getDefaultInstance());
   }
 
   public static JournalRecord of(PutSkipped skipped) {

@@ -24,6 +24,7 @@ public enum Family {
   FEEDS("feeds", 10),
   FEED_CHANGES("feed-changes", 10),
   SKIPPED("skipped", 11),
+  HIDDEN("hidden", 13),
   /** Positions and counters of this replica. Not part of the state hash. */
   STATE("state");
 

@@ -46,6 +46,9 @@ public final class StateKeys {
   /** 8 bytes: rows in `skipped`; missing before format level 11. */
   public static final byte[] SKIPPED_ROWS = key("skipped-rows");
 
+  /** 8 bytes: the number of rows in the family `hidden`; from format level 13 on. */
+  public static final byte[] HIDDEN_ROWS = key("hidden-rows");
+
   /** 8 bytes: the state index of the upgrade to format level 7; missing if there was none. */
   public static final byte[] EVIDENCE_FROM = key("evidence-from");
 

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  * offset  bytes  field
- *      0      1  format (the lowest that holds all fields that are not 0: 1, 2 from offset 41, 3 from 69)
+ *      0      1  format (the lowest that holds all fields that are not 0: 1, 2 from offset 41, 3 from 69),
+ *                 or 4: as 3, and the invalidation of all entries announces no removal
  *      1     16  CHILDREN: time, index
  *     17     16  ALL: time, index
  *     33      8  the directory and all below it may differ
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
  *
  * @param invalidatedIndex of the directory and all below it
  * @param entriesIndex of all its entries, but not of what is below those
+ * @param unannounced whether that invalidation has named only the directory, and not each entry
  * @param namesIndex the newest of single entries
  * @param names how many single entries may differ
  * @param belowIndex the newest of all of these here and below; 0 also if there were only those of
@@ -36,11 +38,12 @@ public record SyncRow(
     long allIndex,
     long invalidatedIndex,
     long entriesIndex,
+    boolean unannounced,
     long namesIndex,
     int names,
     long belowIndex,
     Evidence evidence) {
-  public static final SyncRow NONE = new SyncRow(0, 0, 0, 0, 0, 0, 0, 0, 0, Evidence.NONE);
+  public static final SyncRow NONE = new SyncRow(0, 0, 0, 0, 0, 0, false, 0, 0, 0, Evidence.NONE);
 
   /** The time of a mark that records only a load, and not a comparison. */
   public static final long LOADED_MILLIS = 1;
@@ -48,9 +51,10 @@ public record SyncRow(
   private static final byte SHORT = 1;
   private static final byte LONG = 2;
   private static final byte WITH_EVIDENCE = 3;
+  private static final byte UNANNOUNCED = 4;
 
   /** The length of a row, by its format. */
-  private static final int[] BYTES = {-1, 41, 69, 69 + Evidence.BYTES};
+  private static final int[] BYTES = {-1, 41, 69, 69 + Evidence.BYTES, 69 + Evidence.BYTES};
 
   /** The row of a directory. */
   public static SyncRow of(RowReader rows, long directoryId) {
@@ -63,7 +67,7 @@ public record SyncRow(
     }
     ByteBuffer in = ByteBuffer.wrap(row);
     byte format = row.length == 0 ? 0 : in.get();
-    if (format < SHORT || format > WITH_EVIDENCE || row.length != BYTES[format]) {
+    if (format < SHORT || format > UNANNOUNCED || row.length != BYTES[format]) {
       throw new MetadataException(ErrorCode.CORRUPT, "A sync row has an unknown format");
     }
     long childrenMillis = in.getLong();
@@ -79,6 +83,7 @@ public record SyncRow(
             allIndex,
             invalidated,
             0,
+            false,
             0,
             0,
             0,
@@ -90,6 +95,7 @@ public record SyncRow(
             allIndex,
             invalidated,
             in.getLong(),
+            format == UNANNOUNCED,
             in.getLong(),
             in.getInt(),
             in.getLong(),
@@ -98,7 +104,8 @@ public record SyncRow(
 
   public byte[] encode() {
     boolean isShort = entriesIndex == 0 && namesIndex == 0 && names == 0 && belowIndex == 0;
-    byte format = !evidence.equals(Evidence.NONE) ? WITH_EVIDENCE : isShort ? SHORT : LONG;
+    byte lowest = !evidence.equals(Evidence.NONE) ? WITH_EVIDENCE : isShort ? SHORT : LONG;
+    byte format = unannounced ? UNANNOUNCED : lowest;
     ByteBuffer out =
         ByteBuffer.allocate(BYTES[format])
             .put(format)
@@ -110,7 +117,7 @@ public record SyncRow(
     if (format >= LONG) {
       out.putLong(entriesIndex).putLong(namesIndex).putInt(names).putLong(belowIndex);
     }
-    if (format == WITH_EVIDENCE) {
+    if (format >= WITH_EVIDENCE) {
       evidence.write(out);
     }
     return out.array();
@@ -139,6 +146,7 @@ public record SyncRow(
         allIndex,
         invalidatedIndex,
         entriesIndex,
+        unannounced,
         namesIndex,
         names,
         belowIndex,
@@ -154,6 +162,7 @@ public record SyncRow(
         newAllIndex,
         invalidatedIndex,
         entriesIndex,
+        unannounced,
         namesIndex,
         names,
         belowIndex,
@@ -162,38 +171,56 @@ public record SyncRow(
 
   /** Invalidates the directory and its subtree. */
   public SyncRow withInvalidation(long index) {
-    return withInvalidations(
-        Math.max(invalidatedIndex, index), entriesIndex, namesIndex, names, belowIndex);
+    return withInvalidations(Math.max(invalidatedIndex, index), namesIndex, names, belowIndex);
   }
 
   /**
    * Sets the newest index and the number of single invalid entries; both are 0 if there are none.
    */
   public SyncRow withNames(long newest, int count) {
-    return withInvalidations(invalidatedIndex, entriesIndex, newest, count, belowIndex);
+    return withInvalidations(invalidatedIndex, newest, count, belowIndex);
   }
 
   /** Invalidates all entries, which replaces the invalidations of single ones. */
   public SyncRow withAllNames(long index) {
-    return withInvalidations(
-        invalidatedIndex, Math.max(entriesIndex, Math.max(namesIndex, index)), 0, 0, belowIndex);
+    return withEntries(Math.max(namesIndex, index), false).withNames(0, 0);
+  }
+
+  /** Invalidates all entries, and announces the removal of none. Single invalid entries stay. */
+  public SyncRow withUnannouncedEntries(long index) {
+    return withEntries(index, true);
+  }
+
+  private SyncRow withEntries(long index, boolean isUnannounced) {
+    return new SyncRow(
+        childrenMillis,
+        childrenIndex,
+        allMillis,
+        allIndex,
+        invalidatedIndex,
+        Math.max(entriesIndex, index),
+        isUnannounced,
+        namesIndex,
+        names,
+        belowIndex,
+        evidence);
   }
 
   /** Records an invalidation in or below this directory. */
   public SyncRow withBelow(long index) {
-    return withInvalidations(
-        invalidatedIndex, entriesIndex, namesIndex, names, Math.max(belowIndex, index));
+    return withInvalidations(invalidatedIndex, namesIndex, names, Math.max(belowIndex, index));
   }
 
   private SyncRow withInvalidations(
-      long newInvalidated, long newEntries, long newNamesIndex, int newNames, long newBelow) {
+      long newInvalidated, long newNamesIndex, int newNames, long newBelow) {
     return new SyncRow(
         childrenMillis,
         childrenIndex,
         allMillis,
         allIndex,
         newInvalidated,
-        newEntries,
+        entriesIndex,
+        unannounced,
         newNamesIndex,
         newNames,
         newBelow,

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.journal.apply.ReplicatedTable;
 import io.cadastre.journal.apply.ReplicatedTables;
 import io.cadastre.journal.record.FormatVersion;
@@ -109,6 +110,7 @@ final class StoreVerify {
     verifyAll(Family.KEYS, DirectoryKeys.parser());
     verifyAll(Family.KEY_LEASES, PutKeyLease.parser());
     verifyAll(Family.SKIPPED, SkippedRow.parser());
+    verifyAll(Family.HIDDEN, InodeBody.parser());
     for (ReplicatedTable<?> table : ReplicatedTables.ALL) {
       // The family `state` has rows of many types.
       if (table.family() != Family.STATE) {

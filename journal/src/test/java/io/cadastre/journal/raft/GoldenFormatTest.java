@@ -9,6 +9,7 @@ import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.ApplyEngine;
@@ -124,7 +125,8 @@ class GoldenFormatTest {
         "11",
         "12",
         "12-kept",
-        "13");
+        "13",
+        "13-hidden");
   }
 
   private static int level(String format) {
@@ -361,7 +363,43 @@ class GoldenFormatTest {
     history.add(contents());
     history.add(keptDirectory());
     history.add(deleteOfFiles());
+    history.add(hidden());
     return history;
+  }
+
+  private static PlannedOperation hidden() {
+    InodeBody.Builder body = InodeBody.newBuilder().setOwner("alice").setGroup("staff");
+    return PlannedOperation.newBuilder()
+        .addRecords(
+            Records.hide(
+                92_000,
+                ".Trash",
+                body.clone()
+                    .setId(99_000)
+                    .setKind(InodeKind.DIRECTORY)
+                    .setMode(0700)
+                    .setOwnershipSet(true)
+                    .build()))
+        .addRecords(
+            Records.hide(99_000, "key.pem", body.setKind(InodeKind.FILE).setMode(0600).build()))
+        .addRecords(
+            Records.of(
+                PutMount.newBuilder()
+                    .setMountId(99_001)
+                    .setPath("/placed")
+                    .setStoreUri("s3://placed/")
+                    .setPlaceRealm("placed")
+                    .build()))
+        .addRecords(
+            Records.create(
+                InodeRow.ROOT_ID,
+                "placed",
+                InodeRow.encode(
+                    1, 1, body.setId(99_002).setKind(InodeKind.DIRECTORY).setMode(0755).build()),
+                0))
+        .addRecords(
+            Records.of(StoreChanged.newBuilder().setRealm("placed").setEntries(true).build()))
+        .build();
   }
 
   private static PlannedOperation deleteOfFiles() {

@@ -6,7 +6,7 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.time.TimeSource;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.cadastre.server.activity;
 
 import io.cadastre.core.api.proto.TopReport;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.time.TimeSource;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

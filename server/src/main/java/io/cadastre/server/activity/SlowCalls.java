@@ -1,7 +1,7 @@
 package io.cadastre.server.activity;
 
 import io.cadastre.core.json.Json;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -2,9 +2,9 @@ package io.cadastre.server.bootstrap;
 
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.transaction.Failpoints;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.ReadGate;
 import io.cadastre.server.transaction.StoreChangeRunner;
 import io.cadastre.server.transaction.Transactions;

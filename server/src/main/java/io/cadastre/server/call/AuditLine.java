@@ -1,7 +1,7 @@
 package io.cadastre.server.call;
 
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,8 +1,8 @@
 package io.cadastre.server.call;
 
 import io.cadastre.core.thread.Threads;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.activity.CallActivity;
-import io.cadastre.server.transaction.Caller;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -7,7 +7,7 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -30,7 +30,7 @@ final class ChangeLogReader {
   private static final int MAX_ROWS = 100_000;
 
   private final AppliedView view;
-  private final Map<StorePlace, Boolean> changes = new LinkedHashMap<>();
+  private final Map<StorePlace, PlaceChange.Builder> changes = new LinkedHashMap<>();
   private long bytes;
 
   ChangeLogReader(AppliedView view) {
@@ -96,10 +96,7 @@ final class ChangeLogReader {
       }
     }
     ChangeBatch.Builder batch = ChangeBatch.newBuilder().setThrough(through).setMore(more);
-    changes.forEach(
-        (place, below) ->
-            batch.addChanges(
-                PlaceChange.newBuilder().setPlace(Places.toProto(place)).setBelow(below)));
+    changes.values().forEach(batch::addChanges);
     return batch;
   }
 
@@ -110,7 +107,12 @@ final class ChangeLogReader {
   private void add(StoreChanged row, List<StorePlace> places) {
     StorePlace place = new StorePlace(row.getRealm(), row.getPath());
     if (Places.isShared(place, places)) {
-      changes.merge(place, row.getBelow(), Boolean::logicalOr);
+      PlaceChange.Builder change =
+          changes.computeIfAbsent(
+              place, unused -> PlaceChange.newBuilder().setPlace(Places.toProto(place)));
+      change
+          .setBelow(change.getBelow() || row.getBelow())
+          .setEntries(change.getEntries() || row.getEntries());
       bytes += place.path().length();
     }
   }

@@ -22,7 +22,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
-import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
-import io.cadastre.server.transaction.SharedPlaces;
+import io.cadastre.server.effects.SharedPlaces;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.cadastre.journal.record.proto.Peer;
 import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.journal.record.proto.StoreChanged;
+import io.cadastre.server.effects.ChangedPlaces;
 import io.cadastre.server.sync.event.InvalidationWriter;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StorePlace;
@@ -245,7 +246,7 @@ final class PeerFollower implements Runnable {
       if (change.getBelow() && roots.contains(place)) {
         unknown.add(place);
       } else {
-        changes.add(changed(place, change.getBelow()));
+        changes.add(changed(place, change));
       }
     }
     invalidate(unknown);
@@ -287,12 +288,19 @@ final class PeerFollower implements Runnable {
     ClusterRegistryUpdater.append(leadership, records);
   }
 
-  private static StoreChanged changed(StorePlace place, boolean below) {
-    return StoreChanged.newBuilder()
-        .setRealm(place.realm())
-        .setPath(place.path())
-        .setBelow(below)
-        .setTold(true)
-        .build();
+  private StoreChanged changed(StorePlace place, PlaceChange reported) {
+    StoreChanged change =
+        StoreChanged.newBuilder()
+            .setRealm(place.realm())
+            .setPath(place.path())
+            .setBelow(reported.getBelow())
+            .setTold(true)
+            .build();
+    if (!reported.getEntries()) {
+      return change;
+    }
+    try (AppliedView view = leadership.view()) {
+      return ChangedPlaces.withEntries(view, change);
+    }
   }
 }

@@ -7,7 +7,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreAt;
-import io.cadastre.server.transaction.Invalidations;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
 import java.util.ArrayList;

@@ -24,6 +24,11 @@ public record Exclusions(List<String> patterns) {
   /** Every listed name is compared with each pattern. */
   private static final int MAX_PATTERNS = 100;
 
+  /** Clients write a replacement under such a name, and then rename it. No pattern excludes it. */
+  private static final String OWN_PREFIX = ".cadastre-";
+
+  private static final String TRASH = ".Trash";
+
   private static final Pattern LINE_END = Pattern.compile("\\R");
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\r\\n]");
   private static final Pattern BLANK = Pattern.compile("(?U)[\\s\\p{Cntrl}]");
@@ -39,7 +44,7 @@ public record Exclusions(List<String> patterns) {
     patterns = List.copyOf(patterns);
   }
 
-  public static Exclusions of(MountPoint mount) {
+  static Exclusions of(MountPoint mount) {
     return mount.option(MountOption.EXCLUDE).map(Exclusions::parse).orElse(NONE);
   }
 
@@ -81,6 +86,12 @@ public record Exclusions(List<String> patterns) {
         doubts.add(item + " also excludes files of that name");
       }
     }
+    if (parse(text).excludesName(TRASH)) {
+      doubts.add(
+          "it excludes "
+              + TRASH
+              + ", so a Hadoop trash on this mount cannot take files; use `-rm -skipTrash`");
+    }
     return doubts.stream().map(doubt -> "Option " + MountOption.EXCLUDE + ": " + doubt).toList();
   }
 
@@ -118,7 +129,10 @@ public record Exclusions(List<String> patterns) {
     return MetadataException.invalid("option " + MountOption.EXCLUDE, why);
   }
 
-  public boolean excludesName(String name) {
+  boolean excludesName(String name) {
+    if (name.startsWith(OWN_PREFIX)) {
+      return false;
+    }
     for (String pattern : patterns) {
       if (matches(pattern, name)) {
         return true;
@@ -130,7 +144,7 @@ public record Exclusions(List<String> patterns) {
   /**
    * @param path relative to the mount point
    */
-  public boolean excludesPath(String path) {
+  boolean excludesPath(String path) {
     return !patterns.isEmpty()
         && !path.isEmpty()
         && Stream.of(path.split("/")).anyMatch(this::excludesName);

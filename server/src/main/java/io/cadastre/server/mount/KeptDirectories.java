@@ -4,15 +4,16 @@ import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The directories of a bucket that stay in the namespace without any key. A bucket cannot hold the
@@ -40,17 +41,21 @@ public final class KeptDirectories {
     return (body.getMode() & OTHERS) == 0 ? chosen(view, mount, body) : body;
   }
 
-  /**
-   * Whether an entry is such a directory, or is above one.
-   *
-   * @param row null if the namespace lacks the entry
-   */
-  public static boolean holdsOne(AppliedView view, MountPoint mount, long parentId, byte[] row) {
-    if (row == null || !InodeRow.isDirectory(row) || !mount.isBucket()) {
+  /** Whether an entry is such a directory, or is above one. Hidden directories count too. */
+  static boolean holdsOne(AppliedView view, long parentId, InodeBody body) {
+    return body.getKind() == InodeKind.DIRECTORY
+        && holdsOne(view, () -> accessOf(view, parentId), body);
+  }
+
+  private static boolean holdsOne(AppliedView view, Supplier<InodeAccess> parent, InodeBody body) {
+    if (body.getKind() != InodeKind.DIRECTORY) {
       return false;
     }
-    InodeBody body = InodeRow.body(row);
-    if (body.getOwnershipSet() && !agreesWithParent(view, parentId, body)) {
+    if (body.getOwnershipSet() && !InodeAccess.of(body).equals(parent.get())) {
+      return true;
+    }
+    Supplier<InodeAccess> own = () -> InodeAccess.of(body);
+    if (!HiddenRows.visit(view, body.getId(), "", (name, hidden) -> !holdsOne(view, own, hidden))) {
       return true;
     }
     if (view.hasTotals() && view.totals(body.getId()).directories() == 0) {
@@ -58,7 +63,8 @@ public final class KeptDirectories {
     }
     try (RowCursor rows = view.children(body.getId())) {
       for (; rows.valid(); rows.next()) {
-        if (holdsOne(view, mount, body.getId(), rows.value())) {
+        byte[] row = rows.value();
+        if (InodeRow.isDirectory(row) && holdsOne(view, own, InodeRow.body(row))) {
           return true;
         }
       }
@@ -66,13 +72,14 @@ public final class KeptDirectories {
     return false;
   }
 
-  private static boolean agreesWithParent(AppliedView view, long parentId, InodeBody body) {
-    byte[] place = view.get(Family.DIRECTORIES, KeyLayout.id(parentId));
+  /** Null if the directory is gone. */
+  private static InodeAccess accessOf(AppliedView view, long directoryId) {
+    byte[] place = view.get(Family.DIRECTORIES, KeyLayout.id(directoryId));
     if (place == null) {
-      return false;
+      return null;
     }
-    DirectoryRow parent = DirectoryRow.decode(place);
-    byte[] row = view.get(Family.CHILDREN, KeyLayout.child(parent.parentId(), parent.name()));
-    return row != null && InodeAccess.of(InodeRow.body(row)).equals(InodeAccess.of(body));
+    DirectoryRow directory = DirectoryRow.decode(place);
+    byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directory.parentId(), directory.name()));
+    return row == null ? null : InodeAccess.of(InodeRow.body(row));
   }
 }

@@ -116,11 +116,11 @@ public final class MountedFileSystems implements AutoCloseable {
       throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
     }
     OpenStore known = open.get(mount.mountId());
-    if (known != null && sameStore(known.mount(), mount)) {
+    if (known != null && isSameStore(known.mount(), mount)) {
       return known;
     }
     if (known != null) {
-      close(known);
+      close(open.remove(mount.mountId()));
     }
     OpenStore opened = wrapped(mount);
     open.put(mount.mountId(), opened);
@@ -253,10 +253,17 @@ public final class MountedFileSystems implements AutoCloseable {
     return registry.accessPolicy(uri, settings(resolve(open)), writable);
   }
 
-  private static boolean sameStore(MountPoint one, MountPoint other) {
-    return one.storeUri().equals(other.storeUri())
+  /** Whether two states of the mount table have one mount with the same settings. */
+  public static boolean isSameStore(MountPoint one, MountPoint other) {
+    return one.mountId() == other.mountId()
+        && one.storeUri().equals(other.storeUri())
         && one.options().equals(other.options())
         && one.rootIdentity().equals(other.rootIdentity());
+  }
+
+  /** False once a store is closed, which any change of its mount's settings causes. */
+  public synchronized boolean isOpen(OpenStore store) {
+    return store.equals(open.get(store.mount().mountId()));
   }
 
   /**

@@ -9,13 +9,14 @@ import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.HiddenEntries;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.ChangeSyncs;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Resolution;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class ChangeRun {
                 .isPresent();
         if (inBucket && operation.storeChecksNewPath(view, path, call.caller())) {
           resolve(view, path)
-              .filter(found -> !found.exists())
+              .filter(found -> !found.exists() && HiddenEntries.first(view, found).isEmpty())
               .ifPresent(found -> postponed.put(path, found.existingDepth()));
         }
       }

@@ -14,9 +14,12 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.mount.Exclusions;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.namespace.NamespaceReads.Call;
 import io.cadastre.server.namespace.operation.KeyWrites;
 import io.cadastre.server.replica.ReadNeed;
@@ -30,10 +33,7 @@ import io.cadastre.server.sync.keys.KeyWalk;
 import io.cadastre.server.transaction.KeyHistory.Servable;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.OpenIntents;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.ReadOnlyGate;
-import io.cadastre.server.transaction.Resolution;
-import io.cadastre.server.transaction.WriteLeases;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -239,9 +239,10 @@ final class KeyReads {
               .orElseGet(() -> walk(access, places.get(0), tops.get(0), lookedUp));
       if (page.getOutcome() != KeyPage.Outcome.SERVED && !request.getDelimiter().equals("/")) {
         page.setCheckRange(
-            tops.stream()
-                .flatMap(Optional::stream)
-                .anyMatch(top -> access.mayBeClosedBelow(top.id())));
+            access.mayReachHidden()
+                || tops.stream()
+                    .flatMap(Optional::stream)
+                    .anyMatch(top -> access.mayBeClosedBelow(top.id())));
       }
       return CallResponse.newBuilder().setKeys(page);
     }
@@ -257,8 +258,8 @@ final class KeyReads {
       if (!KeyWalk.supports(request) || prefix.rest().contains("/")) {
         return Optional.of(KeyPage.Outcome.REQUEST);
       }
-      if (Exclusions.of(prefix.mount())
-          .excludesPath(prefix.directory().relativeTo(prefix.mount().path()))) {
+      if (NameStates.of(prefix.mount())
+          .excludes(prefix.directory().relativeTo(prefix.mount().path()))) {
         return Optional.of(KeyPage.Outcome.INEXACT);
       }
       if (WriteLeases.isHeldBelow(view, prefix.directory()) || isBeingChanged(prefix.directory())) {

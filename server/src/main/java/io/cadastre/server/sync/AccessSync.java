@@ -18,6 +18,7 @@ import io.cadastre.server.sync.pool.InTurn;
 import io.cadastre.server.sync.pool.MountAnswers;
 import io.cadastre.server.sync.pool.StoreWaiters;
 import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
@@ -194,7 +195,11 @@ final class AccessSync {
           read.mount().mount(),
           read.path(),
           read.depth(),
-          new How(origin, due.refresh(), false, false, callers.untilNanos()),
+          new How(
+              origin,
+              due.refresh() ? SyncMode.COMPARE : SyncMode.LOAD,
+              false,
+              callers.untilNanos()),
           demand);
     }
   }

@@ -8,6 +8,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.mount.MountedFileSystems;
@@ -23,9 +24,9 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -158,7 +159,7 @@ public final class AncestorSyncs {
   }
 
   private SyncRequest request(Ancestor ancestor, SharedRuns.Wait callers) {
-    How how = How.accessing(true, callers.untilNanos());
+    How how = How.accessing(SyncMode.COMPARE, callers.untilNanos());
     return new SyncRequest(
         ancestor.mount(),
         ancestor.path(),

@@ -16,6 +16,7 @@ import io.cadastre.server.sync.pool.InTurn;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.DifferenceListener;
 import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.transaction.Leadership;
@@ -57,7 +58,8 @@ public final class Loads {
       boolean overrideGuard,
       boolean dryRun,
       long deadlineNanos) {
-    How how = new How(How.Origin.LOAD, force, dryRun, overrideGuard, deadlineNanos);
+    How how =
+        new How(How.Origin.LOAD, SyncMode.ofLoad(force, dryRun), overrideGuard, deadlineNanos);
     return begin(leadership, new SyncProgress(), path, recursive, how, mount -> Demand.EVERYTHING);
   }
 
@@ -73,7 +75,11 @@ public final class Loads {
         SyncProgress.resuming(task.getPositionsList()),
         NamespacePath.of(task.getPath()),
         task.getRecursive(),
-        new How(How.Origin.LOAD, task.getForce(), false, task.getOverrideGuard(), How.withoutEnd()),
+        new How(
+            How.Origin.LOAD,
+            SyncMode.ofLoad(task.getForce(), false),
+            task.getOverrideGuard(),
+            How.withoutEnd()),
         mount ->
             memory
                 .freshness(leadership)
@@ -90,7 +96,7 @@ public final class Loads {
   public Load compare(
       Leadership leadership, NamespacePath path, boolean recursive, DifferenceListener listener) {
     // A dry run deletes nothing, so it reports an empty root like any other difference.
-    How how = new How(How.Origin.LOAD, true, true, true, How.withoutEnd());
+    How how = new How(How.Origin.LOAD, SyncMode.REPORT, true, How.withoutEnd());
     return begin(
         leadership, new SyncProgress(listener), path, recursive, how, mount -> Demand.EVERYTHING);
   }
@@ -119,7 +125,7 @@ public final class Loads {
   public Load audit(Leadership leadership, NamespacePath path, DifferenceListener listener) {
     queue.admit();
     SyncProgress progress = new SyncProgress(listener);
-    How how = new How(How.Origin.AUDIT, true, true, false, How.withoutEnd());
+    How how = new How(How.Origin.AUDIT, SyncMode.REPORT, false, How.withoutEnd());
     return new Load(
         progress, run(leadership, progress, path, true, how, mount -> Demand.EVERYTHING));
   }
@@ -154,7 +160,7 @@ public final class Loads {
             : InTurn.ask(tops, settings.concurrency(), part)
                 .thenAccept(all -> all.forEach(CompletableFuture::join));
     return new Load(
-        whole, done.thenApply(ended -> checkFound(leadership, path, whole, how.dryRun())));
+        whole, done.thenApply(ended -> checkFound(leadership, path, whole, !how.mode().writes())));
   }
 
   private static SyncProgress failed(

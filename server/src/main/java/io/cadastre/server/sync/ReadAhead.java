@@ -9,6 +9,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
@@ -17,8 +18,8 @@ import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.plan.NextSiblings;
 import io.cadastre.server.sync.plan.Walk;
 import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.Resolution;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,7 @@ final class ReadAhead {
     /** A caller who waits for a read-ahead needs time for its own sync if that fails. */
     How how() {
       long now = System.nanoTime();
-      return How.accessing(true, now + (caller.untilNanos() - now) / 2);
+      return How.accessing(SyncMode.COMPARE, now + (caller.untilNanos() - now) / 2);
     }
 
     /** Whether the caller's listing of this sibling would be due, and may be read ahead. */

@@ -8,8 +8,10 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.engine.SyncRun;
+import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
@@ -188,7 +190,8 @@ final class SyncQueue {
         LOG.error("A sync of {} failed with an internal error", request.path(), e);
         failure = MetadataExceptions.unwrap(e);
       }
-      metrics.ended(progress, request.how().dryRun(), System.nanoTime() - begin, failure != null);
+      metrics.ended(
+          progress, !request.how().mode().writes(), System.nanoTime() - begin, failure != null);
       if (failure == null) {
         done.complete(progress);
       } else {
@@ -196,9 +199,71 @@ final class SyncQueue {
       }
     }
 
+    /**
+     * Starts again whenever the mount gets other settings, because the run's store is closed then.
+     */
     private void compare() throws InterruptedException {
-      MountPoint mount = sameMount(leadership, request);
-      UnderFileSystem store = stores.of(mount).store();
+      Demand demand = request.demand();
+      Demand repeated = repeatedDemand();
+      while (true) {
+        MountPoint mount = sameMount(leadership, request);
+        MountedFileSystems.OpenStore open = stores.of(mount);
+        try {
+          compare(mount, open.store(), demand);
+          if (!isSuperseded(open)) {
+            return;
+          }
+        } catch (RuntimeException e) {
+          if (!isSuperseded(open)) {
+            throw e;
+          }
+        }
+        if (!request.how().mode().writes()) {
+          // The differences that were reported cannot be taken back.
+          throw new MetadataException(
+              ErrorCode.BUSY,
+              "The options of "
+                  + mount.path()
+                  + " have changed during the comparison; run it again");
+        }
+        progress.restart(mount.mountId());
+        demand = repeated;
+      }
+    }
+
+    /** A long run skips what it has compared, unless the new settings have invalidated that. */
+    private Demand repeatedDemand() {
+      if (request.demand() != Demand.EVERYTHING
+          || request.depth() != SyncDepth.ALL
+          || request.how().onAccess()) {
+        return request.demand();
+      }
+      try (AppliedView view = leadership.view()) {
+        return memory
+            .freshness(leadership)
+            .demandSince(
+                request.mount().path(),
+                view.stateIndex(),
+                leadership.clock().millis(),
+                request.how().mode().compares());
+      }
+    }
+
+    private boolean isSuperseded(MountedFileSystems.OpenStore open) {
+      try (AppliedView view = leadership.view()) {
+        return !leadership.isClosed()
+            && !progress.isCancelled()
+            && view.mounts()
+                .byId(open.mount().mountId())
+                .filter(
+                    now ->
+                        !MountedFileSystems.isSameStore(now, open.mount()) || !stores.isOpen(open))
+                .isPresent();
+      }
+    }
+
+    private void compare(MountPoint mount, UnderFileSystem store, Demand demand)
+        throws InterruptedException {
       SyncMemory.Term term = memory.of(leadership);
       StoreRetries retries =
           new StoreRetries(
@@ -216,6 +281,7 @@ final class SyncQueue {
               progress,
               settings,
               request.how(store),
+              NameStates.of(mount),
               pool,
               pools.listings(),
               pools.pace(),
@@ -230,10 +296,7 @@ final class SyncQueue {
           .job()
           .run(
               new SyncRun(
-                  context,
-                  new SyncTarget(mount, store, request.path()),
-                  request.depth(),
-                  request.demand()));
+                  context, new SyncTarget(mount, store, request.path()), request.depth(), demand));
       kinds.put(mount.mountId(), StoreKind.of(store));
       if (context.ranOutOfTime()) {
         // The store is not to blame for a call that has spent its time on something else.

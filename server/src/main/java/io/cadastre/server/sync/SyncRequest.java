@@ -6,6 +6,7 @@ import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.run.SyncContext.How;
+import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.ufs.spi.UnderFileSystem;
 
 /**
@@ -31,7 +32,7 @@ record SyncRequest(
   How how(UnderFileSystem store) {
     boolean ranges = depth == SyncDepth.ALL && store.supportsFlatListing();
     return ranges && how.onAccess() && demand != Demand.EVERYTHING
-        ? new How(how.origin(), true, false, false, how.deadlineNanos())
+        ? new How(how.origin(), SyncMode.COMPARE, false, how.deadlineNanos())
         : how;
   }
 }

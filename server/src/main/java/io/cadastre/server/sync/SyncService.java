@@ -5,6 +5,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.StaleMounts;
@@ -21,7 +22,6 @@ import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.PathResolver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

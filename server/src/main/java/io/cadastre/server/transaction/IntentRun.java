@@ -11,6 +11,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.ReserveInodeIds;
+import io.cadastre.server.effects.Effects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,16 +48,16 @@ final class IntentRun {
 
   private final Leadership leadership;
   private final CallContext call;
-  private final StoreChange change;
+  private final StoreWrite change;
   private final LockedOutcome outcome;
   private final Tools tools;
   private OpenIntent intent;
-  private List<JournalRecord> changedPlaces;
+  private StoreChange.Effect planned;
 
   IntentRun(
       Leadership leadership,
       CallContext call,
-      StoreChange change,
+      StoreWrite change,
       LockedOutcome outcome,
       Tools tools) {
     this.leadership = leadership;
@@ -71,20 +72,21 @@ final class IntentRun {
    *
    * @throws MetadataException if it was not journaled; the caller then still owns the locks
    */
-  void open(OpenIntent.Builder builder) {
+  void open() {
+    OpenIntent.Builder builder = change.intent();
+    planned = change.plannedEffect();
+    List<JournalRecord> records;
     long client = call.operationId().getClient();
     long sequence = call.operationId().getSequence();
     try (AppliedView view = leadership.view()) {
       // An open intent would hold these locks, so this cannot happen, and must not be journaled.
       OpenIntents.checkNotOpen(view, call.operationId());
-      changedPlaces = ChangedPlaces.of(view, builder);
+      records = new ArrayList<>(Effects.planned(view, builder, planned.records()));
       if (view.formatLevel() >= FormatVersion.INTENT_USERS) {
         builder.setUser(call.caller().user());
       }
     }
-    StoreChange.Effect planned = change.plannedEffect();
-    List<JournalRecord> records = new ArrayList<>(planned.records());
-    records.addAll(changedPlaces);
+
     records.add(Records.closeIntent(client, sequence));
     intent =
         builder
@@ -173,7 +175,7 @@ final class IntentRun {
   }
 
   private void execute(CompletableFuture<Void> passed) {
-    StoreChange.Effect effect;
+    List<JournalRecord> effect;
     try {
       passed.join();
       if (call.remainingMillis() == 0) {
@@ -189,7 +191,9 @@ final class IntentRun {
         start(steps.get());
         return;
       }
-      effect = change.execute(store);
+      effect =
+          StoreChangeRunner.concluded(
+              leadership, intent.getEffect().getRecordsList(), change.execute(store));
     } catch (StoreChange.OutcomeUnknownException e) {
       unknown(e.getMessage(), e.mayArriveUntilNanos());
       return;
@@ -218,30 +222,29 @@ final class IntentRun {
     runner.step();
   }
 
-  private void done(StoreChange.Effect effect) {
-    List<JournalRecord> records = new ArrayList<>(effect.records());
-    records.addAll(changedPlaces);
+  private void done(List<JournalRecord> effect) {
+    List<JournalRecord> records = new ArrayList<>(effect);
     records.add(Records.closeIntent(intent.getClient(), intent.getSequence()));
     tools
         .journal()
-        .end(leadership, Transactions.planned(call, records, effect.done()), intent.getEffect())
+        .end(leadership, Transactions.planned(call, records, planned.done()), intent.getEffect())
         .whenComplete(
             (index, failure) -> {
               if (failure != null) {
                 outcome.unknown(MetadataExceptions.unwrap(failure));
               } else if (tools.failpoints().isSet(Failpoints.Point.EFFECT_APPLIED)) {
                 // Not on the apply thread, which a test must not hold up.
-                onStoreThread(() -> applied(effect, index));
+                onStoreThread(() -> applied(index));
               } else {
-                applied(effect, index);
+                applied(index);
               }
             });
   }
 
-  private void applied(StoreChange.Effect effect, long index) {
+  private void applied(long index) {
     tools.failpoints().hit(Failpoints.Point.EFFECT_APPLIED);
     leadership.intents().ended();
-    outcome.done(new Applied(effect.done(), index, leadership.term()));
+    outcome.done(new Applied(planned.done(), index, leadership.term()));
   }
 
   /** The caller learns the error only when a retry would find the intent closed. */

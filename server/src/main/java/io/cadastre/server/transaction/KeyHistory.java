@@ -6,6 +6,7 @@ import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import java.time.Duration;
 import java.util.Collection;

@@ -11,6 +11,7 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.server.admission.BackPressure;
+import io.cadastre.server.effects.Effects;
 import io.cadastre.server.lock.LockTable;
 import io.cadastre.server.lock.LockedPaths;
 import java.util.List;
@@ -212,5 +213,10 @@ public final class Leadership implements AutoCloseable {
     writer.close();
     locks.close();
     inFlight.close();
+  }
+
+  /** Derives the records of a change from a view of this leadership. */
+  public Effects effects(AppliedView view) {
+    return new Effects(view, ids()::next, clock().millis());
   }
 }

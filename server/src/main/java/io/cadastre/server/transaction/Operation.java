@@ -2,6 +2,7 @@ package io.cadastre.server.transaction;
 
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.lock.LockRequest;
 import java.util.List;
 

@@ -3,6 +3,7 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -11,6 +12,8 @@ import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import io.cadastre.journal.record.proto.UpdateIntent;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.effects.Conclusion;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,13 +72,13 @@ public final class StepRunner {
     Steps.Outcome outcome = steps.next(leadership, stepped);
     if (outcome instanceof Steps.Done done) {
       journal.failpoints().hit(Failpoints.Point.STORE_CHANGE_DONE);
-      end(done.records(), done.notice(), null);
+      end(done.conclusion(), done.notice(), null);
     } else if (outcome instanceof Steps.Failed failed) {
-      end(failed.records(), "", failed.error());
+      end(failed.conclusion(), "", failed.error());
     } else if (outcome instanceof Steps.Pause pause) {
       pause(pause.reason());
     } else if (outcome instanceof Steps.Continue next) {
-      save(next.records(), steps.progress());
+      save(next, steps.progress());
     }
   }
 
@@ -85,7 +88,11 @@ public final class StepRunner {
     unsettled.again(stepped.text());
   }
 
-  private void save(List<JournalRecord> records, IntentProgress progress) {
+  private void save(Steps.Continue step, IntentProgress progress) {
+    List<JournalRecord> records = new ArrayList<>(step.records());
+    try (AppliedView view = leadership.view()) {
+      records.addAll(leadership.effects(view).discovered(step.discoveries()));
+    }
     OpenIntent intent = stepped.intent();
     UpdateIntent update =
         UpdateIntent.newBuilder()
@@ -120,9 +127,13 @@ public final class StepRunner {
   /**
    * @param error null if the change was made
    */
-  private void end(List<JournalRecord> records, String notice, MetadataException error) {
+  private void end(Conclusion conclusion, String notice, MetadataException error) {
     steps.release();
     OpenIntent intent = stepped.intent();
+    List<JournalRecord> records;
+    try (AppliedView view = leadership.view()) {
+      records = leadership.effects(view).concluded(intent.getEffect().getRecordsList(), conclusion);
+    }
     OperationAnswer answer = intent.getEffect().getAnswer();
     long now = leadership.clock().millis();
     if (stepped.isLengthyAt(now)) {

@@ -3,6 +3,8 @@ package io.cadastre.server.transaction;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
 import java.util.List;
 
 /**
@@ -19,9 +21,9 @@ public interface Steps {
    *
    * @param records are journaled with the progress
    */
-  record Continue(List<JournalRecord> records) implements Outcome {
+  record Continue(List<JournalRecord> records, List<Discovery> discoveries) implements Outcome {
     public Continue() {
-      this(List.of());
+      this(List.of(), List.of());
     }
   }
 
@@ -31,17 +33,12 @@ public interface Steps {
   /**
    * The store has made the change, and no request of it can still arrive.
    *
-   * @param records its effect
    * @param notice a warning for the caller; empty if there is none
    */
-  record Done(List<JournalRecord> records, String notice) implements Outcome {}
+  record Done(Conclusion conclusion, String notice) implements Outcome {}
 
-  /**
-   * The change is over without its effect, and no request of it can still arrive.
-   *
-   * @param records invalidate what may have changed in the store
-   */
-  record Failed(List<JournalRecord> records, MetadataException error) implements Outcome {}
+  /** The change has failed, and no request of it can still arrive. */
+  record Failed(Conclusion conclusion, MetadataException error) implements Outcome {}
 
   /** Runs one step. Blocks for about a step's time, and at most for a few store deadlines. */
   Outcome next(Leadership leadership, SteppedIntent intent);

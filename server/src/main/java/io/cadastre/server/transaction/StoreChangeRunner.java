@@ -1,9 +1,11 @@
 package io.cadastre.server.transaction;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.effects.Conclusion;
 import io.cadastre.server.lock.LockedPaths;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,20 +45,19 @@ public final class StoreChangeRunner implements StoreChanges {
     LockedOutcome outcome = new LockedOutcome(held, new CompletableFuture<>());
     try {
       stores.checkRoom(change.mountId(), call.caller().share());
-      Optional<OpenIntent.Builder> intent = change.intent();
-      if (intent.isPresent()) {
+      if (change instanceof StoreWrite write) {
         new IntentRun(
                 leadership,
                 call,
-                change,
+                write,
                 outcome,
                 new IntentRun.Tools(stores, gate, journal, failpoints, storeDeadlineNanos))
-            .open(intent.get());
+            .open();
       } else {
         stores.execute(
             change.mountId(),
             call.caller().share(),
-            () -> readOnly(leadership, call, change, outcome));
+            () -> read(leadership, call, (StoreRead) change, outcome));
       }
     } catch (MetadataException e) {
       outcome.failed(e);
@@ -67,12 +68,13 @@ public final class StoreChangeRunner implements StoreChanges {
     return outcome.answer();
   }
 
-  /** The store is only asked: nothing to settle, whatever it answers. */
-  private static void readOnly(
-      Leadership leadership, CallContext call, StoreChange change, LockedOutcome outcome) {
-    StoreChange.Effect effect;
+  private static void read(
+      Leadership leadership, CallContext call, StoreRead change, LockedOutcome outcome) {
+    StoreRead.Result result;
+    List<JournalRecord> records;
     try {
-      effect = change.execute(new StoreCall(leadership, call.deadlineNanos()));
+      result = change.read(new StoreCall(leadership, call.deadlineNanos()));
+      records = concluded(leadership, result.effect().records(), result.conclusion());
     } catch (MetadataException e) {
       outcome.failed(e);
       return;
@@ -81,6 +83,14 @@ public final class StoreChangeRunner implements StoreChanges {
       LOG.error("Reading a store failed with an internal error: {}", change, e);
       return;
     }
-    outcome.journal(leadership, call, effect.records(), effect.done());
+    outcome.journal(leadership, call, records, result.effect().done());
+  }
+
+  /** Concludes a change to which the store has responded. */
+  static List<JournalRecord> concluded(
+      Leadership leadership, List<JournalRecord> planned, Conclusion conclusion) {
+    try (AppliedView view = leadership.view()) {
+      return leadership.effects(view).concluded(planned, conclusion);
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PlannedOperation;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import java.util.List;

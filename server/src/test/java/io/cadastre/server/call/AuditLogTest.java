@@ -3,7 +3,7 @@ package io.cadastre.server.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.server.transaction.Caller;
+import io.cadastre.server.access.Caller;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -61,6 +61,9 @@ final class Invariants {
     AVAILABLE("A read of a healthy store does not fail because of concurrent changes."),
     COST(
         "Events, leases and watchers cause a bounded number of requests, and an idle cluster none."),
+    NAMES("At rest, a read shows the bucket's keys, without the excluded and the skipped ones."),
+    SKIPPED("At rest, a listing reports skipped entries if, and only if, the bucket has some."),
+    PRIVATE("An entry keeps the permissions that a user has chosen, also while it is excluded."),
     FEED(
         "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),
     MASTERS("No master halts.");
@@ -82,6 +85,9 @@ final class Invariants {
 
   /** Only a freshness run checks these. */
   static final Set<Invariant> OF_FRESHNESS = EnumSet.range(Invariant.FRESH, Invariant.COST);
+
+  /** Only a run of names checks these. */
+  static final Set<Invariant> OF_NAMES = EnumSet.range(Invariant.NAMES, Invariant.PRIVATE);
 
   /** An invariant that did not hold. */
   static final class Broken extends AssertionError {

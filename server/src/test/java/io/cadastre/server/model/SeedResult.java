@@ -54,7 +54,8 @@ record SeedResult(
   private static Run start(Scheduler scheduler, SimulationProcess.Job job, Path directory) {
     return switch (job.kind()) {
       case MODEL -> startModel(scheduler, job, directory);
-      case CONSERVATION -> startConservation(scheduler, job, directory);
+      case CONSERVATION -> startOnS3("ConservationRun", scheduler, job, directory);
+      case NAMES -> startOnS3("NamesRun", scheduler, job, directory);
       case FEED -> new FeedRun(scheduler, job.seed(), job.operations(), directory, job.bug());
       case FRESHNESS ->
           new FreshnessRun(scheduler, job.seed(), job.operations(), directory, job.bug());
@@ -68,16 +69,18 @@ record SeedResult(
             scheduler, Scenario.draw(job.seed(), job.operations()), directory, job.bug());
   }
 
-  /** That run is in the module tests/stores, which keeps the S3 store out of the server's tests. */
-  private static Run startConservation(
-      Scheduler scheduler, SimulationProcess.Job job, Path directory) {
+  /**
+   * These runs are in the module tests/stores, which keeps the S3 store out of the server's tests.
+   */
+  private static Run startOnS3(
+      String name, Scheduler scheduler, SimulationProcess.Job job, Path directory) {
     try {
-      return Class.forName("io.cadastre.server.model.ConservationRun")
+      return Class.forName("io.cadastre.server.model." + name)
           .asSubclass(Run.class)
           .getDeclaredConstructor(Scheduler.class, long.class, int.class, Path.class)
           .newInstance(scheduler, job.seed(), job.operations(), directory);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Cannot start the conservation run of tests/stores", e);
+      throw new IllegalStateException("Cannot start " + name + " of tests/stores", e);
     }
   }
 }

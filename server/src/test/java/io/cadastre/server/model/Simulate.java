@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,6 +81,12 @@ public final class Simulate implements Callable<Integer> {
       description = "Check that the consumers of change feeds equal the namespace.")
   private boolean feed;
 
+  @Option(
+      names = "--names",
+      description =
+          "Exclude, keep, write and skip the names of a bucket, and check reads and permissions.")
+  private boolean names;
+
   @Option(names = "--log", description = "Print the logs of the masters and clients.")
   private boolean log;
 
@@ -131,8 +138,8 @@ public final class Simulate implements Callable<Integer> {
   }
 
   private Kind kind() {
-    if (feed) {
-      return Kind.FEED;
+    if (feed || names) {
+      return feed ? Kind.FEED : Kind.NAMES;
     }
     return conservation ? Kind.CONSERVATION : freshness ? Kind.FRESHNESS : Kind.MODEL;
   }
@@ -145,11 +152,11 @@ public final class Simulate implements Callable<Integer> {
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
     require(
-        !feed || !(conservation || freshness), "Use --feed without --conservation and --freshness");
-    require(!conservation || !freshness, "Use either --conservation or --freshness");
+        Stream.of(conservation, freshness, feed, names).filter(chosen -> chosen).count() <= 1,
+        "Use only one of --conservation, --freshness, --feed and --names");
     require(
-        !conservation || bug == PlantedBug.NONE,
-        "A conservation run finds no planted bugs; use --plant without --conservation");
+        !(conservation || names) || bug == PlantedBug.NONE,
+        "These runs find no planted bugs; use --plant without --conservation and --names");
     require(seeds == null || seeds > 0, "--seeds must be at least 1");
     require(minutes == null || minutes > 0, "--minutes must be greater than 0");
     require(

@@ -42,7 +42,8 @@ final class SimulationProcess implements AutoCloseable {
     MODEL,
     CONSERVATION,
     FRESHNESS,
-    FEED;
+    FEED,
+    NAMES;
 
     String label() {
       return name().toLowerCase(Locale.ROOT);

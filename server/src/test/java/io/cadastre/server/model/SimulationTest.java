@@ -92,6 +92,7 @@ class SimulationTest {
             Arrays.stream(Invariant.values())
                 .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
                 .filter(invariant -> !Invariants.OF_FRESHNESS.contains(invariant))
+                .filter(invariant -> !Invariants.OF_NAMES.contains(invariant))
                 .filter(invariant -> invariant != Invariant.FEED)
                 .map(Enum::name)
                 .toList())

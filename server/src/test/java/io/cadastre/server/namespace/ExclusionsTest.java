@@ -3,15 +3,18 @@ package io.cadastre.server.namespace;
 import static io.cadastre.server.namespace.TwoUsers.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountChanges;
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +103,25 @@ class ExclusionsTest {
           .hasMessageContaining("the mount excludes (.snapshot)")
           .hasMessageNotContaining("load-metadata");
     }
+  }
+
+  @Test
+  void noPatternExcludesTheFileThatReplacesAnother() {
+    assertThat(exclude("*.tmp,.*")).contains("Hadoop trash");
+    String temporary = "/m/d/.cadastre-" + UUID.randomUUID() + ".tmp";
+    admin.createFile(temporary, FileOptions.DEFAULT);
+    assertThat(failure(() -> admin.createFile("/m/d/other.tmp", FileOptions.DEFAULT)).context())
+        .containsEntry(ErrorInfos.EXCLUDED, "*.tmp,.*");
+  }
+
+  @Test
+  void aFileThatIsExcludedWhileItIsWrittenLeavesWhenItIsComplete() {
+    admin.createFile("/m/d/late", FileOptions.DEFAULT);
+    users.store.write("d/late", 1);
+    exclude("late");
+    users.load();
+    admin.completeFile("/m/d/late", CompleteOptions.DEFAULT);
+    assertThat(admin.exists("/m/d/late").value()).isFalse();
   }
 
   @Test

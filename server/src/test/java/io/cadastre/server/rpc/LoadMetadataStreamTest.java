@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.api.proto.LoadMetadataRequest;
+import io.cadastre.server.access.Caller;
 import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.namespace.SyncCommands.FollowedLoad;
 import io.cadastre.server.sync.EndlessDryRun;
 import io.cadastre.server.sync.Loads;
-import io.cadastre.server.transaction.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -12,13 +12,25 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.effects.ChangedPlaces;
+import io.cadastre.server.effects.Effects;
+import io.cadastre.server.effects.EvidenceRule;
+import io.cadastre.server.effects.Invalidations;
+import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.Exclusions;
+import io.cadastre.server.mount.KeptDirectories;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.namespace.upkeep.IntentSettler;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.freshness.MarkBuffer;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.pool.SyncPool;
+import io.cadastre.server.transaction.StepRunner;
+import io.cadastre.server.transaction.StoreChangeRunner;
 
-/** Each decision of sync has one owner. */
+/** Each decision of sync, and of the end of a change, has one owner. */
 @AnalyzeClasses(
     packages = "io.cadastre.server",
     importOptions = ImportOption.DoNotIncludeTests.class)
@@ -60,6 +72,52 @@ class ArchitectureTest {
           .doNotHaveSimpleName("SpanJoin")
           .should()
           .callMethodWhere(calls(MergeJoin.class, "join"));
+
+  @ArchTest
+  static final ArchRule ONLY_OVERRIDES_INTERPRETS_INVALIDATIONS =
+      noClasses()
+          .that(DescribedPredicate.not(belongToAnyOf(Overrides.class, DirectoryState.class)))
+          .should()
+          .callMethodWhere(
+              calls(SyncRow.class, "invalidatedIndex|entriesIndex")
+                  .or(calls(DirectoryState.class, "invalidatedIndex|entriesIndex|outdated.*")));
+
+  @ArchTest
+  static final ArchRule ONLY_NAME_STATES_DECIDES_A_STATE =
+      noClasses()
+          .that(
+              DescribedPredicate.not(
+                  belongToAnyOf(NameStates.class, Exclusions.class, KeptDirectories.class)))
+          .should()
+          .callMethodWhere(
+              calls(Exclusions.class, "excludes.*").or(calls(KeptDirectories.class, "holdsOne")));
+
+  @ArchTest
+  static final ArchRule ONLY_THE_RUNNERS_CONCLUDE =
+      noClasses()
+          .that(
+              DescribedPredicate.not(
+                  belongToAnyOf(
+                      StoreChangeRunner.class,
+                      IntentSettler.class,
+                      StepRunner.class,
+                      Effects.class)))
+          .should()
+          .callMethodWhere(calls(Effects.class, "concluded|discovered"));
+
+  @ArchTest
+  static final ArchRule THE_SIDE_OF_A_STORE_REPORTS_ONLY_FACTS =
+      noClasses()
+          .that()
+          .resideInAPackage("..namespace.through")
+          .should()
+          .dependOnClassesThat(
+              belongToAnyOf(
+                  Effects.class,
+                  Invalidations.class,
+                  EvidenceRule.class,
+                  ChangedPlaces.class,
+                  WriteLeases.class));
 
   private static DescribedPredicate<JavaMethodCall> calls(Class<?> owner, String names) {
     return DescribedPredicate.describe(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.inode.Acl;
 import io.cadastre.core.inode.AclEntry;
 import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Permissions;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -7,13 +7,11 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +48,7 @@ class CallDeadlineTest {
   }
 
   /** Changes the store below `/a`. */
-  private static final class Through implements Operation, StoreChange {
+  private static final class Through implements Operation, StoreRead {
     @Override
     public List<NamespacePath> comparedFirst() {
       return List.of();
@@ -67,17 +65,7 @@ class CallDeadlineTest {
     }
 
     @Override
-    public Optional<OpenIntent.Builder> intent() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Effect plannedEffect() {
-      throw new AssertionError("no intent");
-    }
-
-    @Override
-    public Effect execute(StoreCall call) {
+    public Result read(StoreCall call) {
       throw new AssertionError("the test answers");
     }
   }

@@ -28,6 +28,8 @@ import io.cadastre.journal.record.proto.InitCluster;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RocksInodeStore;
 import io.cadastre.journal.store.StoreSettings;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.admission.BackPressure;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.lock.LockRequest;

@@ -110,7 +110,7 @@ public final class ApiExchange {
    *
    * @throws MetadataException as {@link Calls#caller} does, which has then written an audit line
    */
-  public io.cadastre.server.transaction.Caller resolveCaller(
+  public io.cadastre.server.access.Caller resolveCaller(
       Calls calls, String operation, String path) {
     audited = true;
     return calls.caller("", caller(), principal, operation, path);

@@ -10,14 +10,14 @@ import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.json.StatusLines;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Permissions;
 import io.cadastre.server.call.Calls;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.Permissions;
 
 /** All that is known of a path. */
 final class StatusResource implements Route.Resource {

@@ -7,13 +7,14 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +73,7 @@ public final class BeginUploadsOperation implements Operation {
       records.addAll(ParentDirectories.make(context, file, directories).records());
       targets.add(file);
     }
+    targets.forEach(file -> records.addAll(WriteLeases.begin(context.view(), file)));
     boolean mayReplaceUnknown =
         targets.stream()
             .allMatch(file -> CreateFileOperation.mayReplaceUnknown(mount, file, context.caller()));

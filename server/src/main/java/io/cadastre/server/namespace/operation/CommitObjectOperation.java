@@ -13,15 +13,14 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.LoadedOwnership;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
-import io.cadastre.server.transaction.WriteLeases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -120,7 +119,7 @@ public final class CommitObjectOperation implements Operation {
     NamespacePath path = file.path();
     ParentDirectories.Made made = ParentDirectories.make(context, file, directories);
     List<JournalRecord> records = new ArrayList<>(made.records());
-    records.addAll(Invalidations.ofAdopted(context.view(), made.records()));
+
     if (file.exists()) {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
       records.add(Records.delete(file.parentId(), path.name(), file.id(), context.nowMillis()));
@@ -134,8 +133,7 @@ public final class CommitObjectOperation implements Operation {
       }
     }
     records.add(NewInode.create(context, made.parentId(), path.name(), body));
-    List<JournalRecord> end = new ArrayList<>(Invalidations.endOfFile(context.view(), file));
-    end.addAll(WriteLeases.end(context.view(), path));
+    List<JournalRecord> end = WriteLeases.end(context.view(), file);
     records.addAll(end);
     return new ObjectCommit(path, body.getId(), records, loaded(context, file, body, end));
   }

@@ -12,17 +12,14 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
-import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.transaction.ChangedPlaces;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoredAnswers;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -88,9 +85,8 @@ public final class CompleteFileOperation implements Operation {
             .resolve(path)
             .filter(found -> found.mount().writable() && stores.isObjectStore(found))
             .orElseThrow(() -> refusal);
-    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(context.view(), file));
-    records.addAll(ChangedPlaces.of(context.view(), mount.mount().mountId(), mount.relativePath()));
-    return new Plan.Commit(records, StoredAnswers.of(refusal));
+    return new Plan.Commit(
+        WriteLeases.overtaken(context.view(), mount, file), StoredAnswers.of(refusal));
   }
 
   private Plan complete(PlanContext context, Resolution file) {

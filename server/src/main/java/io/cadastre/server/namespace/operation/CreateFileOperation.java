@@ -13,15 +13,16 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.LoadedOwnership;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.PathResolver;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.PermissionRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +163,8 @@ public final class CreateFileOperation implements Operation {
       DeleteOperation.checkMayRemove(context, path, file.parent(), file.body());
     }
     ParentDirectories.Made made = ParentDirectories.make(context, file, parents);
-    return new Plan.ThroughStore(stores.prepareUpload(context, mount, file, made.records()));
+    return new Plan.ThroughStore(
+        stores.prepareUpload(
+            context, mount, file, made.records(), WriteLeases.begin(context.view(), file)));
   }
 }

@@ -13,15 +13,15 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.effects.Effects;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.transaction.Inspection;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,10 +83,7 @@ public final class DeleteOperation implements Operation {
       return new Plan.Inspect(inspection.get());
     }
     List<JournalRecord> records = removePolicies(context.view(), path);
-    AppliedView view = context.view();
-    if (directory && view.mounts().resolve(path).isPresent()) {
-      records.addAll(Invalidations.ofLeaving(view, parent.id(), path.name(), view.stateIndex()));
-    }
+
     long now = context.nowMillis();
     records.add(
         empty
@@ -102,8 +99,10 @@ public final class DeleteOperation implements Operation {
               request.getUnchecked(),
               records));
     }
+    boolean mounted = context.view().mounts().resolve(path).isPresent();
     return new Plan.Commit(
-        records, Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
+        mounted ? Effects.withoutStore(context.view(), records) : records,
+        Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 
   /** The store later compares the row's fingerprint with its own, when it deletes the file. */

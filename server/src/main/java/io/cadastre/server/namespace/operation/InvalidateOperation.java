@@ -10,16 +10,16 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.ChangedPlaces;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.transaction.ChangedPlaces;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -109,17 +109,19 @@ public final class InvalidateOperation implements Operation {
 
   private List<JournalRecord> records(AppliedView view, MountResolution target, Resolution found) {
     long mountId = target.mount().mountId();
-    List<JournalRecord> records = new ArrayList<>();
-    if (recursive || !target.isMountPoint()) {
-      records.addAll(
-          ChangedPlaces.ofClient(view, mountId, List.of(target.relativePath()), recursive));
-      if (records.isEmpty()) {
-        // The mount's place in its store is not known yet.
-        return List.of(Invalidations.ofPath(view, found.path()));
-      }
-    }
-    if (!recursive && found.isDirectory()) {
-      records.addAll(EvidenceRule.outdatedListing(view, found.id()));
+    // Another mount or cluster may know a directory that this one has not loaded.
+    boolean hasEntries =
+        !recursive
+            && (found.isDirectory()
+                || (!found.exists() && view.formatLevel() >= FormatVersion.DIRECTORY_CHANGES));
+    List<JournalRecord> records =
+        new ArrayList<>(
+            hasEntries
+                ? ChangedPlaces.ofEntries(view, mountId, target.relativePath())
+                : ChangedPlaces.ofClient(view, mountId, List.of(target.relativePath()), recursive));
+    if (records.isEmpty()) {
+      // The mount's place in its store is not known yet.
+      return List.of(Invalidations.ofPath(view, found.path()));
     }
     if (target.mount().isBucket()) {
       records.addAll(

@@ -10,11 +10,11 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.sync.keys.KeyPath;
-import io.cadastre.server.transaction.KeyLeases;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Plan;
 import java.util.List;
 

@@ -13,19 +13,19 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreRead;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
@@ -111,7 +111,7 @@ public final class MountOperation implements Operation {
   }
 
   /** Reads the store's root, then journals the mount with its identity. */
-  private final class RootRead implements StoreChange {
+  private final class RootRead implements StoreRead {
     private final PlanContext context;
     private final Resolution target;
     private final MountTable mounts;
@@ -125,17 +125,7 @@ public final class MountOperation implements Operation {
     }
 
     @Override
-    public Optional<OpenIntent.Builder> intent() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Effect plannedEffect() {
-      throw new IllegalStateException("a mount has no intent");
-    }
-
-    @Override
-    public Effect execute(StoreCall call) {
+    public Result read(StoreCall call) {
       UfsLocation location = stores.canonical(request.getStoreUri());
       if (!request.getShared()) {
         MountRules.checkOverlap(mounts.all(), location, "mount it as shared if that is intended");
@@ -157,14 +147,15 @@ public final class MountOperation implements Operation {
                 ErrorCode.NOT_A_DIRECTORY,
                 "The store's root is not a directory: " + location.uri());
           }
-          return effect(
-              location,
-              identity,
-              MountedFileSystems.place(store, options, deadline),
-              MountPointInode.row(
-                  context, target, present.status(), store.supportsOwnership(), request),
-              !store.supportsOwnership() && formatLevel >= FormatVersion.MOUNT_OWNERSHIP,
-              notice(store, location, deadline));
+          return new Result(
+              effect(
+                  location,
+                  identity,
+                  MountedFileSystems.place(store, options, deadline),
+                  MountPointInode.row(
+                      context, target, present.status(), StoreRows.Holds.of(store), request),
+                  !store.supportsOwnership() && formatLevel >= FormatVersion.MOUNT_OWNERSHIP,
+                  notice(store, location, deadline)));
         }
         if (root instanceof StoreLookup.Unknown unknown) {
           throw new MetadataException(

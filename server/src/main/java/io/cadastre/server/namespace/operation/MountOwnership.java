@@ -6,7 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.journal.record.FormatVersion;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;

@@ -5,8 +5,9 @@ import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 
 /**
@@ -17,13 +18,13 @@ import io.cadastre.ufs.spi.UfsStatus;
 final class MountPointInode {
   private MountPointInode() {}
 
-  /**
-   * Returns the directory's row, with a new inode id.
-   *
-   * @param ownership whether the store holds owner, group and mode
-   */
+  /** Returns the directory's row, with a new inode id. */
   static byte[] row(
-      PlanContext context, Resolution target, UfsStatus root, boolean ownership, Mount request) {
+      PlanContext context,
+      Resolution target,
+      UfsStatus root,
+      StoreRows.Holds holds,
+      Mount request) {
     InodeBody.Builder body = NewInode.body(context, InodeKind.DIRECTORY, NewInode.DIRECTORY_MODE);
     long mtime = context.nowMillis();
     if (target.exists()) {
@@ -32,15 +33,9 @@ final class MountPointInode {
     } else {
       body.setGroup(target.parent().access().group());
     }
-    if (ownership) {
-      InodeAcls.set(body, root.acl()).setMode(root.mode());
-      if (!root.owner().isEmpty()) {
-        body.setOwner(root.owner());
-      }
-      if (!root.group().isEmpty()) {
-        body.setGroup(root.group());
-      }
-    }
+    StoreRows.Merged merged =
+        StoreRows.merge(InodeRow.encode(mtime, mtime, body.build()), body.build(), root, holds);
+    body = merged.body().toBuilder();
     if (request.hasOwner()) {
       body.setOwner(request.getOwner());
     }
@@ -50,10 +45,6 @@ final class MountPointInode {
     if (request.hasMode()) {
       body.setMode(request.getMode());
     }
-    // A root without a fingerprint is only a name, and has no modification time either.
-    return InodeRow.encode(
-        root.fingerprint().isEmpty() ? mtime : root.mtimeMillis(),
-        context.nowMillis(),
-        body.setFingerprint(root.fingerprint()).build());
+    return InodeRow.encode(merged.mtimeMillis(), context.nowMillis(), body.build());
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace.operation;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
@@ -10,6 +11,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.InactiveMounts;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
 import java.util.Optional;
@@ -50,14 +52,15 @@ final class MountRules {
   static Optional<MountResolution> creatable(MountTable mounts, NamespacePath path) {
     Optional<MountResolution> found = writable(mounts, path);
     if (found.isPresent()
-        && Exclusions.of(found.get().mount()).excludesPath(found.get().relativePath())) {
+        && NameStates.of(found.get().mount()).excludes(found.get().relativePath())) {
       throw new MetadataException(
               ErrorCode.PERMISSION_DENIED,
               "The path "
                   + Exclusions.REASON
                   + "; use another name, or write it directly to the store")
           .with("path", path)
-          .with("mount", found.get().mount().path());
+          .with("mount", found.get().mount().path())
+          .with(ErrorInfos.EXCLUDED, found.get().mount().option(MountOption.EXCLUDE).orElseThrow());
     }
     return found;
   }

@@ -9,12 +9,13 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.HiddenEntries;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.PathResolver;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,7 @@ final class ParentDirectories {
         path.ancestor(there.size() - 1),
         deepest.access(),
         ownTrash ? Permissions.EXECUTE : Permissions.WRITE | Permissions.EXECUTE);
+    HiddenEntries.checkNoDirectory(context.view(), resolution);
     List<JournalRecord> records = new ArrayList<>();
     long parentId = deepest.id();
     Acl acl = deepest.access().acl();

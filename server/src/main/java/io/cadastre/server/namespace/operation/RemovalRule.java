@@ -3,8 +3,8 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.Permissions;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Permissions;
 
 /**
  * What a recursive delete requires inside its subtree, as in HDFS and for `rm -r`: the caller may

@@ -17,14 +17,14 @@ import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PolicyMove;
 import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.HiddenEntries;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.PermissionRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +102,7 @@ public final class RenameOperation implements Operation {
         && fromMount.map(stores::permissionRules).orElse(null) == PermissionRules.LINUX) {
       Permissions.check(context.caller(), source, InodeAccess.of(body), Permissions.WRITE);
     }
+    HiddenEntries.checkNoDirectory(context.view(), to);
     List<JournalRecord> records = new ArrayList<>();
     if (to.exists()) {
       records.add(replaced(context, body, to));
@@ -173,16 +174,7 @@ public final class RenameOperation implements Operation {
               .setTo(policy.moved(source, destination).toString()));
     }
     DeleteOperation.checkPolicies(rename.getPoliciesCount() + records.size(), source);
-    AppliedView view = context.view();
-    if (body.getKind() != InodeKind.DIRECTORY || view.mounts().resolve(source).isEmpty()) {
-      records.add(Records.of(rename));
-      return records;
-    }
-    records.addAll(
-        Invalidations.ofLeaving(view, from.parentId(), source.name(), view.stateIndex()));
     records.add(Records.of(rename));
-    records.addAll(Invalidations.ofArrival(view, to.parentId(), destination.name()));
-    records.addAll(Invalidations.ofMoved(view, from));
     return records;
   }
 }

@@ -24,10 +24,11 @@ import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.sync.task.TaskRows;
-import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.InodeIdAllocator;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreChange;
 import java.util.ArrayList;
@@ -74,6 +75,7 @@ final class RestoreBatch {
   private final Map<Integer, Parent> parentsByDepth = new HashMap<>();
   private final Parent firstParent;
   private final List<JournalRecord> records = new ArrayList<>();
+  private final List<Discovery> discoveries = new ArrayList<>();
   private final Done.Builder done = Done.newBuilder();
   private boolean closed;
 
@@ -156,7 +158,7 @@ final class RestoreBatch {
     StoreProbe.Finding finding = store.get().check(path, entry);
     finding.entry().ifPresent(found -> create(view, parent, path, found));
     if (finding.status().isPresent() && !parent.isNew()) {
-      records.addAll(EvidenceRule.ofNew(view, parent.id(), path.name()));
+      discoveries.add(Discovery.unlistedEntry(parent.id(), path.name()));
     }
     return finding.outcome();
   }
@@ -188,8 +190,7 @@ final class RestoreBatch {
         .status()
         .ifPresent(
             status ->
-                records.addAll(
-                    EvidenceRule.ofLookup(view, parent.id(), path.name(), existing, status)));
+                discoveries.add(Discovery.status(parent.id(), path.name(), existing, status)));
     if (isDirectory(entry)) {
       parentsByDepth.put(entry.getDepth(), Parent.existing(path, body.getId()));
     }
@@ -227,7 +228,7 @@ final class RestoreBatch {
     byte[] row = InodeRow.encode(entry.getMtimeMillis(), entry.getCtimeMillis(), body);
     records.add(Records.create(parent.id(), path.name(), row, 0));
     if (isDirectory(entry)) {
-      records.addAll(Invalidations.ofArrival(view, parent.id(), path.name()));
+
       parentsByDepth.put(entry.getDepth(), new Parent(path, body.getId(), true, null));
     }
     restorePolicies(view, path, entry);
@@ -292,6 +293,11 @@ final class RestoreBatch {
       case MISSING_IN_STORE -> counts.setSkipped(counts.getSkipped() + 1);
       default -> counts.setFailed(counts.getFailed() + 1);
     }
+  }
+
+  /** What the store has shown of the entries processed so far. */
+  Conclusion conclusion() {
+    return Conclusion.of(Ending.OBSERVED).and(discoveries);
   }
 
   /** The records of the entries processed so far, and the task advanced past them. */

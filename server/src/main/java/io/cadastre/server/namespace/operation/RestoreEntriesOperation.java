@@ -10,19 +10,20 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.effects.Effects;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.task.TaskRows;
-import io.cadastre.server.transaction.Caller;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.PathResolver;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreRead;
 import java.util.List;
 import java.util.Optional;
 
@@ -138,7 +139,7 @@ public final class RestoreEntriesOperation implements Operation {
       batch.add(context.view(), request.getEntries(i), Optional.empty());
     }
     StoreChange.Effect effect = batch.finish();
-    return new Plan.Commit(effect.records(), effect.done());
+    return new Plan.Commit(Effects.withoutStore(context.view(), effect.records()), effect.done());
   }
 
   private RestoreBatch.Parent parent(PlanContext context, RestoreState state) {
@@ -162,7 +163,7 @@ public final class RestoreEntriesOperation implements Operation {
   }
 
   /** A step on a mount: reads the store, and creates only what the store has. */
-  private final class Checked implements StoreChange {
+  private final class Checked implements StoreRead {
     /** After this time the step ends early, to release its locks and to save its progress. */
     private static final long BUDGET_NANOS = 1_000_000_000L;
 
@@ -184,17 +185,7 @@ public final class RestoreEntriesOperation implements Operation {
     }
 
     @Override
-    public Optional<OpenIntent.Builder> intent() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Effect plannedEffect() {
-      throw new IllegalStateException("a restore has no intent");
-    }
-
-    @Override
-    public Effect execute(StoreCall call) {
+    public Result read(StoreCall call) {
       try (AppliedView view = call.view();
           StoreProbe store =
               new StoreProbe(
@@ -209,7 +200,7 @@ public final class RestoreEntriesOperation implements Operation {
             break;
           }
         }
-        return batch.finish();
+        return new Result(batch.finish(), batch.conclusion());
       }
     }
   }

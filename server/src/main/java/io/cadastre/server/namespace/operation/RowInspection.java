@@ -2,17 +2,19 @@ package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.Permissions;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -127,6 +129,7 @@ final class RowInspection implements Inspection {
       return;
     }
     InodeAccess access = InodeAccess.of(InodeRow.body(row));
+    checkHidden(view, path, id, access);
     if (!Permissions.allows(rule.caller(), access, RemovalRule.ALL)) {
       if (DeleteOperation.isEmpty(view, id)) {
         Permissions.check(rule.caller(), path, access, wantedIfEmpty);
@@ -137,6 +140,23 @@ final class RowInspection implements Inspection {
     if (totals == null || totals.directories() > 0 || rule.checksEntries(access)) {
       levels.push(new Level(path, id, access, checked));
     }
+  }
+
+  /** An excluded entry counts as if it were listed. A hidden directory may have any entries. */
+  private void checkHidden(AppliedView view, NamespacePath path, long id, InodeAccess access) {
+    HiddenRows.forEach(
+        view,
+        id,
+        (name, body) -> {
+          InodeAccess entry = InodeAccess.of(body);
+          rule.checkDirectory(path, access);
+          rule.checkEntry(path, access, name, entry);
+          if (body.getKind() == InodeKind.DIRECTORY) {
+            NamespacePath below = RemovalRule.pathOf(path, name);
+            rule.checkDirectory(below, entry);
+            checkHidden(view, below, body.getId(), entry);
+          }
+        });
   }
 
   private static boolean hasMoved(AppliedView view, long directoryId, long sinceIndex) {

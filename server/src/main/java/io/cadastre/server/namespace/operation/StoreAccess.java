@@ -5,9 +5,9 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreChange;
 import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
@@ -49,7 +49,11 @@ public interface StoreAccess {
    * Makes the missing directories above a file that is about to be uploaded, and no entry for it.
    */
   StoreChange prepareUpload(
-      PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents);
+      PlanContext context,
+      MountResolution mount,
+      Resolution file,
+      List<JournalRecord> parents,
+      List<JournalRecord> lease);
 
   /** Whether the store handles many files with few requests. */
   boolean supportsBatches(MountResolution mount);
@@ -57,7 +61,8 @@ public interface StoreAccess {
   /**
    * As {@link #prepareUpload}, for many files.
    *
-   * @param directories the paths of the parents that {@code parents} creates
+   * @param directories the paths of the missing parents
+   * @param records they create those parents, and begin the leases
    * @param mayReplaceUnknown whether the store may have objects there that the namespace lacks
    */
   StoreChange prepareUploads(
@@ -65,7 +70,7 @@ public interface StoreAccess {
       MountPoint mount,
       List<Resolution> files,
       List<NamespacePath> directories,
-      List<JournalRecord> parents,
+      List<JournalRecord> records,
       boolean mayReplaceUnknown);
 
   /** Takes the sizes and fingerprints of uploaded objects from the store. Changes nothing there. */

@@ -5,17 +5,15 @@ import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAccess;
-import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
-import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.mount.StoreTimes;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -147,32 +145,16 @@ final class StoreProbe implements AutoCloseable {
                 || status.size() != body.getSize());
     return new Finding(
         changed ? RestoreOutcome.CHANGED_IN_STORE : RestoreOutcome.RESTORED,
-        Optional.of(asInStore(entry, status, changed)),
+        Optional.of(asInStore(entry, status)),
         Optional.of(status));
   }
 
   /** As in a sync, the store decides every attribute that it can hold. */
-  private RestoredEntry asInStore(RestoredEntry entry, UfsStatus status, boolean changed) {
-    RestoredEntry.Builder merged = entry.toBuilder();
-    InodeBody.Builder body =
-        ContentVersions.setFingerprint(merged.getBodyBuilder(), status.fingerprint())
-            .setSize(status.isDirectory() ? 0 : status.size())
-            .setLinkTarget(status.linkTarget());
-    if (store.supportsOwnership()) {
-      InodeAcls.set(body, status.acl())
-          .setMode(status.mode())
-          .setOwner(status.owner().isEmpty() ? body.getOwner() : status.owner())
-          .setGroup(status.group().isEmpty() ? body.getGroup() : status.group());
-    }
+  private RestoredEntry asInStore(RestoredEntry entry, UfsStatus status) {
     byte[] row = InodeRow.encode(entry.getMtimeMillis(), entry.getCtimeMillis(), entry.getBody());
-    if (changed
-        || StoreTimes.differ(status, row, entry.getBody(), store.supportsModificationTimes())) {
-      merged.setMtimeMillis(status.mtimeMillis());
-      if (!status.isDirectory()) {
-        body.setMtimeFromStore(true);
-      }
-    }
-    return merged.build();
+    StoreRows.Merged merged =
+        StoreRows.merge(row, entry.getBody(), status, StoreRows.Holds.of(store));
+    return entry.toBuilder().setBody(merged.body()).setMtimeMillis(merged.mtimeMillis()).build();
   }
 
   private StoreLookup find(String path) {

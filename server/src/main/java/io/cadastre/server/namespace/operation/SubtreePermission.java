@@ -3,10 +3,11 @@ package io.cadastre.server.namespace.operation;
 import io.cadastre.core.api.proto.Delete;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.transaction.Inspection;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import java.util.Optional;
 
 /**
@@ -50,7 +51,9 @@ final class SubtreePermission {
     AppliedView view = context.view();
     boolean mounted = view.mounts().resolve(top.path()).isPresent();
     // Without a store to refuse it, such a delete can drop a directory that was never listed.
-    if (!request.getRecursive() && !(mounted && request.getCadastreOnly())) {
+    if (!request.getRecursive()
+        && !(mounted && request.getCadastreOnly())
+        && !HiddenRows.areIn(view, top.id())) {
       return Optional.empty();
     }
     RemovalRule rule = new RemovalRule(context.caller());

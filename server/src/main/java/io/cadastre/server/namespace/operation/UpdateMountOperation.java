@@ -11,20 +11,20 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Operation;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.server.transaction.Plan;
 import io.cadastre.server.transaction.PlanContext;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreRead;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StorePlace;
@@ -191,7 +191,7 @@ public final class UpdateMountOperation implements Operation {
   }
 
   /** Asks the store whether its root may be mounted so, and which root that is. */
-  private final class RootLook implements StoreChange {
+  private final class RootLook implements StoreRead {
     private final MountTable mounts;
     private final long mountId;
     private final PutMount.Builder row;
@@ -221,17 +221,7 @@ public final class UpdateMountOperation implements Operation {
     }
 
     @Override
-    public Optional<OpenIntent.Builder> intent() {
-      return Optional.empty();
-    }
-
-    @Override
-    public Effect plannedEffect() {
-      throw new IllegalStateException("a change of a mount has no intent");
-    }
-
-    @Override
-    public Effect execute(StoreCall call) {
+    public Result read(StoreCall call) {
       StoreDeadline deadline = stores.deadline(call.callerDeadlineNanos());
       List<MountOption> options =
           row.getOptionsList().stream()
@@ -247,7 +237,7 @@ public final class UpdateMountOperation implements Operation {
           stores.openUnmounted(row.getStoreUri(), options, mounts.byId(mountId))) {
         refuseMistakenRoot(store, options);
         if (!asks) {
-          return effect(row, others, "");
+          return new Result(effect(row, others, ""));
         }
         if (setsInheritance()) {
           MountOwnership.requireNoOwners(store);
@@ -273,7 +263,7 @@ public final class UpdateMountOperation implements Operation {
       if (asksForEvents()) {
         checkEvents(options, deadline);
       }
-      return effect(row, others, notice);
+      return new Result(effect(row, others, notice));
     }
 
     /** Otherwise a new endpoint could pass for one that an earlier release has misnamed. */

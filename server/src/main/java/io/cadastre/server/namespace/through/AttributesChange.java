@@ -6,16 +6,17 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
-import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.IntentKind;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
@@ -23,10 +24,11 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Sets the attributes that a store can hold. The others are kept only in the namespace. */
-final class AttributesChange implements StoreChange {
+final class AttributesChange implements StoreWrite {
   private final MountedFileSystems mounted;
   private final MountResolution mount;
   private final NamespacePath path;
@@ -70,51 +72,50 @@ final class AttributesChange implements StoreChange {
         attributes.caller());
   }
 
+  /** Needs no intent if the store holds none of the attributes. */
+  StoreChange orRead() {
+    return wanted.isEmpty() ? asRead() : this;
+  }
+
   @Override
   public long mountId() {
     return mount.mount().mountId();
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
-    if (wanted.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        OpenIntent.newBuilder()
-            .setMountId(mountId())
-            .setKind(IntentKind.SET_ATTRIBUTES.name())
-            .addPaths(path.toString())
-            .addStorePaths(mount.relativePath())
-            .addBefore(before)
-            .addAfter(StoreState.of(wanted)));
+  public OpenIntent.Builder intent() {
+    return OpenIntent.newBuilder()
+        .setMountId(mountId())
+        .setKind(IntentKind.SET_ATTRIBUTES.name())
+        .addPaths(path.toString())
+        .addStorePaths(mount.relativePath())
+        .addBefore(before)
+        .addAfter(StoreState.of(wanted));
   }
 
   @Override
   public Effect plannedEffect() {
-    return effect(planned);
-  }
 
-  private Effect effect(byte[] row) {
     return new Effect(
-        List.of(Records.update(parentId, path.name(), body.getId(), row)),
+        List.of(Records.update(parentId, path.name(), body.getId(), planned)),
         Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 
   @Override
-  public Effect execute(StoreCall call) {
+  public Conclusion execute(StoreCall call) {
     if (wanted.isEmpty()) {
-      return plannedEffect();
+      return Conclusion.of(Ending.CONFIRMED);
     }
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     Optional<UfsStatus> found = lookUp(store);
     try {
       UfsStatus status = store.setAttributes(mount.relativePath(), wanted);
-      return effect(row(status, store.raw())).and(evidence(store, found, status));
+      return Conclusion.of(Ending.CONFIRMED, store.raw(), Map.of(body.getId(), status))
+          .and(statusBefore(store, found, status));
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT && body.getIncomplete()) {
         // The contents were never written, so only the namespace records the attributes.
-        return plannedEffect();
+        return Conclusion.of(Ending.CONFIRMED);
       }
       throw store.failure(
           e.kind() == Kind.ABSENT
@@ -124,7 +125,7 @@ final class AttributesChange implements StoreChange {
   }
 
   /** The new attributes change the fingerprint too, so the status before them is compared. */
-  private List<JournalRecord> evidence(
+  private List<Discovery> statusBefore(
       FencedStore store, Optional<UfsStatus> found, UfsStatus set) {
     if (body.getIncomplete()) {
       return List.of();
@@ -136,9 +137,7 @@ final class AttributesChange implements StoreChange {
                     wanted.mtimeMillis().isPresent()
                         || store.raw().isSameContent(status.fingerprint(), set.fingerprint()))
             .orElse(set);
-    try (AppliedView view = store.call().view()) {
-      return EvidenceRule.ofLookup(view, parentId, path.name(), known, compared);
-    }
+    return List.of(Discovery.status(parentId, path.name(), known, compared));
   }
 
   /** An entry of a different type is a different entry, so its attributes must not be set. */
@@ -152,19 +151,6 @@ final class AttributesChange implements StoreChange {
       throw FencedStore.outOfSync("The store has an entry of a different type at that path", path);
     }
     return there.orThrow();
-  }
-
-  private byte[] row(UfsStatus status, UnderFileSystem store) {
-    byte[] row = StoreRows.row(planned, status, store.supportsOwnership());
-    if (store.supportsModificationTimes()) {
-      return row;
-    }
-    InodeBody.Builder stored = InodeRow.body(row).toBuilder().clearMtimeFromStore();
-    if (body.hasMtimeFromStore()) {
-      stored.setMtimeFromStore(body.getMtimeFromStore());
-    }
-    return InodeRow.withBody(
-        row, InodeRow.mtimeMillis(planned), InodeRow.ctimeMillis(planned), stored.build());
   }
 
   @Override

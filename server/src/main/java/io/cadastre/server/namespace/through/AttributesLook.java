@@ -90,7 +90,7 @@ final class AttributesLook {
       }
       // A directory's fingerprint would not tell a sync that its attributes have changed.
       return new Finding.GivenUp(
-          look.refreshed(Map.of(record(look).getId(), status)), e.getMessage());
+          look.settled(Map.of(record(look).getId(), status)), e.getMessage());
     }
   }
 

@@ -9,9 +9,11 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.effects.Discovery;
 import io.cadastre.server.mount.ContentVersions;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.mount.StoreTimes;
-import io.cadastre.server.transaction.EvidenceRule;
+import io.cadastre.server.transaction.Steps;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsPath;
 import io.cadastre.ufs.spi.UfsStep;
@@ -35,6 +37,7 @@ final class CopyFingerprints {
   private static final int MAX_BYTES = JournalWriter.MAX_OPERATION_BYTES / 2;
 
   private final ContentVersions versions;
+  private final List<Discovery> discoveries = new ArrayList<>();
   private String lastKey;
   private boolean finished;
   private boolean foundOthers;
@@ -55,7 +58,7 @@ final class CopyFingerprints {
   }
 
   /** Returns the updates for the next page, or for as much of it as fits into the journal. */
-  List<JournalRecord> next(FencedStore store, OpenIntent rename, UfsStep.Responses ofCopy) {
+  Steps.Continue next(FencedStore store, OpenIntent rename, UfsStep.Responses ofCopy) {
     UfsFlatListing.Page page =
         ofCopy
             .copies()
@@ -65,11 +68,12 @@ final class CopyFingerprints {
         hasNewFingerprint(store, rename, page) ? originals(store, rename, page) : Map.of();
     SubtreeRows rows = new SubtreeRows(RenameLook.id(rename));
     List<JournalRecord> updates = new ArrayList<>();
+    discoveries.clear();
     long bytes = 0;
     try (AppliedView view = store.call().view()) {
       for (UfsFlatListing.Entry copy : page.entries()) {
         if (bytes > MAX_BYTES) {
-          return updates;
+          return new Steps.Continue(updates, List.copyOf(discoveries));
         }
         for (JournalRecord record :
             compare(view, rows, copy, originals.get(copy.key()), rename, store.raw())) {
@@ -82,7 +86,7 @@ final class CopyFingerprints {
       foundOthers |=
           finished && view.hasTotals() && knownFiles < view.totals(RenameLook.id(rename)).files();
     }
-    return updates;
+    return new Steps.Continue(updates, List.copyOf(discoveries));
   }
 
   /** The copy of a multipart or encrypted object has a new fingerprint, as a rewritten file has. */
@@ -137,9 +141,11 @@ final class CopyFingerprints {
             .orElse(null);
     if (known == null) {
       long directoryId = rows.nearestDirectory(view, copy.path());
-      boolean repeated = directoryId == lastOutdatedId;
+      if (directoryId != lastOutdatedId) {
+        discoveries.add(Discovery.unknownEntries(directoryId));
+      }
       lastOutdatedId = directoryId;
-      return repeated ? List.of() : EvidenceRule.outdatedListing(view, directoryId);
+      return List.of();
     }
     knownFiles += copy.status().isDirectory() ? 0 : 1;
     InodeBody body = InodeRow.body(known.row());
@@ -166,7 +172,8 @@ final class CopyFingerprints {
             kept);
     if (!sameFingerprint
         || StoreTimes.differ(copy.status(), known.row(), body, store.supportsModificationTimes())) {
-      return List.of(update(view, known, StoreRows.moved(row, copy.status(), false)));
+      return List.of(
+          update(view, known, StoreRows.moved(row, copy.status(), StoreRows.Holds.of(store))));
     }
     // A time that a user has set stays.
     return kept.equals(body) ? List.of() : List.of(update(view, known, row));

@@ -8,19 +8,21 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.RequestedMode;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
@@ -36,11 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the missing directories above a path, and the directory itself unless the target is a file:
- * a file's bytes are its writer's business. If a directory in the chain is refused, those made
- * before it are taken back.
+ * Creates the missing directories above a path, and the directory itself unless the target is a
+ * file, whose bytes the client writes. If the store refuses a directory of the chain, the earlier
+ * ones are removed.
  */
-final class CreateChange implements StoreChange {
+final class CreateChange implements StoreWrite {
   private static final Logger LOG = LoggerFactory.getLogger(CreateChange.class);
 
   private final MountedFileSystems mounted;
@@ -108,16 +110,19 @@ final class CreateChange implements StoreChange {
     records.addAll(own);
   }
 
+  /** A file whose parents exist needs only a lookup. */
+  StoreChange orRead() {
+    return directories.isEmpty() ? asRead() : this;
+  }
+
   @Override
   public long mountId() {
     return mount.mount().mountId();
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
-    if (directories.isEmpty()) {
-      return Optional.empty();
-    }
+  public OpenIntent.Builder intent() {
+
     OpenIntent.Builder intent =
         OpenIntent.newBuilder()
             .setMountId(mountId())
@@ -127,7 +132,7 @@ final class CreateChange implements StoreChange {
     for (int i = 0; i < directories.size(); i++) {
       intent.addBefore(StoreState.ABSENT).addAfter(StoreState.DIRECTORY);
     }
-    return Optional.of(intent);
+    return intent;
   }
 
   @Override
@@ -146,14 +151,14 @@ final class CreateChange implements StoreChange {
   }
 
   @Override
-  public Effect execute(StoreCall call) {
+  public Conclusion execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     if (directories.isEmpty()) {
-      return plannedEffect().and(checkNothingInTheWay(store));
+      return Conclusion.of(Ending.CONFIRMED).and(checkNothingInTheWay(store));
     }
     markers.write(store);
     Map<Long, UfsStatus> statuses = new HashMap<>();
-    List<JournalRecord> evidence = new ArrayList<>();
+    List<Discovery> recreated = new ArrayList<>();
     try {
       try {
         make(store, statuses);
@@ -165,16 +170,14 @@ final class CreateChange implements StoreChange {
             || store.raw().supportsDirectories()) {
           throw e;
         }
-        restoreAncestors(store, evidence);
+        restoreAncestors(store, recreated);
         make(store, statuses);
       }
     } catch (UfsException e) {
       takeBack(store, statuses.size());
       throw store.failure(error(e, path));
     }
-    return new Effect(
-            StoreRows.refreshed(records, statuses, store.raw().supportsOwnership()), done())
-        .and(evidence);
+    return Conclusion.of(Ending.CONFIRMED, store.raw(), statuses).and(recreated);
   }
 
   /** The error for a directory that the store has not created. */
@@ -203,14 +206,12 @@ final class CreateChange implements StoreChange {
     }
   }
 
-  private void restoreAncestors(FencedStore store, List<JournalRecord> evidence) {
+  private void restoreAncestors(FencedStore store, List<Discovery> recreated) {
     NamespacePath root = mount.mount().path();
     for (int depth = root.depth() + 1; depth < above.size(); depth++) {
       try {
         store.createDirectory(path.ancestor(depth).relativeTo(root), UfsAttributes.NONE);
-        try (AppliedView view = store.call().view()) {
-          evidence.addAll(EvidenceRule.outdatedSubtree(view, above.get(depth).id(), 0));
-        }
+        recreated.add(Discovery.recreatedDirectory(above.get(depth).id()));
       } catch (UfsException e) {
         if (e.kind() != Kind.EXISTS) {
           throw e;
@@ -219,8 +220,8 @@ final class CreateChange implements StoreChange {
     }
   }
 
-  /** Returns the evidence of an object that the upload replaces, and that the namespace lacks. */
-  private List<JournalRecord> checkNothingInTheWay(FencedStore store) {
+  /** Returns the object that the upload replaces, if the namespace lacks it. */
+  private List<Discovery> checkNothingInTheWay(FencedStore store) {
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Present present && !(overwrite && present.status().isFile())) {
       throw FencedStore.unknownToNamespace(path);
@@ -231,9 +232,7 @@ final class CreateChange implements StoreChange {
     if (known || there instanceof StoreLookup.Absent) {
       return List.of();
     }
-    try (AppliedView view = store.call().view()) {
-      return EvidenceRule.ofNew(view, above.get(above.size() - 1).id(), path.name());
-    }
+    return List.of(Discovery.unlistedEntry(above.get(above.size() - 1).id(), path.name()));
   }
 
   /** Removes what was made, deepest first; what cannot be removed is left for the settler. */

@@ -10,13 +10,15 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.IntentKind;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.List;
@@ -27,7 +29,7 @@ import java.util.Optional;
  * empty is first compared with what is known here, unless that was asked not to be done: the store
  * must hold nothing else. From format level 5, {@link DeleteSteps} deletes subtrees.
  */
-final class DeleteChange implements StoreChange {
+final class DeleteChange implements StoreWrite {
   private final MountedFileSystems mounted;
   private final MountResolution mount;
   private final NamespacePath path;
@@ -61,20 +63,19 @@ final class DeleteChange implements StoreChange {
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
+  public OpenIntent.Builder intent() {
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     OpenIntent.Builder intent = OpenIntent.newBuilder();
     if (inSteps) {
       intent.setProgress(IntentProgress.getDefaultInstance()).setUnchecked(unchecked);
     }
-    return Optional.of(
-        intent
-            .setMountId(mountId())
-            .setKind((subtree ? IntentKind.DELETE_RECURSIVE : IntentKind.DELETE).name())
-            .addPaths(path.toString())
-            .addStorePaths(mount.relativePath())
-            .addBefore(StoreState.of(directory, body.getFingerprint()))
-            .addAfter(StoreState.ABSENT));
+    return intent
+        .setMountId(mountId())
+        .setKind((subtree ? IntentKind.DELETE_RECURSIVE : IntentKind.DELETE).name())
+        .addPaths(path.toString())
+        .addStorePaths(mount.relativePath())
+        .addBefore(StoreState.of(directory, body.getFingerprint()))
+        .addAfter(StoreState.ABSENT);
   }
 
   @Override
@@ -90,7 +91,7 @@ final class DeleteChange implements StoreChange {
   }
 
   @Override
-  public Effect execute(StoreCall call) {
+  public Conclusion execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     String storePath = mount.relativePath();
     try {
@@ -106,9 +107,9 @@ final class DeleteChange implements StoreChange {
       if (e.kind() != Kind.ABSENT) {
         throw store.failure(error(e));
       }
-      // Somebody was faster, or the bytes of an incomplete file never came: it is gone, as asked.
+      // Another program has deleted it, or an incomplete file was never written.
     }
-    return plannedEffect();
+    return Conclusion.of(Ending.CONFIRMED);
   }
 
   private void refuseUnknown(FencedStore store, String storePath) {

@@ -6,16 +6,17 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.IntentKind;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Deletes many files of a bucket, and settles such a delete after an interruption.
@@ -27,14 +28,14 @@ record DeleteFilesChange(
     MountPoint mount,
     Map<NamespacePath, String> fingerprints,
     List<JournalRecord> records)
-    implements StoreChange {
+    implements StoreWrite {
   @Override
   public long mountId() {
     return mount.mountId();
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
+  public OpenIntent.Builder intent() {
     OpenIntent.Builder intent =
         OpenIntent.newBuilder().setMountId(mountId()).setKind(IntentKind.DELETE_FILES.name());
     fingerprints.forEach(
@@ -44,7 +45,7 @@ record DeleteFilesChange(
                 .addStorePaths(path.relativeTo(mount.path()))
                 .addBefore(StoreState.of(false, fingerprint))
                 .addAfter(StoreState.ABSENT));
-    return Optional.of(intent);
+    return intent;
   }
 
   @Override
@@ -53,14 +54,14 @@ record DeleteFilesChange(
   }
 
   @Override
-  public Effect execute(StoreCall call) {
+  public Conclusion execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount, call);
     try {
-      store.deleteFiles(expected(intent().orElseThrow()));
+      store.deleteFiles(expected(intent()));
     } catch (UfsException e) {
       throw store.failure(e);
     }
-    return plannedEffect();
+    return Conclusion.of(Ending.CONFIRMED);
   }
 
   /** The fingerprints by store path. */

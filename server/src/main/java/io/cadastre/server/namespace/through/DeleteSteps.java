@@ -1,16 +1,16 @@
 package io.cadastre.server.namespace.through;
 
+import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.IntentProgress.Phase;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStep;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -80,13 +80,13 @@ final class DeleteSteps extends SubtreeSteps {
     compared = true;
     String difference = result.get().difference();
     if (difference != null) {
-      return Optional.of(stopAt(store, difference));
+      return Optional.of(stopAt(difference));
     }
     if (touched && nothingSaved && !result.get().missing()) {
       // The first step has done nothing. The caller decides whether to try a failing store again.
       return Optional.of(
           new Failed(
-              List.of(),
+              Conclusion.of(Ending.NOT_APPLIED),
               new MetadataException(
                   ErrorCode.STORE_UNAVAILABLE, "The store did not apply the change")));
     }
@@ -97,14 +97,14 @@ final class DeleteSteps extends SubtreeSteps {
     return comparison.entries() + flat.entries();
   }
 
-  private Outcome deleted(FencedStore store) {
-    return done(store.call(), effect(Map.of(), false));
+  private Outcome deleted() {
+    return new Done(Conclusion.of(ending()), "");
   }
 
-  private Outcome stopAt(FencedStore store, String difference) {
+  private Outcome stopAt(String difference) {
     return touched
-        ? giveUp(store.call(), "the store has changed: " + difference)
-        : undone(store.call(), DeleteChange.outOfSync(difference, intent().getPaths(0)));
+        ? giveUp("the store has changed: " + difference)
+        : undone(DeleteChange.outOfSync(difference, intent().getPaths(0)));
   }
 
   private Outcome delete(FencedStore store) {
@@ -114,17 +114,17 @@ final class DeleteSteps extends SubtreeSteps {
     DeleteCheck check = new DeleteCheck(store, intent());
     try {
       if (step(store, UfsStep.Action.DELETE, intent().getUnchecked() ? null : check).finished()) {
-        return deleted(store);
+        return deleted();
       }
     } catch (UfsException e) {
       if (e.kind() != UfsException.Kind.ABSENT) {
         throw e;
       }
-      return deleted(store);
+      return deleted();
     }
     if (check.difference().isPresent()) {
       touched |= progress.getEntries() > 0;
-      return stopAt(store, check.difference().get());
+      return stopAt(check.difference().get());
     }
     touched = true;
     progress.setPhase(Phase.DELETING);
@@ -138,7 +138,7 @@ final class DeleteSteps extends SubtreeSteps {
 
   @Override
   Optional<Outcome> sourceIsGone(FencedStore store) {
-    return Optional.of(deleted(store));
+    return Optional.of(deleted());
   }
 
   @Override
@@ -152,7 +152,7 @@ final class DeleteSteps extends SubtreeSteps {
             && StoreState.matches(intent().getBefore(0), present.status(), store.raw());
     return same
         ? Optional.empty()
-        : Optional.of(giveUp(store.call(), "another entry has replaced the directory"));
+        : Optional.of(giveUp("another entry has replaced the directory"));
   }
 
   @Override
@@ -169,8 +169,8 @@ final class DeleteSteps extends SubtreeSteps {
   }
 
   @Override
-  Outcome stop(StoreCall call, MetadataException error) {
-    return touched ? giveUp(call, error.getMessage()) : undone(call, error);
+  Outcome stop(MetadataException error) {
+    return touched ? giveUp(error.getMessage()) : undone(error);
   }
 
   @Override

@@ -2,9 +2,10 @@ package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.namespace.operation.RequestedMode;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.Permissions;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsCaller;
 import io.cadastre.ufs.spi.UfsException;
@@ -73,7 +74,8 @@ final class DirectoryMaker {
    * @throws UfsException REFUSED if the caller neither owns it nor may write to it
    */
   void checkUsable(String directory, InodeBody body, UfsStatus made) {
-    InodeBody stored = StoreRows.body(body, made, store.raw().supportsOwnership());
+    InodeBody stored =
+        store.raw().supportsOwnership() ? StoreRows.withOwnership(body.toBuilder(), made) : body;
     if (stored.getOwner().equals(caller.user())
         || Permissions.allows(
             caller, InodeAccess.of(stored), Permissions.WRITE | Permissions.EXECUTE)) {

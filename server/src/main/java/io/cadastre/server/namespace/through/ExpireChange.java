@@ -7,23 +7,22 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreRead;
 import io.cadastre.ufs.spi.StoreLookup;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /**
  * Completes an expired file if its store has a file at the path, and otherwise removes it. A failed
  * lookup leaves it incomplete. Needs no intent, because it changes nothing in the store.
  */
-final class ExpireChange implements StoreChange {
+final class ExpireChange implements StoreRead {
   private final MountedFileSystems mounted;
   private final MountResolution mount;
   private final NamespacePath path;
@@ -53,49 +52,38 @@ final class ExpireChange implements StoreChange {
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Effect plannedEffect() {
-    throw new IllegalStateException("expiring a file has no intent");
-  }
-
-  @Override
-  public Effect execute(StoreCall call) {
+  public Result read(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount.mount(), call);
     StoreLookup there = store.status(mount.relativePath());
     if (there instanceof StoreLookup.Unknown unknown) {
       throw FencedStore.unreadable(unknown);
     }
     if (!(there instanceof StoreLookup.Present present) || !present.status().isFile()) {
-      List<JournalRecord> records = new ArrayList<>(ifAbsent);
-      if (there instanceof StoreLookup.Present) {
-        // The next read loads the entry of another kind that the store has.
-        try (AppliedView view = call.view()) {
-          records.addAll(Invalidations.ofGivenUp(view, ifAbsent));
-        }
-      }
-      return new Effect(
-          records, Done.newBuilder().setInodeId(InodeRow.id(row)).setChanged(true).build());
+      Effect removed =
+          new Effect(
+              ifAbsent, Done.newBuilder().setInodeId(InodeRow.id(row)).setChanged(true).build());
+      return new Result(
+          removed,
+          Conclusion.of(Ending.OBSERVED)
+              .and(
+                  there instanceof StoreLookup.Present
+                      ? List.of(Discovery.otherEntry(parentId, path.name()))
+                      : List.of()));
     }
-    // The file may be another program's, which has repeated the dead writer's job.
+    boolean abandoned;
     try (AppliedView view = call.view()) {
       // An object appears only when its upload has ended.
-      boolean abandoned =
+      abandoned =
           store.raw().supportsDirectories() && view.formatLevel() >= FormatVersion.CONTENT_VERSIONS;
-      return CompleteChange.completed(
-              path,
-              parentId,
-              row,
-              present.status(),
-              store.raw().supportsOwnership(),
-              abandoned,
-              nowMillis)
-          .and(CompleteChange.written(call, mount))
-          .and(EvidenceRule.ofNew(view, parentId, path.name()));
     }
+    // The file may be another program's, which has repeated the dead writer's job.
+    return new Result(
+        CompleteChange.completed(path, parentId, row, abandoned, nowMillis),
+        Conclusion.of(Ending.OBSERVED, store.raw(), Map.of(InodeRow.id(row), present.status()))
+            .and(
+                List.of(
+                    Discovery.written(mount.mount(), path),
+                    Discovery.unlistedEntry(parentId, path.name()))));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -39,14 +40,14 @@ final class FencedStore {
   private static final int STEPS_PER_DEADLINE = 8;
 
   private final MountedFileSystems mounted;
-  private final Exclusions exclusions;
+  private final NameStates names;
   private final UnderFileSystem store;
   private final StoreCall call;
   private boolean changed;
 
   FencedStore(MountedFileSystems mounted, MountPoint mount, StoreCall call) {
     this.mounted = mounted;
-    this.exclusions = Exclusions.of(mount);
+    this.names = NameStates.of(mount);
     UnderFileSystem own = mounted.of(mount).store();
     this.store = call.user().isEmpty() ? own : own.impersonating(call.user());
     this.call = call;
@@ -252,7 +253,7 @@ final class FencedStore {
 
   /** A path that was loaded before its exclusion keeps its row until the next sync. */
   boolean excludes(String path) {
-    return exclusions.excludesPath(path);
+    return names.excludes(path);
   }
 
   /** Says why the namespace lacks a path that the store has. */
@@ -282,6 +283,7 @@ final class FencedStore {
                 + "), so delete those in the store. A sync loads any others: "
                 + path)
         .with("path", path)
+        .with(ErrorInfos.EXCLUDED, excluded.get())
         .with(ErrorInfos.STALE, path);
   }
 

@@ -1,19 +1,14 @@
 package io.cadastre.server.namespace.through;
 
-import io.cadastre.journal.record.proto.JournalRecord;
-import java.util.List;
+import io.cadastre.server.effects.Conclusion;
 import java.util.function.Supplier;
 
 /** What a store's state says of an open intent. */
 public sealed interface Finding {
-  /**
-   * The store has made the change.
-   *
-   * @param records the planned effect with what the store says now
-   */
-  record Done(List<JournalRecord> records) implements Finding {}
+  /** The store has made the change. */
+  record Done(Conclusion conclusion) implements Finding {}
 
-  /** The store has made nothing of it. True for good only if no request is on its way any more. */
+  /** The store has made no part of it. That is final only if no request can still arrive. */
   record NotDone() implements Finding {}
 
   /**
@@ -23,14 +18,9 @@ public sealed interface Finding {
    */
   record Half(Supplier<Finding> forward) implements Finding {}
 
-  /**
-   * It cannot be completed, or something else has happened there since: the intent is given up, and
-   * the next access compares the paths with the store.
-   *
-   * @param records what makes that happen
-   */
-  record GivenUp(List<JournalRecord> records, String reason) implements Finding {}
+  /** The change cannot be completed, or another program has changed its paths since. */
+  record GivenUp(Conclusion conclusion, String reason) implements Finding {}
 
-  /** The store does not say. */
+  /** The store does not respond. */
   record Unknown(String reason) implements Finding {}
 }

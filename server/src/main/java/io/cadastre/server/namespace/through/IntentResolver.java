@@ -5,20 +5,18 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.ChangedPlaces;
-import io.cadastre.server.transaction.IntentKind;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -155,28 +153,18 @@ public final class IntentResolver {
       return store.raw().supportsOwnership();
     }
 
-    /** The change is done, with the planned records unchanged. */
+    /** The change is done, and no status is needed. */
     Finding done() {
       return done(Map.of());
     }
 
-    /** The change is done, with the planned records updated from the store's statuses. */
+    /** The change is done, and its inodes have these statuses. */
     Finding done(Map<Long, UfsStatus> statuses) {
-      return new Finding.Done(refreshed(statuses));
+      return new Finding.Done(settled(statuses));
     }
 
-    /**
-     * The planned records, updated from the store's statuses. Other programs may have changed these
-     * entries while the intent was open, and their changes look like the intent's own.
-     */
-    List<JournalRecord> refreshed(Map<Long, UfsStatus> statuses) {
-      List<JournalRecord> records =
-          new ArrayList<>(StoreRows.refreshed(effect(), statuses, owners()));
-      try (AppliedView view = store.call().view()) {
-        records.addAll(Invalidations.ofAdopted(view, effect()));
-        records.addAll(StoreRows.evidence(view, store.raw(), effect(), statuses));
-      }
-      return records;
+    Conclusion settled(Map<Long, UfsStatus> statuses) {
+      return Conclusion.of(Ending.SETTLED, store.raw(), statuses);
     }
 
     /**
@@ -200,13 +188,9 @@ public final class IntentResolver {
       return givenUp(refusal.getMessage());
     }
 
-    /** Abandons the change, and invalidates its entries for the next sync. */
+    /** Abandons the change, and leaves its entries to the next sync. */
     Finding givenUp(String reason) {
-      try (AppliedView view = store.call().view()) {
-        List<JournalRecord> records = new ArrayList<>(Invalidations.ofGivenUp(view, effect()));
-        records.addAll(ChangedPlaces.ofGivenUp(effect()));
-        return new Finding.GivenUp(records, reason);
-      }
+      return new Finding.GivenUp(Conclusion.of(Ending.ABANDONED), reason);
     }
 
     /** The bodies of the inodes that the effect creates, in order. */

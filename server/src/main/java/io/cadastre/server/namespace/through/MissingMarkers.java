@@ -6,8 +6,10 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.mount.KeptDirectories;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.LinkedHashSet;
@@ -27,6 +29,7 @@ record MissingMarkers(List<String> storePaths) {
     if (!mount.isBucket() || !view.hasTotals()) {
       return NONE;
     }
+    NameStates names = NameStates.of(mount);
     Set<String> paths = new LinkedHashSet<>();
     for (Resolution entry : entries) {
       for (int depth = mount.path().depth() + 1; depth <= entry.existingDepth(); depth++) {
@@ -35,7 +38,8 @@ record MissingMarkers(List<String> storePaths) {
         byte[] row = view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name()));
         if (InodeRow.isDirectory(row)
             && view.totals(InodeRow.id(row)).files() == 0
-            && KeptDirectories.holdsOne(view, mount, parentId, row)) {
+            && names.in(view, path.parent(), parentId).entry(path.name(), null, row).state()
+                == NameState.KEPT) {
           paths.add(path.relativeTo(mount.path()));
         }
       }

@@ -9,21 +9,22 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
-import io.cadastre.server.transaction.IntentKind;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.Steps;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -40,7 +41,7 @@ import java.util.Optional;
  * <p>From format level 5, {@link RenameSteps} renames directories and large files in a store that
  * copies.
  */
-final class RenameChange implements StoreChange {
+final class RenameChange implements StoreWrite {
   private final MountedFileSystems mounted;
   private final MountResolution from;
   private final MountResolution to;
@@ -96,24 +97,23 @@ final class RenameChange implements StoreChange {
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
+  public OpenIntent.Builder intent() {
     String moved = state(body);
     OpenIntent.Builder intent = OpenIntent.newBuilder();
     if (inSteps) {
       intent.setProgress(IntentProgress.getDefaultInstance());
     }
-    return Optional.of(
-        intent
-            .setMountId(mountId())
-            .setKind(IntentKind.RENAME.name())
-            .addPaths(source.toString())
-            .addPaths(destination.toString())
-            .addStorePaths(from.relativePath())
-            .addStorePaths(to.relativePath())
-            .addBefore(moved)
-            .addBefore(replaced == null ? StoreState.ABSENT : state(replaced))
-            .addAfter(StoreState.ABSENT)
-            .addAfter(moved));
+    return intent
+        .setMountId(mountId())
+        .setKind(IntentKind.RENAME.name())
+        .addPaths(source.toString())
+        .addPaths(destination.toString())
+        .addStorePaths(from.relativePath())
+        .addStorePaths(to.relativePath())
+        .addBefore(moved)
+        .addBefore(replaced == null ? StoreState.ABSENT : state(replaced))
+        .addAfter(StoreState.ABSENT)
+        .addAfter(moved);
   }
 
   private static String state(InodeBody body) {
@@ -122,13 +122,7 @@ final class RenameChange implements StoreChange {
 
   @Override
   public Effect plannedEffect() {
-    return effect(Map.of(), false);
-  }
-
-  private Effect effect(Map<Long, UfsStatus> statuses, boolean owners) {
-    return new Effect(
-        StoreRows.refreshed(records, statuses, owners),
-        Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
+    return new Effect(records, Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 
   @Override
@@ -139,8 +133,8 @@ final class RenameChange implements StoreChange {
   }
 
   @Override
-  public Effect execute(StoreCall call) {
-    OpenIntentOrBuilder intent = intent().orElseThrow();
+  public Conclusion execute(StoreCall call) {
+    OpenIntentOrBuilder intent = intent();
     FencedStore store = new FencedStore(mounted, from.mount(), call);
     markers.write(store);
     try {
@@ -153,19 +147,15 @@ final class RenameChange implements StoreChange {
                   to.relativePath(),
                   expected,
                   StoreState.fingerprint(state(replaced)));
-      Effect effect = effect(Map.of(body.getId(), moved), store.raw().supportsOwnership());
-      if (!moved.isDirectory() || !store.raw().supportsRenameInSteps()) {
-        return effect;
-      }
       // Only a rename in steps records the fingerprints of the copies.
-      try (AppliedView view = call.view()) {
-        return effect.and(List.of(Invalidations.ofDirectory(view, body.getId())));
-      }
+      boolean copied = moved.isDirectory() && store.raw().supportsRenameInSteps();
+      return Conclusion.of(Ending.CONFIRMED, store.raw(), Map.of(body.getId(), moved))
+          .and(copied ? List.of(Discovery.otherContents(body.getId())) : List.of());
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT && body.getIncomplete() && isAbsent(store, from)) {
         if (isAbsent(store, to)) {
           // The file has not been written yet, so there is nothing to move in the store.
-          return plannedEffect();
+          return Conclusion.of(Ending.CONFIRMED);
         }
         if (replaced != null) {
           throw new MetadataException(

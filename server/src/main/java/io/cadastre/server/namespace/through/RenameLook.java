@@ -4,6 +4,8 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
@@ -141,11 +143,9 @@ final class RenameLook {
         return look.refused(e);
       }
       if (e.kind() != UfsException.Kind.ABSENT) {
-        List<JournalRecord> effect =
-            StoreRows.refreshed(look.effect(), Map.of(id(look.intent()), to), false);
         return new Finding.GivenUp(
-            RenameLeftovers.atSource(look.store().call(), effect),
-            e.getMessage() + RenameLeftovers.DESTINATION_IS_COMPLETE);
+            Conclusion.of(Ending.LEFT_AT_SOURCE, look.store().raw(), Map.of(id(look.intent()), to)),
+            e.getMessage() + RenameSteps.DESTINATION_IS_COMPLETE);
       }
     }
     // Removing a name changes what some stores call the file's fingerprint.
@@ -166,7 +166,7 @@ final class RenameLook {
   }
 
   /** The record that moves the inode. */
-  static RenameInode record(List<JournalRecord> effect) {
+  private static RenameInode record(List<JournalRecord> effect) {
     return effect.stream()
         .filter(JournalRecord::hasRenameInode)
         .map(JournalRecord::getRenameInode)

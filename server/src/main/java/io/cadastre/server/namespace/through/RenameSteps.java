@@ -3,20 +3,18 @@ package io.cadastre.server.namespace.through;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
 import io.cadastre.journal.record.proto.IntentProgress.Phase;
-import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * Once it has replaced a file or begun to delete, it is never undone.
  */
 final class RenameSteps extends SubtreeSteps {
+  static final String DESTINATION_IS_COMPLETE =
+      ". The destination is complete; delete what is left of the source";
+
   private static final Logger LOG = LoggerFactory.getLogger(RenameSteps.class);
 
   private final CopyFingerprints fingerprints;
@@ -57,7 +58,7 @@ final class RenameSteps extends SubtreeSteps {
       case COPYING -> copy(store);
       case DELETING -> deleteOriginals(store);
       case UNDOING -> finishes(store, Action.DELETE_COPIES) ? undone(store) : new Continue();
-      case UNRECOGNIZED -> giveUp(store.call(), "its phase is unknown to this release");
+      case UNRECOGNIZED -> giveUp("its phase is unknown to this release");
     };
   }
 
@@ -102,7 +103,7 @@ final class RenameSteps extends SubtreeSteps {
   private Outcome copy(FencedStore store) {
     if (finishes(store, Action.COPY)) {
       if (progress.getEntries() == 0) {
-        return giveUp(store.call(), "another program has deleted the source");
+        return giveUp("another program has deleted the source");
       }
       progress.setCopiedEntries(progress.getEntries());
       enter(Phase.DELETING);
@@ -116,11 +117,13 @@ final class RenameSteps extends SubtreeSteps {
         && !fingerprints.isFinished()
         && !isFile()
         && store.raw().supportsFlatListing()) {
-      List<JournalRecord> updates = fingerprints.next(store, intent(), responses());
-      if (!updates.isEmpty() || !fingerprints.isFinished()) {
+      Continue page = fingerprints.next(store, intent(), responses());
+      if (!page.records().isEmpty()
+          || !page.discoveries().isEmpty()
+          || !fingerprints.isFinished()) {
         // Waiting clients see this count as progress.
         progress.setComparedAgain(progress.getComparedAgain() + 1);
-        return new Continue(updates);
+        return page;
       }
     }
     return step(store, Action.DELETE_ORIGINALS, null).finished() ? moved(store) : new Continue();
@@ -131,19 +134,19 @@ final class RenameSteps extends SubtreeSteps {
     if (isFile()) {
       Optional<UfsStatus> copy = lookUp(store, 1);
       if (copy.isEmpty()) {
-        return giveUp(store.call(), "another program has deleted the destination");
+        return giveUp("another program has deleted the destination");
       }
       statuses = Map.of(RenameLook.id(intent()), copy.get());
     }
-    List<JournalRecord> effect = effect(statuses, store.raw().supportsOwnership());
-    if (fingerprints.hasFoundOthers()) {
-      effect = new ArrayList<>(effect);
-      try (AppliedView view = store.call().view()) {
-        effect.add(Invalidations.ofDirectory(view, RenameLook.id(intent())));
-      }
-    }
+    Conclusion conclusion =
+        Conclusion.of(
+                progress.getKept() == 0 ? ending() : Ending.LEFT_AT_SOURCE, store.raw(), statuses)
+            .and(
+                fingerprints.hasFoundOthers()
+                    ? List.of(Discovery.otherContents(RenameLook.id(intent())))
+                    : List.of());
     if (progress.getKept() == 0) {
-      return done(store.call(), effect);
+      return new Done(conclusion, "");
     }
     String notice =
         "Objects that changed during the rename remain at "
@@ -154,11 +157,11 @@ final class RenameSteps extends SubtreeSteps {
         "A rename has kept {} objects at its source: {}",
         progress.getKept(),
         intent().getPathsList());
-    return new Done(RenameLeftovers.atSource(store.call(), effect), notice);
+    return new Done(conclusion, notice);
   }
 
   private Outcome undone(FencedStore store) {
-    StoreCall call = store.call();
+
     if (replaces() && isFile() && store.isHalfRenamed(intent())) {
       // A copy whose response was lost has replaced the destination.
       progress.setKept(0).setCopiedEntries(1);
@@ -167,42 +170,31 @@ final class RenameSteps extends SubtreeSteps {
     }
     if (progress.getKept() > 0 || (replaces() && lookUp(store, 1).isEmpty())) {
       return leaveCopies(
-          call,
           progress.getFailure() + ". No original was deleted, but the destination has changed");
     }
     return undone(
-        call,
         new MetadataException(
             ErrorCode.byName(progress.getFailureCode()),
             "The rename was undone: " + progress.getFailure()));
   }
 
-  private Outcome leaveCopies(StoreCall call, String reason) {
-    List<JournalRecord> records = new ArrayList<>();
-    if (!replaces()) {
-      records.addAll(RenameLeftovers.atDestination(call, intent().getEffect().getRecordsList()));
-    }
-    records.addAll(invalidations(call));
-    return giveUp(records, reason);
+  private Outcome leaveCopies(String reason) {
+    return giveUp(replaces() ? Ending.ABANDONED : Ending.LEFT_AT_DESTINATION, reason);
   }
 
   @Override
-  Outcome stop(StoreCall call, MetadataException error) {
+  Outcome stop(MetadataException error) {
     String reason = error.getMessage();
     return switch (progress.getPhase()) {
-      case CHECKING -> undone(call, error);
+      case CHECKING -> undone(error);
       case COPYING -> {
         enter(Phase.UNDOING);
         progress.setFailureCode(error.code().name()).setFailure(reason);
         yield new Continue();
       }
-      case DELETING ->
-          giveUp(
-              RenameLeftovers.atSource(call, effect(Map.of(), false)),
-              reason + RenameLeftovers.DESTINATION_IS_COMPLETE);
+      case DELETING -> giveUp(Ending.LEFT_AT_SOURCE, reason + DESTINATION_IS_COMPLETE);
       case UNDOING, UNRECOGNIZED ->
           leaveCopies(
-              call,
               progress.getFailure()
                   + ". The source is complete; delete the copies at the destination, which were"
                   + " left because of: "
@@ -223,7 +215,7 @@ final class RenameSteps extends SubtreeSteps {
   @Override
   Optional<Outcome> resume(FencedStore store, StoreLookup source) {
     return source instanceof StoreLookup.Absent && progress.getPhase() == Phase.COPYING
-        ? Optional.of(leaveCopies(store.call(), "the source no longer exists"))
+        ? Optional.of(leaveCopies("the source no longer exists"))
         : Optional.empty();
   }
 

@@ -7,10 +7,10 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.balance.BareChanges;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.namespace.operation.ObjectCommit;
@@ -19,16 +19,12 @@ import io.cadastre.server.namespace.operation.RequestedMode;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.namespace.operation.StoreAccess.RenameRecords;
 import io.cadastre.server.transaction.Inspection;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.PlanContext;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreChange;
-import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.PermissionRules;
 import io.cadastre.ufs.spi.UfsAttributes;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,16 +63,17 @@ public final class StoreChangePlanner implements StoreAccess {
     JournalRecord created =
         Records.create(parentId, resolution.path().name(), InodeRow.encode(now, now, target), now);
     return new CreateChange(
-        mounted,
-        mount,
-        resolution,
-        parents,
-        withParents,
-        Optional.of(target),
-        mode,
-        List.of(created),
-        ownersDenied,
-        context);
+            mounted,
+            mount,
+            resolution,
+            parents,
+            withParents,
+            Optional.of(target),
+            mode,
+            List.of(created),
+            ownersDenied,
+            context)
+        .orRead();
   }
 
   @Override
@@ -101,25 +98,23 @@ public final class StoreChangePlanner implements StoreAccess {
 
   @Override
   public StoreChange prepareUpload(
-      PlanContext context, MountResolution mount, Resolution file, List<JournalRecord> parents) {
+      PlanContext context,
+      MountResolution mount,
+      Resolution file,
+      List<JournalRecord> parents,
+      List<JournalRecord> lease) {
     return new CreateChange(
-        mounted,
-        mount,
-        file,
-        parents,
-        !parents.isEmpty(),
-        Optional.empty(),
-        RequestedMode.FILE,
-        beginUpload(context.view(), file),
-        ownersDenied,
-        context);
-  }
-
-  /** The invalidation follows a rename of the parent, and is all that older format levels have. */
-  private static List<JournalRecord> beginUpload(AppliedView view, Resolution file) {
-    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
-    records.addAll(WriteLeases.begin(view, file.path()));
-    return records;
+            mounted,
+            mount,
+            file,
+            parents,
+            !parents.isEmpty(),
+            Optional.empty(),
+            RequestedMode.FILE,
+            lease,
+            ownersDenied,
+            context)
+        .orRead();
   }
 
   @Override
@@ -133,15 +128,14 @@ public final class StoreChangePlanner implements StoreAccess {
       MountPoint mount,
       List<Resolution> files,
       List<NamespacePath> directories,
-      List<JournalRecord> parents,
+      List<JournalRecord> records,
       boolean mayReplaceUnknown) {
-    List<JournalRecord> records = new ArrayList<>(parents);
-    files.forEach(file -> records.addAll(beginUpload(context.view(), file)));
     Resolution[] inNewDirectories =
         files.stream().filter(file -> !file.parentExists()).toArray(Resolution[]::new);
     MissingMarkers markers = MissingMarkers.of(context.view(), mount, inNewDirectories);
-    return new UploadsChange(
-        mounted, mount, files, directories, markers, mayReplaceUnknown, records);
+    UploadsChange change =
+        new UploadsChange(mounted, mount, files, directories, markers, mayReplaceUnknown, records);
+    return directories.isEmpty() ? change.asRead() : change;
   }
 
   @Override
@@ -150,8 +144,7 @@ public final class StoreChangePlanner implements StoreAccess {
         mounted,
         mount,
         commits.stream().map(ObjectCommit::path).toList(),
-        (statuses, owners) -> {
-          Map<Long, UfsStatus> byId = new HashMap<>();
+        (statuses, byId) -> {
           List<JournalRecord> records = new ArrayList<>();
           Done.Builder done = Done.newBuilder().setChanged(true);
           for (ObjectCommit commit : commits) {
@@ -165,7 +158,7 @@ public final class StoreChangePlanner implements StoreAccess {
             records.addAll(same.map(ObjectCommit.Loaded::records).orElse(commit.records()));
             done.setInodeId(same.map(ObjectCommit.Loaded::inodeId).orElse(commit.inodeId()));
           }
-          return new StoreChange.Effect(StoreRows.refreshed(records, byId, owners), done.build());
+          return new StoreChange.Effect(records, done.build());
         });
   }
 
@@ -176,15 +169,11 @@ public final class StoreChangePlanner implements StoreAccess {
         mounted,
         mount.mount(),
         List.of(file.path()),
-        (statuses, owners) ->
-            CompleteChange.completed(
-                file.path(),
-                file.parentId(),
-                file.existing(),
-                statuses.get(file.path()),
-                owners,
-                false,
-                now));
+        (statuses, byId) -> {
+          byId.put(file.id(), statuses.get(file.path()));
+          return CompleteChange.completed(
+              file.path(), file.parentId(), file.existing(), false, now);
+        });
   }
 
   @Override
@@ -251,11 +240,12 @@ public final class StoreChangePlanner implements StoreAccess {
       UfsAttributes attributes,
       InodeBody body) {
     return new AttributesChange(
-        mounted,
-        mount,
-        target,
-        attributes.withCaller(DirectoryMaker.forStore(context.caller())),
-        body,
-        context.nowMillis());
+            mounted,
+            mount,
+            target,
+            attributes.withCaller(DirectoryMaker.forStore(context.caller())),
+            body,
+            context.nowMillis())
+        .orRead();
   }
 }

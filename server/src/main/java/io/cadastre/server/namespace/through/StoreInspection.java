@@ -7,6 +7,7 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.namespace.operation.RemovalRule;
 import io.cadastre.server.transaction.Inspection;
 import io.cadastre.server.transaction.Leadership;
@@ -173,7 +174,7 @@ final class StoreInspection implements Inspection {
   }
 
   private static InodeAccess accessOf(UfsStatus status) {
-    return InodeAccess.of(StoreRows.body(InodeBody.getDefaultInstance(), status, true));
+    return InodeAccess.of(StoreRows.withOwnership(InodeBody.newBuilder(), status));
   }
 
   @Override

@@ -1,18 +1,16 @@
 package io.cadastre.server.namespace.through;
 
 import io.cadastre.core.api.ErrorInfos;
-import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.error.RetryAdvice;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.IntentProgress;
-import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.ChangedPlaces;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.OpenIntents;
 import io.cadastre.server.transaction.SteppedIntent;
@@ -21,11 +19,7 @@ import io.cadastre.server.transaction.StoreCall;
 import io.cadastre.server.transaction.StoreChange.OutcomeUnknownException;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
-import io.cadastre.ufs.spi.UfsStatus;
 import io.cadastre.ufs.spi.UfsStep;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -88,7 +82,7 @@ abstract class SubtreeSteps implements Steps {
   abstract Outcome advance(FencedStore store);
 
   /** Ends the change because of this error, or starts to undo it. No I/O. */
-  abstract Outcome stop(StoreCall call, MetadataException error);
+  abstract Outcome stop(MetadataException error);
 
   /** Whether a cancellation stops the change in its current phase. */
   abstract boolean isCancellable();
@@ -139,7 +133,7 @@ abstract class SubtreeSteps implements Steps {
       return new Pause("paused while the cluster is read-only");
     }
     if (mount.isEmpty()) {
-      return giveUp(call, "its mount no longer exists");
+      return giveUp("its mount no longer exists");
     }
     try {
       return attempt(mount.get(), call, cancelledBy);
@@ -147,18 +141,17 @@ abstract class SubtreeSteps implements Steps {
       touched = true;
       stepped.mayArriveUntil(e.mayArriveUntilNanos());
       return failed(
-          call,
           e.getCause() instanceof UfsException cause ? error(cause, mount.get()) : asError(e),
           cancelledBy);
     } catch (UfsException e) {
-      return failed(call, error(e, mount.get()), cancelledBy);
+      return failed(error(e, mount.get()), cancelledBy);
     } catch (MetadataException e) {
-      return failed(call, e, cancelledBy);
+      return failed(e, cancelledBy);
     } catch (RuntimeException | Error e) {
       LOG.error("A step of a store change failed with an internal error: {}", intent(), e);
       touched = true;
       stepped.mayArriveUntil(mounted.deadline().atNanos());
-      return failed(call, asError(e), cancelledBy);
+      return failed(asError(e), cancelledBy);
     }
   }
 
@@ -181,7 +174,7 @@ abstract class SubtreeSteps implements Steps {
       }
     }
     if (!cancelledBy.isEmpty() && isCancellable()) {
-      return stopNow(call, cancelled(cancelledBy));
+      return stopNow(cancelled(cancelledBy));
     }
     Outcome outcome = advance(store);
     if (isProgress()) {
@@ -215,21 +208,19 @@ abstract class SubtreeSteps implements Steps {
                   : failure.getMessage()));
     }
     if (refused) {
-      return Optional.of(stopNow(store.call(), failure));
+      return Optional.of(stopNow(failure));
     }
     if (source instanceof StoreLookup.Unknown unknown) {
       failingSinceNanos = System.nanoTime();
       if (isRefusal(unknown.cause())) {
-        return Optional.of(stopNow(store.call(), FencedStore.error(unknown.cause())));
+        return Optional.of(stopNow(FencedStore.error(unknown.cause())));
       }
       return Optional.of(
-          cancelledBy.isEmpty()
-              ? new Pause(unknown.reason())
-              : stopNow(store.call(), cancelled(cancelledBy)));
+          cancelledBy.isEmpty() ? new Pause(unknown.reason()) : stopNow(cancelled(cancelledBy)));
     }
     long patienceNanos = IntentResolver.PATIENCE_REQUESTS * mounted.deadline().remainingNanos();
     if (failure != null && System.nanoTime() - failingSinceNanos > patienceNanos) {
-      return Optional.of(stopNow(store.call(), failure));
+      return Optional.of(stopNow(failure));
     }
     interrupted = false;
     repeated = true;
@@ -243,13 +234,13 @@ abstract class SubtreeSteps implements Steps {
         && e.kind() != UfsException.Kind.ROOT_CHANGED;
   }
 
-  private Outcome failed(StoreCall call, MetadataException error, String cancelledBy) {
+  private Outcome failed(MetadataException error, String cancelledBy) {
     if (!touched && !isLengthy()) {
-      return new Failed(List.of(), error);
+      return new Failed(Conclusion.of(Ending.NOT_APPLIED), error);
     }
     if (interrupted && isQuiet() && !cancelledBy.isEmpty()) {
       // Not even the recovery works: the store cannot be opened, for example.
-      return stopNow(call, cancelled(cancelledBy));
+      return stopNow(cancelled(cancelledBy));
     }
     if (failure == null) {
       failingSinceNanos = System.nanoTime();
@@ -265,12 +256,11 @@ abstract class SubtreeSteps implements Steps {
     return new Pause(error.getMessage());
   }
 
-  private Outcome stopNow(StoreCall call, MetadataException error) {
+  private Outcome stopNow(MetadataException error) {
     failure = null;
     refused = false;
     // After this much work, a client must not start again by itself.
     return stop(
-        call,
         error.advice().outcome() == RetryAdvice.Outcome.FAILED
             ? error
             : new MetadataException(ErrorCode.STORE_REFUSED, error.getMessage(), error));
@@ -324,53 +314,35 @@ abstract class SubtreeSteps implements Steps {
     progress.setPhase(phase).setEntries(0);
   }
 
-  /** The planned records, with what the store says of these inodes. */
-  final List<JournalRecord> effect(Map<Long, UfsStatus> statuses, boolean owners) {
-    return StoreRows.refreshed(intent().getEffect().getRecordsList(), statuses, owners);
+  /** The ending of a change that the store has made completely. */
+  final Ending ending() {
+    return isLengthy() || stepped.isInherited() || progress.getKept() > 0
+        ? Ending.STEPPED
+        : Ending.CONFIRMED;
   }
 
-  /** Ends a change that the store has made. */
-  final Outcome done(StoreCall call, List<JournalRecord> effect) {
-    List<JournalRecord> records = new ArrayList<>(effect);
-    if (isLengthy() || stepped.isInherited() || progress.getKept() > 0) {
-      try (AppliedView view = call.view()) {
-        records.addAll(Invalidations.afterSteps(view, effect));
-      }
-    }
-    return new Done(records, "");
-  }
-
-  /** Ends a change that has left the store's entries as they were. */
-  final Outcome undone(StoreCall call, MetadataException error) {
-    return new Failed(touched ? invalidations(call) : List.of(), error);
+  /** Ends a change that has left the store's entries as they were, or has undone its work. */
+  final Outcome undone(MetadataException error) {
+    return new Failed(Conclusion.of(touched ? Ending.ABANDONED : Ending.NOT_APPLIED), error);
   }
 
   /** Ends a change of which the store may keep a part. */
-  final Outcome giveUp(StoreCall call, String reason) {
-    return giveUp(invalidations(call), reason);
+  final Outcome giveUp(String reason) {
+    return giveUp(Ending.ABANDONED, reason);
   }
 
-  final Outcome giveUp(List<JournalRecord> records, String reason) {
+  final Outcome giveUp(Ending ending, String reason) {
     LOG.warn(
         "Abandoned a store change; its paths will be synced on the next access: {} {}: {}",
         intent().getKind(),
         intent().getPathsList(),
         reason);
     return new Failed(
-        records,
+        Conclusion.of(ending),
         new MetadataException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "The store may have applied all or part of the change; check the path before you"
                     + " retry")
             .with(ErrorInfos.GIVEN_UP, reason));
-  }
-
-  final List<JournalRecord> invalidations(StoreCall call) {
-    List<JournalRecord> effect = intent().getEffect().getRecordsList();
-    try (AppliedView view = call.view()) {
-      List<JournalRecord> records = new ArrayList<>(Invalidations.ofGivenUp(view, effect));
-      records.addAll(ChangedPlaces.ofGivenUp(effect));
-      return records;
-    }
   }
 }

@@ -3,22 +3,21 @@ package io.cadastre.server.namespace.through;
 import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Discovery;
+import io.cadastre.server.effects.Ending;
+import io.cadastre.server.effects.IntentKind;
 import io.cadastre.server.mount.MountedFileSystems;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.IntentKind;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.StoreCall;
-import io.cadastre.server.transaction.StoreChange;
+import io.cadastre.server.transaction.StoreWrite;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsStatus;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * Prepares a bucket for many uploads: checks that no directory has one of their names, and creates
@@ -35,17 +34,15 @@ record UploadsChange(
     MissingMarkers markers,
     boolean mayReplaceUnknown,
     List<JournalRecord> records)
-    implements StoreChange {
+    implements StoreWrite {
   @Override
   public long mountId() {
     return mount.mountId();
   }
 
   @Override
-  public Optional<OpenIntent.Builder> intent() {
-    if (directories.isEmpty()) {
-      return Optional.empty();
-    }
+  public OpenIntent.Builder intent() {
+
     OpenIntent.Builder intent =
         OpenIntent.newBuilder().setMountId(mountId()).setKind(IntentKind.MKDIR.name());
     for (NamespacePath directory : directories) {
@@ -64,7 +61,7 @@ record UploadsChange(
                     .toString())
         .distinct()
         .forEach(intent::addPaths);
-    return Optional.of(intent);
+    return intent;
   }
 
   private String inStore(NamespacePath path) {
@@ -78,9 +75,9 @@ record UploadsChange(
   }
 
   @Override
-  public Effect execute(StoreCall call) {
+  public Conclusion execute(StoreCall call) {
     FencedStore store = new FencedStore(mounted, mount, call);
-    List<JournalRecord> evidence = checkNothingInTheWay(store);
+    List<Discovery> replaced = checkNothingInTheWay(store);
     if (!directories.isEmpty()) {
       markers.write(store);
       try {
@@ -89,15 +86,15 @@ record UploadsChange(
         throw store.failure(CreateChange.error(e, directories.get(0)));
       }
     }
-    return plannedEffect().and(evidence);
+    return Conclusion.of(Ending.CONFIRMED).and(replaced);
   }
 
-  /** Returns the evidence of the objects that the namespace lacks. */
-  private List<JournalRecord> checkNothingInTheWay(FencedStore store) {
+  /** Returns the objects that the namespace lacks. */
+  private List<Discovery> checkNothingInTheWay(FencedStore store) {
     List<Resolution> checked = files.stream().filter(Resolution::parentExists).toList();
     Map<String, UfsStatus> found =
         store.statuses(checked.stream().map(file -> inStore(file.path())).toList());
-    Set<JournalRecord> evidence = new LinkedHashSet<>();
+    List<Discovery> replaced = new ArrayList<>();
     for (Resolution file : checked) {
       UfsStatus there = found.get(inStore(file.path()));
       if (there == null || (there.isFile() && file.exists())) {
@@ -106,11 +103,9 @@ record UploadsChange(
       if (!there.isFile() || !mayReplaceUnknown) {
         throw FencedStore.unknownToNamespace(file.path());
       }
-      try (AppliedView view = store.call().view()) {
-        evidence.addAll(EvidenceRule.ofNew(view, file.parentId(), file.path().name()));
-      }
+      replaced.add(Discovery.unlistedEntry(file.parentId(), file.path().name()));
     }
-    return List.copyOf(evidence);
+    return replaced;
   }
 
   @Override

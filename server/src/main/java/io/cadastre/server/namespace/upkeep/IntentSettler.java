@@ -5,8 +5,11 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.effects.Conclusion;
+import io.cadastre.server.effects.Ending;
 import io.cadastre.server.namespace.through.Finding;
 import io.cadastre.server.namespace.through.IntentResolver;
 import io.cadastre.server.transaction.IntentJournal;
@@ -98,7 +101,10 @@ public final class IntentSettler implements LeaderTask {
       mount = view.mounts().byId(intent.getMountId());
     }
     if (mount.isEmpty()) {
-      giveUp(leadership, unsettled, new Finding.GivenUp(List.of(), "its mount no longer exists"));
+      giveUp(
+          leadership,
+          unsettled,
+          new Finding.GivenUp(Conclusion.of(Ending.NOT_APPLIED), "its mount no longer exists"));
       return;
     }
     // Check this before the store: a request that is stuck now may finish before its response.
@@ -127,7 +133,7 @@ public final class IntentSettler implements LeaderTask {
           "Resolved a change with an unknown outcome; the store applied it: {} {}",
           intent.getKind(),
           intent.getPathsList());
-      journal.done(leadership, unsettled, done.records());
+      journal.done(leadership, unsettled, records(leadership, intent, done.conclusion()));
     } else if (finding instanceof Finding.NotDone) {
       LOG.info(
           "Resolved a change with an unknown outcome; the store did not apply it: {} {}",
@@ -159,11 +165,18 @@ public final class IntentSettler implements LeaderTask {
     journal.notDone(
         leadership,
         unsettled,
-        givenUp.records(),
+        records(leadership, intent, givenUp.conclusion()),
         new MetadataException(
                 ErrorCode.OUTCOME_UNKNOWN,
                 "The store may have applied all or part of the change; check the path before you"
                     + " retry")
             .with(ErrorInfos.GIVEN_UP, givenUp.reason()));
+  }
+
+  private static List<JournalRecord> records(
+      Leadership leadership, OpenIntent intent, Conclusion conclusion) {
+    try (AppliedView view = leadership.view()) {
+      return leadership.effects(view).concluded(intent.getEffect().getRecordsList(), conclusion);
+    }
   }
 }

@@ -5,7 +5,7 @@ import io.cadastre.journal.apply.LeaseRows;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.transaction.KeyLeases;
+import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;

@@ -2,12 +2,12 @@ package io.cadastre.server.namespace.upkeep;
 
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.namespace.operation.StoreAccess;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.task.TaskRows;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.PathResolver;
 import io.cadastre.server.transaction.Transactions;
 import java.util.Map;
 import java.util.TreeMap;

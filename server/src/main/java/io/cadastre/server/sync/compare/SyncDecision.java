@@ -67,6 +67,17 @@ public sealed interface SyncDecision {
    */
   record Verify(String name, long inodeId, long index) implements SyncDecision {}
 
-  /** Only the namespace has the entry. */
+  /**
+   * The name was excluded, and the response lacks it. A new lookup decides what its saved
+   * permissions become.
+   */
+  record Return(String name) implements SyncDecision {
+    @Override
+    public long inodeId() {
+      return 0;
+    }
+  }
+
+  /** Only the namespace has the entry, or the mount excludes it. */
   record Delete(String name, long inodeId, boolean directory) implements SyncDecision {}
 }

@@ -5,6 +5,8 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.cache.Overrides;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.Coverage;
@@ -23,11 +25,12 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.write.PlaceCheck;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One sync, from its first request to its marks. Used by one thread, which helpers join. */
@@ -47,6 +50,9 @@ public final class SyncRun {
   private final Demand demand;
   private final Ledger ledger;
   private final Worker own;
+
+  /** Directories whose invalid entries were looked up, and whose listings that has outdated. */
+  private final Queue<NamespacePath> outdated = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong pagesLeft = new AtomicLong(Long.MAX_VALUE);
 
@@ -134,6 +140,25 @@ public final class SyncRun {
         });
     return context.progress().sum(Count.FILES)
         / Math.max(1, context.progress().sum(Count.DIRECTORIES));
+  }
+
+  /**
+   * The invalid entries of a directory were looked up, which may have shown that it needs a
+   * listing.
+   */
+  void lookedUp(NamespacePath directory) {
+    try (AppliedView view = context.leadership().view()) {
+      if (context
+          .directory(view, directory)
+          .filter(
+              found ->
+                  Overrides.ofListing(context.marks().facts().state(view, found.id())).outdated()
+                          > context.run().beginIndex()
+                      && demand.of(view, found).listing())
+          .isPresent()) {
+        outdated.add(directory);
+      }
+    }
   }
 
   /** Counts a page after which more follow. */
@@ -230,6 +255,11 @@ public final class SyncRun {
    */
   private void work(boolean subtree) throws InterruptedException {
     crew.work(own);
+    if (!outdated.isEmpty()) {
+      List.copyOf(outdated).forEach(queue::add);
+      crew.work(own);
+      outdated.clear();
+    }
     for (Ledger.Doubt doubt : ledger.takeDoubts()) {
       Optional<Long> known = context.directoryId(doubt.path());
       PathSync.Outcome now = own.lookups.resolve(target.at(doubt.path()));

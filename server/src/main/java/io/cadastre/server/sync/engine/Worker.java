@@ -11,16 +11,17 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.Page;
-import io.cadastre.server.sync.write.SyncWriter;
+import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.UfsException;
+import java.util.List;
 
 /** One thread of a run: it plans a directory, or compares one page of a listing. */
 final class Worker {
   private final SyncContext context;
   private final Ledger ledger;
   private final SyncRun run;
-  final SyncWriter writer;
+  final Decisions writer;
   final Reconciler reconciler;
   final PathSync lookups;
 
@@ -28,7 +29,7 @@ final class Worker {
     this.context = context;
     this.ledger = ledger;
     this.run = run;
-    this.writer = new SyncWriter(context, pace, ledger::hold);
+    this.writer = Decisions.of(context, pace, ledger::hold);
     this.reconciler = new Reconciler(context, ledger, writer, run.isRecursive());
     this.lookups = new PathSync(context, ledger, writer);
   }
@@ -39,7 +40,7 @@ final class Worker {
     NamespacePath path = planning ? task.directory() : task.scan().top().path();
     boolean more = false;
     try {
-      if (context.progress().isCancelled()) {
+      if (context.progress().isCancelled() || !context.isOnMount(run.target)) {
         ledger.distrust();
       } else if (planning) {
         plan(path);
@@ -67,7 +68,8 @@ final class Worker {
   }
 
   private void plan(NamespacePath directory) throws InterruptedException {
-    for (String name : run.planner.plan(directory)) {
+    List<String> invalid = run.planner.plan(directory);
+    for (String name : invalid) {
       SyncTarget entry = run.target.at(directory.child(name));
       if (context.isOnMount(entry)) {
         lookups.runInvalid(entry);
@@ -77,6 +79,9 @@ final class Worker {
             .directoryId(directory)
             .ifPresent(id -> ledger.markEntry(entry.path(), id, context.run().beginIndex(), false));
       }
+    }
+    if (!invalid.isEmpty()) {
+      run.lookedUp(directory);
     }
   }
 

@@ -12,8 +12,8 @@ import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.mount.Exclusions;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.transaction.LeaderTask;
@@ -127,8 +127,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
   }
 
   private void use(StoreEvents opened) {
-    List<Exclusions> all = mounts.stream().map(Exclusions::of).toList();
-    opened.ignore(name -> all.stream().allMatch(exclusions -> exclusions.excludesName(name)));
+    List<NameStates> all = mounts.stream().map(NameStates::of).toList();
+    opened.ignore(name -> all.stream().allMatch(names -> names.excludes(name)));
     events = opened;
   }
 

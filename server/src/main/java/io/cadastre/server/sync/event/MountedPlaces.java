@@ -2,7 +2,6 @@ package io.cadastre.server.sync.event;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
@@ -12,9 +11,11 @@ import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.ChangedPlaces;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.Freshness;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.StoreEvents;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Turns the events of one source into the changes of mounted places. Used by one thread. */
 final class MountedPlaces {
@@ -92,7 +94,7 @@ final class MountedPlaces {
     Set<StoreChanged> changes = new LinkedHashSet<>();
     Set<StorePlace> changed = new HashSet<>();
     List<StorePlace> removed = new ArrayList<>();
-    for (StoreEvents.Change event : events) {
+    for (StoreEvents.Change event : events.stream().flatMap(MountedPlaces::withListing).toList()) {
       String realm = event.place().realm();
       for (String name : new TreeSet<>(List.of(realm, realms.getOrDefault(realm, realm)))) {
         StorePlace place = new StorePlace(name, event.place().path());
@@ -117,7 +119,26 @@ final class MountedPlaces {
     return changes;
   }
 
+  /**
+   * A name that is not UTF-8 arrives with replacement characters, so only a listing can find it.
+   */
+  private static Stream<StoreEvents.Change> withListing(StoreEvents.Change event) {
+    String path = event.place().path();
+    int invalid = path.indexOf('\uFFFD');
+    if (invalid < 0) {
+      return Stream.of(event);
+    }
+    String directory = path.substring(0, Math.max(0, path.lastIndexOf('/', invalid)));
+    return Stream.of(
+        event,
+        new StoreEvents.Change(
+            new StorePlace(event.place().realm(), directory), StoreEvents.Scope.ENTRIES));
+  }
+
   private static StoreChanged change(AppliedView view, StorePlace place, StoreEvents.Change event) {
+    if (event.scope() == StoreEvents.Scope.ENTRIES) {
+      return ChangedPlaces.withEntries(view, InvalidationWriter.changed(place, false));
+    }
     StoreChanged change =
         InvalidationWriter.changed(place, event.scope() == StoreEvents.Scope.SUBTREE);
     return event.fileOnly() && view.formatLevel() >= FormatVersion.FILE_EVENTS
@@ -165,11 +186,13 @@ final class MountedPlaces {
           || !view.mounts().resolve(path).orElseThrow().mount().path().equals(mountPoint)) {
         return false;
       }
+      NameStates.Directory names =
+          NameStates.of(view.mounts().at(mountPoint).orElseThrow()).in(view, path, directory.id());
       try (RowCursor rows = view.children(directory.id())) {
         for (int read = 0; rows.valid() && read < MAX_SEARCHED_ENTRIES; read++, rows.next()) {
           String name = KeyLayout.nameOf(rows.key());
           if (!changed.test(name)
-              && !InodeRow.body(rows.value()).getIncomplete()
+              && names.provesKey(name, rows.value())
               && freshness.isAnswered(view, path.child(name))) {
             return true;
           }

@@ -4,8 +4,10 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
 import io.cadastre.server.transaction.KeyHistory;
-import io.cadastre.server.transaction.Resolution;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,7 +61,7 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
     boolean complete = marks.wasLoaded(view, target, mount.path(), SyncDepth.ALL);
     Marks.Covering all = marks.covering(view, target, mount.path(), SyncDepth.ALL);
     Marks.Covering entries = marks.covering(view, target, mount.path(), SyncDepth.CHILDREN);
-    SyncRow row = SyncRow.of(view, target.id());
+    DirectoryState state = marks.facts().state(view, target.id());
     Need need = Need.NOTHING;
     if (!listed && parentComplete) {
       need = Need.SUBTREE;
@@ -67,11 +69,11 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
       return Optional.empty();
     } else if (complete
         && all.invalid() == Marks.Invalid.ALL
-        && row.invalidatedIndex() > handledIndex) {
+        && Overrides.ofSubtree(state).invalidated() > handledIndex) {
       need = Need.SUBTREE;
     } else if (listed
         && entries.invalidated()
-        && (row.names() > 0 || row.entriesIndex() > handledIndex)) {
+        && (state.staleNames() > 0 || Overrides.ofEntries(state) > handledIndex)) {
       List<String> names = marks.stale(view, target.id()).names();
       if (entries.invalid() == Marks.Invalid.ALL) {
         need = Need.LISTING;

@@ -3,9 +3,10 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.cache.Overrides;
 
 /**
  * What a sync, or a check that found no need for one, has established about a path. It enforces the
@@ -50,7 +51,7 @@ public record Coverage(NamespacePath path, long index, long directoryId) {
   }
 
   private boolean isReplaced(DirectoryState directory, SyncDepth depth) {
-    return directory.reparentIndex() > index
-        || (depth != SyncDepth.SELF && directory.outdatedSubtreeIndex() > index);
+    Overrides overrides = Overrides.ofSubtree(directory);
+    return overrides.moved() > index || (depth != SyncDepth.SELF && overrides.outdated() > index);
   }
 }

@@ -1,7 +1,7 @@
 package io.cadastre.server.sync.freshness;
 
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.access.Resolution;
 import java.util.List;
 
 /** Tells a run which directories it must compare. Thread-safe. */

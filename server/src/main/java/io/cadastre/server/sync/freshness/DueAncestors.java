@@ -5,10 +5,11 @@ import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
 import io.cadastre.server.sync.freshness.ComparedDirectories.Comparison;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -57,17 +58,20 @@ public final class DueAncestors {
     int end = way.directories().size();
     for (MountPoint mount = way.mount(); mount != null; mount = view.mounts().around(mount)) {
       int top = mount.path().depth();
-      long above = 0;
+      Overrides above = Overrides.NONE;
       DirectoryState parent = null;
       for (int depth = top; depth < end && (depth > top || hasOwners(way, mount)); depth++) {
         DirectoryEntry directory = way.directories().get(depth);
         DirectoryState state = freshness.marks().facts().state(view, directory.id());
-        above = Math.max(above, state.invalidatedIndex());
-        long since = Math.max(above, entryInvalidated(view, way, depth, parent));
+        Overrides own = above.and(Overrides.ofStatus(state));
+        long since =
+            Math.max(
+                Math.max(own.invalidated(), own.outdated()),
+                entryInvalidated(view, way, depth, parent));
         if (Marks.predatesAcls(view, mount, directory.id())) {
           since = Math.max(since, view.aclsFrom());
         }
-        above = Math.max(above, state.outdatedSubtreeIndex());
+        above = above.and(Overrides.ofSubtree(state));
         parent = state;
         if (isCompared(directory, since, way.interval(), nowMillis)) {
           continue;
@@ -102,7 +106,7 @@ public final class DueAncestors {
     long parentId = way.directories().get(depth - 1).id();
     return parent.mayBeStale(name)
         ? new StaleEntries(view, null, parentId, parent).sinceOrMerged(name)
-        : parent.entriesIndex();
+        : Overrides.ofEntries(parent);
   }
 
   private boolean isCompared(DirectoryEntry directory, long since, long interval, long nowMillis) {

@@ -9,10 +9,11 @@ import io.cadastre.journal.record.proto.KeyMark;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.Evidence;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
 import io.cadastre.server.transaction.Failpoints;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -448,7 +449,7 @@ public final class Marks {
 
   /** Whether all entries of a directory were invalidated after its last listing. */
   static boolean areAllEntriesInvalid(DirectoryState state) {
-    return state.entriesIndex() > state.childrenIndex();
+    return Overrides.ofEntries(state) > state.childrenIndex();
   }
 
   /**
@@ -460,15 +461,15 @@ public final class Marks {
     if (!top.isDirectory() || InodeRow.childCount(top.row()) > 0) {
       return false;
     }
-    SyncRow row = SyncRow.of(view, top.id());
-    return row.invalidatedIndex() > row.allIndex();
+    DirectoryState state = DirectoryState.read(view, top.id());
+    return Overrides.ofSubtree(state).invalidated() > state.allIndex();
   }
 
   /** Collects what the path and its ancestors record, but nothing from inside the path. */
   private Found find(
       AppliedView view, Resolution target, NamespacePath mountPoint, SyncDepth depth) {
     Found found = new Found();
-    long reparented = 0;
+    Overrides overrides = Overrides.NONE;
     boolean listed = true;
     NamespacePath path = target.path();
     if (target.exists()) {
@@ -482,36 +483,42 @@ public final class Marks {
         DirectoryState state = facts.state(view, target.id());
         ofDirectory(view, found, state, target, depth);
         listed = found.listing.exists() || depth == SyncDepth.SELF;
-        reparented = state.reparentIndex();
+        overrides =
+            switch (depth) {
+              case SELF -> Overrides.ofStatus(state);
+              case CHILDREN -> Overrides.ofListing(state);
+              case ALL -> Overrides.ofSubtree(state);
+            };
       }
     }
     int last = target.directories().size() - 1;
     for (int i = last; i >= mountPoint.depth(); i--) {
       long id = target.directories().get(i).id();
       DirectoryState state = facts.state(view, id);
-      found.all = Math.max(found.all, state.invalidatedIndex());
-      found.outdated = Math.max(found.outdated, state.outdatedSubtreeIndex());
+
       if (i == last) {
         Covering children = children(view, state, id, i);
         found.ofEntry(children);
         found.direct(children);
         found.entry =
             Math.max(
-                state.entriesIndex(),
+                Overrides.ofEntries(state),
                 new StaleEntries(view, marks, id, state).since(path.component(i)));
         if (i == path.depth() - 1 && depth == SyncDepth.SELF) {
           found.add(children);
         }
       }
       Covering all = all(view, state, id, i);
-      if (all.index() >= reparented) {
+      if (all.index() >= overrides.moved()) {
         found.ofEntry(all);
         if (listed) {
           found.add(all);
         }
       }
-      reparented = Math.max(reparented, state.reparentIndex());
+      overrides = overrides.and(Overrides.ofSubtree(state));
     }
+    found.all = overrides.invalidated();
+    found.outdated = overrides.outdated();
     return found;
   }
 
@@ -524,13 +531,6 @@ public final class Marks {
     found.direct(found.listing);
     found.subtree = all(view, state, target.id(), target.path().depth());
     found.add(found.subtree);
-    found.all = state.invalidatedIndex();
-    if (depth == SyncDepth.CHILDREN) {
-      found.all = Math.max(found.all, state.entriesIndex());
-      found.outdated = state.outdatedListingIndex();
-    } else if (depth == SyncDepth.ALL) {
-      found.outdated = state.outdatedSubtreeIndex();
-    }
   }
 
   /**

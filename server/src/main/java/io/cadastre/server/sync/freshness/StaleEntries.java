@@ -8,8 +8,9 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.cache.Overrides;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,11 +53,13 @@ public record StaleEntries(
   /** Whether this entry was invalidated by name, or as part of a named entry above it. */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
     StaleEntries entries = journaled(view, directoryId);
-    if (entries.since(name) > 0 || Marks.areAllEntriesInvalid(entries.state)) {
+    if (entries.since(name) > 0
+        || (Marks.areAllEntriesInvalid(entries.state)
+            && !SyncRow.of(view, directoryId).unannounced())) {
       return true;
     }
     long id = directoryId;
-    long below = entries.state.invalidatedIndex();
+    long below = Overrides.ofSubtree(entries.state).invalidated();
     while (id != InodeRow.ROOT_ID) {
       byte[] row = view.get(Family.DIRECTORIES, KeyLayout.id(id));
       if (row == null) {
@@ -69,7 +72,7 @@ public record StaleEntries(
         return true;
       }
       id = directory.parentId();
-      below = above.state.invalidatedIndex();
+      below = Overrides.ofSubtree(above.state).invalidated();
     }
     return false;
   }
@@ -96,7 +99,7 @@ public record StaleEntries(
 
   /** Like {@link #since}, but includes the invalidation that many entries were merged into. */
   public long sinceOrMerged(String name) {
-    long merged = state.entriesIndex();
+    long merged = Overrides.ofEntries(state);
     return Math.max(since(name), Marks.isCompared(this, name, merged) ? 0 : merged);
   }
 

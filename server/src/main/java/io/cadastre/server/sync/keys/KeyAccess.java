@@ -1,20 +1,24 @@
 package io.cadastre.server.sync.keys;
 
 import io.cadastre.core.inode.InodeAccess;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
+import io.cadastre.server.access.Caller;
+import io.cadastre.server.access.HiddenEntries;
+import io.cadastre.server.access.PathResolver;
+import io.cadastre.server.access.Permissions;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.mount.LoadedOwnership;
 import io.cadastre.server.sync.plan.KnownChildren;
 import io.cadastre.server.sync.plan.KnownChildren.Known;
-import io.cadastre.server.transaction.Caller;
-import io.cadastre.server.transaction.PathResolver;
-import io.cadastre.server.transaction.Permissions;
-import io.cadastre.server.transaction.Resolution;
 import java.util.Optional;
 
 /**
  * Checks a caller's permissions for keys, in one view. An entry that is not loaded is judged by the
- * owner and mode that a sync would give it. Each check throws PERMISSION_DENIED.
+ * owner and mode that a sync would give it, which for an excluded entry are its saved ones. Each
+ * check throws PERMISSION_DENIED.
  */
 public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) {
   static final int LIST = Permissions.READ | Permissions.EXECUTE;
@@ -29,13 +33,21 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
     }
   }
 
+  /**
+   * As {@link #resolve}, with the excluded entries. The result is only for checking permissions.
+   */
+  private Resolution withHidden(NamespacePath path) {
+    return HiddenEntries.follow(view, resolve(path), caller);
+  }
+
   /** Returns the key's file, if the namespace has it. */
   public Optional<Resolution> checkRead(KeyPath key) {
     NamespacePath path = key.entry();
-    Resolution found = resolve(path);
+    Resolution known = resolve(path);
+    Resolution found = HiddenEntries.follow(view, known, caller);
     if (key.isFile() && found.exists() && !found.isDirectory() && found.path().equals(path)) {
       Permissions.check(caller, path, InodeAccess.of(found.body()), Permissions.READ);
-      return Optional.of(found);
+      return Optional.of(known).filter(Resolution::exists);
     }
     checkInherited(key, found);
     return Optional.empty();
@@ -43,7 +55,7 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
 
   /** A write or delete needs the permissions of an upload that replaces a file. */
   public void checkWrite(KeyPath key) {
-    Resolution found = resolve(key.entry());
+    Resolution found = withHidden(key.entry());
     checkDeepest(found, Permissions.WRITE | Permissions.EXECUTE);
     InodeAccess directory = deepest(found);
     if (found.exists()) {
@@ -77,10 +89,11 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
 
   /** Returns the directory of a prefix, if the namespace has it. */
   public Optional<Resolution> checkList(KeyPath prefix) {
-    Resolution found = resolve(prefix.directory());
+    Resolution known = resolve(prefix.directory());
+    Resolution found = HiddenEntries.follow(view, known, caller);
     if (found.isDirectory()) {
       Permissions.check(caller, found.path(), InodeAccess.of(found.body()), LIST);
-      return Optional.of(found);
+      return Optional.of(known).filter(Resolution::exists);
     }
     checkInherited(prefix, found);
     return Optional.empty();
@@ -92,8 +105,14 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
 
   /** Whether a directory below this one may refuse a listing. */
   public boolean mayBeClosedBelow(long directoryId) {
-    return !caller.superuser()
-        && (!view.hasTotals() || view.totals(directoryId).closedDirectories() > 0);
+    return mayReachHidden()
+        || (!caller.superuser()
+            && (!view.hasTotals() || view.totals(directoryId).closedDirectories() > 0));
+  }
+
+  /** Whether an excluded directory may refuse a listing. The totals do not count those. */
+  public boolean mayReachHidden() {
+    return !caller.superuser() && view.hasHidden();
   }
 
   /**
@@ -103,18 +122,23 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
    * @param last the page has no greater key; null for the last page
    */
   public void checkRange(KeyPath prefix, String after, String last) {
-    String key = prefix.directoryKey();
-    checkList(prefix)
-        .ifPresent(
-            top ->
-                checkBelow(
-                    top.path(), top.id(), new KeyCursor.Range(key, prefix.rest(), after), last));
+    KeyCursor.Range range = new KeyCursor.Range(prefix.directoryKey(), prefix.rest(), after);
+    Optional<Resolution> known = checkList(prefix);
+    if (known.isPresent()) {
+      checkBelow(known.get().path(), known.get().id(), range, last);
+    } else if (mayReachHidden()) {
+      Resolution hidden = withHidden(prefix.directory());
+      if (hidden.isDirectory()) {
+        checkHiddenBelow(hidden.path(), hidden.id(), range, last);
+      }
+    }
   }
 
   private void checkBelow(NamespacePath path, long id, KeyCursor.Range range, String last) {
     if (!mayBeClosedBelow(id)) {
       return;
     }
+    checkHiddenBelow(path, id, range, last);
     KeyCursor entries = new KeyCursor(this, id, range, KnownChildren.CHUNK_ROWS);
     for (Known entry = entries.next(); entry != null; entry = entries.next()) {
       String key = range.directory() + entry.key();
@@ -127,6 +151,23 @@ public record KeyAccess(AppliedView view, PathResolver resolver, Caller caller) 
         checkBelow(child, entry.id(), range.below(key), last);
       }
     }
+  }
+
+  private void checkHiddenBelow(NamespacePath path, long id, KeyCursor.Range range, String last) {
+    HiddenRows.forEach(
+        view,
+        id,
+        (name, body) -> {
+          String key = range.directory() + name + "/";
+          if (body.getKind() == InodeKind.DIRECTORY
+              && name.startsWith(range.namePrefix())
+              && (range.after().startsWith(key)
+                  || NamespacePath.compareNames(key, range.after()) > 0)
+              && (last == null || NamespacePath.compareNames(key, last) <= 0)) {
+            Permissions.check(caller, path.child(name), InodeAccess.of(body), LIST);
+            checkHiddenBelow(path.child(name), body.getId(), range.below(key), last);
+          }
+        });
   }
 
   /** On a mount that does not inherit, every user may read a new entry. */

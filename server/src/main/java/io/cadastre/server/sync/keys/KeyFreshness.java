@@ -14,16 +14,17 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.KeyHistory.Servable;
-import io.cadastre.server.transaction.Resolution;
-import io.cadastre.server.transaction.WriteLeases;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,22 +86,15 @@ public record KeyFreshness(
    * moved.
    */
   private long outdatedIndex(Read read) {
-    DirectoryState own = state(read.target().id());
-    long index = Math.max(subtreeIndex(own), own.outdatedListingIndex());
-    List<DirectoryEntry> above = read.target().directories();
-    for (int i = read.mount().mount().path().depth(); i < above.size(); i++) {
-      index = Math.max(index, subtreeIndex(state(above.get(i).id())));
-    }
-    return index;
+    Resolution directory = read.target();
+    return Overrides.above(
+            view, freshness.marks().facts(), directory.directories(), read.mountPoint().depth())
+        .and(Overrides.ofListing(state(directory.id())))
+        .newest();
   }
 
   private static boolean isAlwaysDue(Read read) {
     return read.interval() == 0 || read.loadType() == LoadType.ALWAYS;
-  }
-
-  private static long subtreeIndex(DirectoryState state) {
-    return Math.max(
-        state.reparentIndex(), Math.max(state.invalidatedIndex(), state.outdatedSubtreeIndex()));
   }
 
   /** A buffered mark can be newer than the view, and some operations change only the namespace. */

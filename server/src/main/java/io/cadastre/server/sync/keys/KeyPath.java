@@ -7,6 +7,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.mount.InactiveMounts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,10 +21,10 @@ import java.util.regex.Pattern;
  */
 public record KeyPath(MountPoint mount, NamespacePath directory, String rest) {
   /**
-   * Stands for a directory's marker, and for its keys that are not valid paths, in leases and
-   * invalidations. Nothing is written under this name.
+   * Stands for a directory's marker in leases and invalidations. Nothing is written under this
+   * name.
    */
-  private static final String OTHER_KEYS = ".cadastre-key";
+  private static final String MARKER = ".cadastre-key";
 
   private static final Pattern EMPTY_COMPONENTS = Pattern.compile("^/+|(?<=/)/+");
 
@@ -101,7 +102,7 @@ public record KeyPath(MountPoint mount, NamespacePath directory, String rest) {
 
   /** The entry that is leased and invalidated for the key. */
   public NamespacePath entry() {
-    return directory.child(isFile() ? rest : OTHER_KEYS);
+    return directory.child(isFile() ? rest : rest.isEmpty() ? MARKER : KeyLeases.INVALID_KEYS);
   }
 
   /** The key of the directory, with its slash; empty for the mount point. */

@@ -7,20 +7,20 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.server.effects.Invalidations;
+import io.cadastre.server.effects.KeyLeases;
+import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.DeleteCollector;
 import io.cadastre.server.sync.write.Pending;
 import io.cadastre.server.sync.write.PlaceCheck;
-import io.cadastre.server.sync.write.SyncWriter;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.KeyLeases;
 import io.cadastre.server.transaction.MetadataExceptions;
-import io.cadastre.server.transaction.SkippedEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -95,7 +95,7 @@ public final class Ledger implements AutoCloseable {
 
   /** Whether the run has compared everything so far, and written it. */
   public boolean isWhole() {
-    return trusted && !context.how().dryRun() && context.progress().isWhole();
+    return trusted && context.mode().writes() && context.progress().isWhole();
   }
 
   /** The run skips a directory because of a mark of this time. */
@@ -167,7 +167,7 @@ public final class Ledger implements AutoCloseable {
     if (directory.holdsDeletes && !directory.odd.isEmpty()) {
       keep(directory.id, directory.odd::mayMean);
     }
-    if (!context.how().dryRun() && (!directory.incomplete || directory.skipped.getCount() > 0)) {
+    if (context.mode().writes() && (!directory.incomplete || directory.skipped.getCount() > 0)) {
       recordSkipped(
           directory.skipped.setDirectoryId(directory.id).setStateIndex(directory.index).build());
     }
@@ -209,7 +209,7 @@ public final class Ledger implements AutoCloseable {
   /**
    * Writes the held deletes unless a guard blocks them, and then the marks that waited for them.
    */
-  public void finishDeletes(SyncWriter writer, boolean recursive) throws InterruptedException {
+  public void finishDeletes(Decisions writer, boolean recursive) throws InterruptedException {
     if (!context.isOnMount(target)) {
       distrust();
       context
@@ -226,7 +226,7 @@ public final class Ledger implements AutoCloseable {
       dropKept();
       // With a guard override, the run may skip fresh parts.
       boolean complete = oldestSkipped.get() == Long.MAX_VALUE || context.how().overrideGuard();
-      deletes.finish(writer, recursive && target.isRoot() && context.how().refresh() && complete);
+      deletes.finish(writer, recursive && target.isRoot() && context.mode().compares() && complete);
     }
     kept.clear();
     replaced.clear();
@@ -237,7 +237,7 @@ public final class Ledger implements AutoCloseable {
   }
 
   private boolean mayMark(NamespacePath directory, long directoryId, long index) {
-    return !context.how().dryRun()
+    return context.mode().writes()
         && !context.unsettled().contains(directoryId)
         && PlaceCheck.mayMark(context, target.at(directory), directoryId, index);
   }
@@ -280,7 +280,7 @@ public final class Ledger implements AutoCloseable {
    */
   private void mark(
       long directoryId, PutSyncMark.Depth depth, long millis, long index, long complete) {
-    boolean refresh = context.how().refresh();
+    boolean refresh = context.mode().compares();
     try (AppliedView view = context.leadership().view()) {
       if (refresh || !context.marks().has(view, directoryId, depth)) {
         long time = refresh ? Math.max(millis, Marks.OLDEST_MILLIS) : Marks.LOADED_MILLIS;
@@ -296,10 +296,10 @@ public final class Ledger implements AutoCloseable {
   public void markSelf() {
     NamespacePath path = target.path();
     RunState run = context.run();
-    if (context.how().dryRun()
+    if (!context.mode().writes()
         || path.isRoot()
         || !context.progress().isClean()
-        || !(context.how().refresh() || context.progress().sum(Count.CREATED) > 0)) {
+        || !(context.mode().compares() || context.progress().sum(Count.CREATED) > 0)) {
       return;
     }
     try (AppliedView view = context.leadership().view()) {

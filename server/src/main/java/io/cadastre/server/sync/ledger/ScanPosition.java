@@ -3,6 +3,7 @@ package io.cadastre.server.sync.ledger;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.FlatPosition;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -10,7 +11,6 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.write.PlaceCheck;
-import io.cadastre.server.transaction.Resolution;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -67,7 +67,7 @@ public final class ScanPosition {
       if (position == null
           || position.getTopId() != topId
           // Only a comparison that began after the guard tripped may clear it.
-          || (context.how().refresh() && top.mount().guardMillis() >= position.getBeginMillis())
+          || (context.mode().compares() && top.mount().guardMillis() >= position.getBeginMillis())
           || !PlaceCheck.isInPlace(context, view, top, topId, position.getBeginIndex())) {
         return Optional.empty();
       }

@@ -7,8 +7,8 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.TotalsRow;
-import io.cadastre.server.sync.run.SyncTarget;
-import io.cadastre.server.transaction.Resolution;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.mount.NameStates;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongPredicate;
@@ -110,7 +110,7 @@ public final class NextSiblings implements AutoCloseable {
   /** The path of the current entry if it should be read ahead; otherwise null. */
   private NamespacePath candidate(byte[] row, long keys) {
     String name = KeyLayout.nameOf(rows.key());
-    if (!InodeRow.isDirectory(row) || keys >= MAX_KEYS || !SyncTarget.fits(parent, name)) {
+    if (!InodeRow.isDirectory(row) || keys >= MAX_KEYS || !NameStates.fits(parent, name)) {
       return null;
     }
     NamespacePath path = parent.child(name);

@@ -3,6 +3,8 @@ package io.cadastre.server.sync.plan;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
@@ -16,7 +18,6 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.RangeSplitter;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.List;
 import java.util.Optional;
@@ -105,7 +106,7 @@ public final class Planner {
     long id;
     try (AppliedView view = context.leadership().view()) {
       Resolution found = context.directory(view, path).orElse(null);
-      if (!directory.isOn(view.mounts()) || (found == null && !context.how().dryRun())) {
+      if (!directory.isOn(view.mounts()) || (found == null && context.mode().writes())) {
         // It was removed, or another store was mounted there, since it was queued.
         context.progress().add(Count.SKIPPED);
         return List.of();
@@ -218,7 +219,7 @@ public final class Planner {
   private Optional<Resolution> subdirectory(
       AppliedView view, NamespacePath parent, KnownChildren.Known entry) {
     return entry.directory()
-            && SyncTarget.fits(parent, entry.name())
+            && NameStates.fits(parent, entry.name())
             && !view.mounts().isMountPoint(parent.child(entry.name()))
         ? context.directory(view, parent.child(entry.name()))
         : Optional.empty();

@@ -5,7 +5,12 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.server.mount.KeptDirectories;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.SkippedEntries;
+import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
@@ -13,11 +18,9 @@ import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.Pending;
 import io.cadastre.server.sync.write.PlaceCheck;
-import io.cadastre.server.sync.write.SyncWriter;
-import io.cadastre.server.transaction.Resolution;
-import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import java.util.Optional;
  * Compares one path with its store by lookups: the missing directories above it, top down, then the
  * path itself. A failed lookup is reported in the progress, and causes no change.
  */
-public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
+public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   /** What the store has at the path. */
   public enum Outcome {
     DIRECTORY,
@@ -98,7 +101,7 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     NamespacePath path = target.path();
     Outcome outcome = Outcome.DIRECTORY;
     for (int depth = target.mount().path().depth() + 1;
-        depth <= path.depth() && outcome.isPresent();
+        depth <= path.depth() && outcome != Outcome.UNKNOWN;
         depth++) {
       SyncTarget part = target.at(path.ancestor(depth));
       Known known = known(part, trustsEvents && depth == path.depth()).orElse(null);
@@ -169,24 +172,42 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     NamespacePath path = target.path();
     long parentId = before.resolution().parentId();
     writer.received(target, Observation.ofLookup(path, lookup), before.index());
-    UfsStatus status = lookup.orThrow().orElse(null);
-    byte[] row;
-    boolean stays;
+    NameStates.Entry entry;
+    boolean returns;
+    boolean skips;
     try (AppliedView view = context.leadership().view()) {
-      row = view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name()));
-      stays =
-          view.mounts().isMountPointOrAbove(path)
-              || (status == null && KeptDirectories.holdsOne(view, target.mount(), parentId, row));
+      NameStates.Directory names = context.namesIn(view, target.at(path.parent()), parentId);
+      entry =
+          names.entry(
+              path.name(),
+              lookup.orThrow().orElse(null),
+              view.get(Family.CHILDREN, KeyLayout.child(parentId, path.name())));
+      returns = entry.state() == NameState.ABSENT && names.returning(path.name()).isPresent();
+      skips =
+          (before.invalid() || before.leased())
+              && changesSkipped(view, before.resolution(), lookup);
       // A deleted directory keeps its rows for a while, and they may agree with the response.
       if (!PlaceCheck.isInPlace(
           context, view, target.at(path.parent()), parentId, before.index())) {
         context.run().displaced = true;
       }
     }
-    if (status != null && stays) {
+    UfsStatus status = entry.status();
+    byte[] row = entry.row();
+    if (skips) {
+      writer.mayHaveSkipped(parentId);
+    }
+    if (status != null && entry.state() == NameState.KEPT) {
       new PermissionSync(context, target).update(lookup);
     }
-    if (status == null
+    if (returns) {
+      writer.accept(
+          new Pending(
+              target.at(path.parent()),
+              parentId,
+              new SyncDecision.Return(path.name()),
+              before.index()));
+    } else if (status == null
         && row == null
         && !before.resolution().exists()
         && before.file() == StoreChanged.File.NONE) {
@@ -197,15 +218,12 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
               before.resolution(),
               new AbsentPathCache.Check(before.millis(), before.index(), target.mount()));
     }
-    boolean compared = context.how().refresh() || row == null;
+    boolean compared = context.mode().compares() || row == null;
     Optional<SyncDecision> decision =
         compared
             ? Decider.decide(
-                path.name(),
-                status,
-                row,
-                stays,
-                Decider.Holds.of(target.store()),
+                entry,
+                StoreRows.Holds.of(target.store()),
                 () -> context.isEnded(target.at(path.parent()), status))
             : Optional.empty();
     if (decision.isPresent()) {
@@ -214,7 +232,7 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
       writer.accept(
           new Pending(target.at(path.parent()), parentId, decision.get(), before.index(), found));
     } else if (row != null && status != null) {
-      context.progress().unchanged(context.how().refresh());
+      context.progress().unchanged(context.mode().compares());
     }
     // The mark needs the decision applied, and so does the next component.
     writer.finish();
@@ -222,6 +240,12 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
       ledger.markEntry(
           path, parentId, before.index(), decision.filter(SyncDecision::removes).isPresent());
     }
+  }
+
+  /** Whether a directory hides a file of its name, or may have done so until this change. */
+  private static boolean changesSkipped(AppliedView view, Resolution known, StoreLookup lookup) {
+    return (lookup instanceof StoreLookup.Present present && present.hidesFile())
+        || (known.isDirectory() && SkippedEntries.areIn(view, known.parentId()));
   }
 
   /** Checks that the store responds for the mount's root, and mirrors its permissions. */
@@ -232,7 +256,7 @@ public record PathSync(SyncContext context, Ledger ledger, SyncWriter writer) {
     }
     new PermissionSync(context, target).update(lookup);
     // Count the root like any other directory, so that the totals add up.
-    context.progress().unchanged(context.how().refresh());
+    context.progress().unchanged(context.mode().compares());
     return Outcome.DIRECTORY;
   }
 }

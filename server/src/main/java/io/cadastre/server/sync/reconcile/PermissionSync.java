@@ -7,16 +7,15 @@ import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.MetadataExceptions;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.StoreLookup;
-import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -60,8 +59,8 @@ public record PermissionSync(SyncContext context, SyncTarget target) {
    * @param seen the result of a lookup without the lock
    */
   void update(StoreLookup seen) throws InterruptedException {
-    if (!context.how().refresh()
-        || context.how().dryRun()
+    if (!context.mode().compares()
+        || !context.mode().writes()
         || known().flatMap(directory -> changed(directory.body(), seen)).isEmpty()
         || context.skipsForLengthyChange(target.path())) {
       return;
@@ -114,8 +113,8 @@ public record PermissionSync(SyncContext context, SyncTarget target) {
   private Optional<InodeBody> changed(InodeBody known, StoreLookup lookup) {
     return lookup
         .orThrow()
-        .filter(UfsStatus::isDirectory)
-        .map(status -> Decider.merged(known.toBuilder(), status, Decider.Holds.of(target.store())))
+        .filter(status -> status.isDirectory() && target.store().supportsOwnership())
+        .map(status -> StoreRows.withOwnership(known.toBuilder(), status))
         .filter(merged -> !InodeAccess.of(merged).equals(InodeAccess.of(known)));
   }
 }

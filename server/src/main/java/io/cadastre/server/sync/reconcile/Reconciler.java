@@ -8,6 +8,7 @@ import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
+import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.EmptyRoot;
 import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.KeyNote;
@@ -35,7 +36,7 @@ public final class Reconciler {
 
   private final SyncContext context;
   private final Ledger ledger;
-  private final SyncWriter writer;
+  private final Decisions writer;
   private final boolean recursive;
 
   // What follows once the writer's decisions are applied.
@@ -50,7 +51,7 @@ public final class Reconciler {
    */
   record Directory(Scan scan, Span span, SyncTarget target, long id, boolean created) {}
 
-  public Reconciler(SyncContext context, Ledger ledger, SyncWriter writer, boolean recursive) {
+  public Reconciler(SyncContext context, Ledger ledger, Decisions writer, boolean recursive) {
     this.context = context;
     this.ledger = ledger;
     this.writer = writer;
@@ -152,7 +153,7 @@ public final class Reconciler {
     if (top.isRoot()) {
       boolean whole = page.after().isEmpty() && page.upTo() == null;
       // The guard checks the root before it writes deletes.
-      boolean guarded = context.how().refresh() && !context.how().dryRun();
+      boolean guarded = context.how().guardsDeletes();
       if (!context.how().overrideGuard()
           && (whole || (!guarded && context.isListedEmpty(top)))
           && EmptyRoot.holdsDeletes(context, top.path(), false)) {
@@ -161,9 +162,13 @@ public final class Reconciler {
       }
       return true;
     }
-    return !page.flat()
-        || context.isKept(top)
-        || lookUp(top, scan.topId(), false) == PathSync.Outcome.DIRECTORY;
+    if (!page.flat()) {
+      return true;
+    }
+    // An object of the same name replaces even a kept directory.
+    PathSync.Outcome now = lookUp(top, scan.topId(), false);
+    return now == PathSync.Outcome.DIRECTORY
+        || (now != PathSync.Outcome.UNKNOWN && context.isKept(top));
   }
 
   /** Compares the entry of a directory whose listing was empty, or has found it absent. */

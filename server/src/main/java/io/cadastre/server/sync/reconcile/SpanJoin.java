@@ -5,11 +5,13 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.Exclusions;
-import io.cadastre.server.mount.KeptDirectories;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.MergeJoin;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -22,8 +24,8 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.source.Span;
+import io.cadastre.server.sync.write.Decisions;
 import io.cadastre.server.sync.write.Pending;
-import io.cadastre.server.sync.write.SyncWriter;
 import io.cadastre.ufs.spi.KeyNote;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
@@ -49,12 +51,12 @@ final class SpanJoin {
 
   private final SyncContext context;
   private final Ledger ledger;
-  private final SyncWriter writer;
+  private final Decisions writer;
   private final Reconciler.Directory directory;
   private final Span span;
   private final SyncTarget target;
-  private final Decider.Holds holds;
-  private final Exclusions exclusions;
+  private final StoreRows.Holds holds;
+
   private final Listed listed;
 
   /** False for the parent of listed siblings: only its known subdirectories are compared. */
@@ -63,6 +65,7 @@ final class SpanJoin {
   private final Set<String> unreadable = new HashSet<>(0);
   private final List<Child> children = new ArrayList<>();
   private MountTable mounts;
+  private NameStates.Directory names;
   private int lookups;
   private long files;
   private boolean repeat;
@@ -85,29 +88,31 @@ final class SpanJoin {
     }
   }
 
-  SpanJoin(SyncContext context, Ledger ledger, SyncWriter writer, Reconciler.Directory directory) {
+  SpanJoin(SyncContext context, Ledger ledger, Decisions writer, Reconciler.Directory directory) {
     this.context = context;
     this.ledger = ledger;
     this.writer = writer;
     this.directory = directory;
     this.span = directory.span();
     this.target = directory.target();
-    this.holds = Decider.Holds.of(target.store());
-    this.exclusions = Exclusions.of(target.mount());
+    this.holds = StoreRows.Holds.of(target.store());
+
     this.listed = new Listed(span, target.path(), directory.id());
     this.whole = directory.scan().comparesTop() || !span.key().isEmpty();
   }
 
   void run() throws InterruptedException {
-    if (whole) {
-      span.unreadable().forEach(this::unreadable);
-    }
     try (AppliedView view = context.leadership().view()) {
       mounts = view.mounts();
       if (!target.isOn(mounts)) {
         // Another store was mounted here since the request, and these rows belong to it.
         listed.setIncomplete();
         return;
+      }
+      names = context.namesIn(view, target, directory.id());
+      if (whole) {
+        span.unreadable().forEach(this::unreadable);
+        returnUnlisted(view);
       }
       List<UfsStatus> entries = span.entries();
       for (String name : span.edges()) {
@@ -126,6 +131,32 @@ final class SpanJoin {
         return;
       }
       join(view, entries);
+    }
+  }
+
+  /** Entries that are no longer excluded return when they are listed. This settles the others. */
+  private void returnUnlisted(AppliedView view) throws InterruptedException {
+    if (!view.hasHidden()) {
+      return;
+    }
+    Set<String> shown = span.entries().stream().map(UfsStatus::name).collect(Collectors.toSet());
+    List<String> unlisted = new ArrayList<>();
+    HiddenRows.visit(
+        view,
+        directory.id(),
+        span.after(),
+        (name, saved) -> {
+          boolean inSpan =
+              span.upTo() == null || NamespacePath.compareNames(name, span.upTo()) <= 0;
+          if (inSpan && !names.excludes(name) && !shown.contains(name)) {
+            unlisted.add(name);
+          }
+          return inSpan;
+        });
+    for (String name : unlisted) {
+      repeat = true;
+      writer.accept(
+          new Pending(target, directory.id(), new SyncDecision.Return(name), span.page().index()));
     }
   }
 
@@ -152,8 +183,8 @@ final class SpanJoin {
   /** Null unless the comparison would only count equal entries. A dry run reads every row. */
   private SpanDigests.Digest digest(AppliedView view, List<UfsStatus> entries) {
     if (!whole
-        || !context.how().refresh()
-        || context.how().dryRun()
+        || !context.mode().compares()
+        || !context.mode().writes()
         || !view.hasTotals()
         || mounts.holdsMountBelow(target.path())
         || entries.isEmpty()
@@ -162,7 +193,12 @@ final class SpanJoin {
     }
     long changeIndex = view.totals(directory.id()).changeIndex();
     return SpanDigests.of(
-        directory.id(), changeIndex, span.after(), span.upTo(), holds + " " + exclusions, entries);
+        directory.id(),
+        changeIndex,
+        span.after(),
+        span.upTo(),
+        holds + " " + context.names().version(),
+        entries);
   }
 
   private byte[] row(AppliedView view, String name) {
@@ -177,7 +213,7 @@ final class SpanJoin {
       return;
     }
     boolean known = row != null && InodeRow.isDirectory(row);
-    if ((!whole && !known) || (status == null && !context.how().refresh())) {
+    if ((!whole && !known) || (status == null && !context.mode().compares())) {
       return;
     }
     if (status == null && unreadable.contains(name)) {
@@ -185,8 +221,7 @@ final class SpanJoin {
         ledger.atEdge(InodeRow.id(row));
         ledger.replaces(InodeRow.id(row));
       }
-    } else if (row == null
-        && !(NamespacePath.isValidComponent(name) && SyncTarget.fits(target.path(), name))) {
+    } else if (row == null && names.entry(name, status, null).state() == NameState.SKIPPED) {
       report(
           new UnreadableEntry(name, true, "the name is not valid in the namespace"),
           ErrorCode.INVALID_PATH,
@@ -200,9 +235,9 @@ final class SpanJoin {
     }
   }
 
-  /** An excluded entry counts as absent, so the rows no longer show the store's listing. */
+  /** An excluded entry gets no row, so the rows no longer show the store's listing. */
   private boolean isExcluded(String name) {
-    boolean excluded = exclusions.excludesName(name);
+    boolean excluded = names.excludes(name);
     if (excluded) {
       listed.setInexact();
     }
@@ -216,7 +251,9 @@ final class SpanJoin {
     if (status == null && cut == null && span.continuesLater(name)) {
       return;
     }
-    if (status == null && (holdsMount(name) || (cut == null && isKept(row)))) {
+    if (status == null
+        && (cut == null || names.holdsMount(name))
+        && isKept(names.entry(name, null, row))) {
       // It stays in any case, so its entries are compared with nothing.
       child(name, null).id = isMountPoint(name) ? 0 : InodeRow.id(row);
     } else if (status == null && cut == null) {
@@ -263,11 +300,11 @@ final class SpanJoin {
     boolean stays = (status != null || row != null) && decide(child.name, status, row);
     child.listed = status != null;
     if (row != null && InodeRow.isDirectory(row)) {
-      child.id = stays || (child.listed && !holdsMount(child.name)) ? InodeRow.id(row) : 0;
+      child.id = stays || (child.listed && !names.holdsMount(child.name)) ? InodeRow.id(row) : 0;
     } else {
       child.created =
           child.listed
-              && (row == null || context.how().refresh())
+              && (row == null || context.mode().compares())
               && context.how().origin() != SyncContext.How.Origin.AUDIT;
     }
   }
@@ -278,11 +315,11 @@ final class SpanJoin {
    * @return whether it is a directory that stays although the store may lack it
    */
   private boolean decide(String name, UfsStatus status, byte[] row) throws InterruptedException {
-    boolean mount = row != null && (holdsMount(name) || (status == null && isKept(row)));
-    boolean refresh = context.how().refresh();
+    NameStates.Entry entry = names.entry(name, status, row);
+    boolean refresh = context.mode().compares();
     Optional<SyncDecision> decision =
         refresh || row == null || target.mount().isBucket()
-            ? Decider.decide(name, status, row, mount, holds, () -> isEnded(status))
+            ? Decider.decide(entry, holds, () -> isEnded(status))
             : Optional.empty();
     if (status != null) {
       listed.countEntries(1);
@@ -305,7 +342,7 @@ final class SpanJoin {
       writer.accept(
           new Pending(target, directory.id(), decision.get(), span.page().index(), source()));
     }
-    return mount && !isMountPoint(name) && (refresh || status.isDirectory());
+    return isKept(entry) && !isMountPoint(name) && (refresh || status.isDirectory());
   }
 
   /** Called for an incomplete file, whose decision depends on more than its row. */
@@ -324,13 +361,13 @@ final class SpanJoin {
   private void unchanged(UfsStatus status, byte[] row, boolean differs) {
     // A sync keeps a modification time that a user has set.
     boolean otherTime = !status.isDirectory() && status.mtimeMillis() != InodeRow.mtimeMillis(row);
-    if (!context.how().refresh() && (differs || otherTime)) {
+    if (!context.mode().compares() && (differs || otherTime)) {
       listed.setUnverified();
     } else if (otherTime && !InodeRow.body(row).getIncomplete()) {
       listed.setInexact();
     }
     unequal -= differs || otherTime || status.isDirectory() ? 0 : 1;
-    context.progress().unchanged(context.how().refresh());
+    context.progress().unchanged(context.mode().compares());
   }
 
   private void doubt(String name, byte[] row) {
@@ -339,22 +376,12 @@ final class SpanJoin {
     ledger.doubt(InodeRow.id(row), new Ledger.Doubt(target.path().child(name), directory.id()));
   }
 
-  private boolean holdsMount(String name) {
-    return mounts.holdsMountBelow(target.path())
-        && mounts.isMountPointOrAbove(target.path().child(name));
-  }
-
-  private boolean isKept(byte[] row) {
-    if (!InodeRow.isDirectory(row)) {
-      return false;
+  private boolean isKept(NameStates.Entry entry) {
+    boolean kept = entry.state() == NameState.KEPT;
+    if (kept && !names.holdsMount(entry.name())) {
+      listed.setKeepsDirectory();
     }
-    try (AppliedView view = context.leadership().view()) {
-      boolean kept = KeptDirectories.holdsOne(view, target.mount(), directory.id(), row);
-      if (kept) {
-        listed.setKeepsDirectory();
-      }
-      return kept;
-    }
+    return kept;
   }
 
   private boolean isMountPoint(String name) {
@@ -371,11 +398,11 @@ final class SpanJoin {
     } else {
       listed.addOddName(entry.name());
     }
-    boolean lasting = !entry.exact() || context.how().dryRun() || isNeverMirrored(entry.name());
+    boolean lasting = !entry.exact() || !context.mode().writes() || isNeverMirrored(entry.name());
     if (!lasting) {
       listed.setIncomplete();
     }
-    repeat |= !lasting || context.how().refresh();
+    repeat |= !lasting || context.mode().compares();
     report(entry, ErrorCode.STORE_REFUSED, lasting);
   }
 
@@ -393,8 +420,7 @@ final class SpanJoin {
 
   /** A socket is never mirrored, but an entry that was denied or failed may be readable later. */
   private boolean isNeverMirrored(String name) {
-    return NamespacePath.isValidComponent(name)
-        && SyncTarget.fits(target.path(), name)
+    return names.canHold(name)
         && ++lookups <= MAX_LOOKUPS
         && context.lookup(target.at(target.path().child(name)))
             instanceof StoreLookup.Unknown unknown
@@ -428,7 +454,7 @@ final class SpanJoin {
         byte[] row = child.created ? row(view, child.name) : null;
         if (row != null && InodeRow.isDirectory(row)) {
           child.id = InodeRow.id(row);
-        } else if (child.created && context.how().dryRun()) {
+        } else if (child.created && !context.mode().writes()) {
           child.id = Reconciler.NOT_THERE;
         } else if (child.created) {
           context.progress().add(Count.SKIPPED);

@@ -20,7 +20,9 @@ public final class LoadPositions {
    * @param journaled empty unless the load is resumed
    */
   LoadPositions(List<FlatPosition> journaled) {
-    earlier = journaled.stream().collect(Collectors.toMap(FlatPosition::getMountId, one -> one));
+    earlier =
+        journaled.stream()
+            .collect(Collectors.toConcurrentMap(FlatPosition::getMountId, one -> one));
     // The resumed task has already taken these files out of its counts.
     earlier.forEach(
         (mountId, position) ->
@@ -44,6 +46,12 @@ public final class LoadPositions {
    */
   public void track(long mountId, Supplier<FlatPosition> position) {
     current.put(mountId, position);
+  }
+
+  /** The listing of a mount begins again. */
+  void forget(long mountId) {
+    earlier.remove(mountId);
+    current.remove(mountId);
   }
 
   /** The positions to journal. */

@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.concurrent.TimeUnit;
@@ -187,8 +188,7 @@ public final class StoreRetries {
       try (AppliedView view = leadership.view()) {
         return view.mounts()
             .byId(mount.mountId())
-            .filter(now -> now.options().equals(mount.options()))
-            .filter(now -> now.rootIdentity().equals(mount.rootIdentity()))
+            .filter(now -> MountedFileSystems.isSameStore(now, mount))
             .isPresent();
       }
     }

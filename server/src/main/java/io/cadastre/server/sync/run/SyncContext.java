@@ -4,10 +4,12 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.lock.LockRequest;
-import io.cadastre.server.mount.Exclusions;
-import io.cadastre.server.mount.KeptDirectories;
 import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.buffer.UnsettledDirectories;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.MarkBuffer;
@@ -15,10 +17,8 @@ import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.pool.ListingsAhead;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
-import io.cadastre.server.transaction.EvidenceRule;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -51,6 +51,7 @@ public record SyncContext(
     SyncProgress progress,
     SyncSettings settings,
     How how,
+    NameStates names,
     SyncPool pool,
     ListingsAhead listings,
     SyncPace pace,
@@ -65,16 +66,12 @@ public record SyncContext(
   private static final long FAIR_REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
-   * The mode of a run.
+   * How a run works.
    *
-   * @param refresh true to also update, replace and delete known entries; false to only create
-   *     missing ones
-   * @param dryRun whether differences are only reported
    * @param overrideGuard whether deletes bypass the mass-delete guard
    * @param deadlineNanos when the caller stops waiting; bounds each request to the store
    */
-  public record How(
-      Origin origin, boolean refresh, boolean dryRun, boolean overrideGuard, long deadlineNanos) {
+  public record How(Origin origin, SyncMode mode, boolean overrideGuard, long deadlineNanos) {
     /** In effect, no deadline. Only the run's requests to the store time out. */
     public static final long WITHOUT_END_NANOS = TimeUnit.DAYS.toNanos(365);
 
@@ -100,17 +97,22 @@ public record SyncContext(
       }
     }
 
-    public static How accessing(boolean refresh, long deadlineNanos) {
-      return new How(Origin.ACCESS, refresh, false, false, deadlineNanos);
+    public static How accessing(SyncMode mode, long deadlineNanos) {
+      return new How(Origin.ACCESS, mode, false, deadlineNanos);
     }
 
     /** A comparison without a deadline. */
     public static How background(Origin origin) {
-      return new How(origin, true, false, false, withoutEnd());
+      return new How(origin, SyncMode.COMPARE, false, withoutEnd());
     }
 
     public static long withoutEnd() {
       return System.nanoTime() + WITHOUT_END_NANOS;
+    }
+
+    /** Whether the mass-delete guard judges the run's deletes. */
+    public boolean guardsDeletes() {
+      return mode == SyncMode.COMPARE && !overrideGuard;
     }
 
     public boolean onAccess() {
@@ -121,6 +123,15 @@ public record SyncContext(
     public boolean isForCaller() {
       return onAccess() || origin == Origin.KEY_PAGES;
     }
+  }
+
+  public SyncMode mode() {
+    return how.mode();
+  }
+
+  /** The names of a directory of the run's mount. */
+  public NameStates.Directory namesIn(AppliedView view, SyncTarget directory, long id) {
+    return names.in(view, directory.path(), id);
   }
 
   public Marks marks() {
@@ -160,7 +171,7 @@ public record SyncContext(
     }
   }
 
-  /** Whether a path still belongs to its mount. */
+  /** Whether a path still belongs to its mount, and the mount has the run's settings. */
   public boolean isOnMount(SyncTarget target) {
     try (AppliedView view = leadership.view()) {
       return target.isOn(view.mounts());
@@ -170,15 +181,18 @@ public record SyncContext(
   /** Whether a sync keeps a directory that the store lacks, for a mount or an ownership. */
   public boolean isKept(SyncTarget directory) {
     try (AppliedView view = leadership.view()) {
-      return how.refresh()
+      return mode().compares()
           && directory.isOn(view.mounts())
           && (view.mounts().holdsMountBelow(directory.path())
               || resolve(view, directory.path())
                   .filter(found -> found.exists() && !directory.isRoot())
                   .filter(
                       found ->
-                          KeptDirectories.holdsOne(
-                              view, directory.mount(), found.parentId(), found.row()))
+                          names
+                                  .in(view, found.path().parent(), found.parentId())
+                                  .entry(found.path().name(), null, found.row())
+                                  .state()
+                              == NameState.KEPT)
                   .isPresent());
     }
   }
@@ -276,7 +290,7 @@ public record SyncContext(
 
   /** An excluded path is absent without a request. */
   private StoreLookup lookup(SyncTarget target, Supplier<StoreLookup> request) {
-    if (Exclusions.of(target.mount()).excludesPath(target.storePath())) {
+    if (names.excludes(target.storePath())) {
       return StoreLookup.ABSENT;
     }
     progress.add(Count.LOOKUPS);

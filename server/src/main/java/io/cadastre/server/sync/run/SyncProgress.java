@@ -10,7 +10,7 @@ import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UnderFileSystem;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,9 @@ public final class SyncProgress {
   private List<String> differences = new ArrayList<>();
   private volatile String condition = "";
 
-  private final Set<ErrorCode> blockingCodes = EnumSet.noneOf(ErrorCode.class);
+  /** How many failures of each code have blocked a path. */
+  private final Map<ErrorCode, Long> blockingCodes = new EnumMap<>(ErrorCode.class);
+
   private final DifferenceListener listener;
   private volatile boolean cancelled;
   private volatile long expectedDirectories;
@@ -117,6 +119,38 @@ public final class SyncProgress {
    */
   void retrying(String reason) {
     (whole == null ? this : whole).retryReason = reason;
+  }
+
+  /** The run begins again. It keeps only the counts of its changes and its requests. */
+  public synchronized void restart(long mountId) {
+    for (Count count :
+        List.of(
+            Count.DIRECTORIES,
+            Count.FILES,
+            Count.UNCHANGED,
+            Count.NOT_COMPARED,
+            Count.SKIPPED,
+            Count.FAILED)) {
+      add(count, -sum(count));
+    }
+    List<SyncFailure> named = Stream.concat(failures.stream(), odd.stream()).toList();
+    Map<ErrorCode, Long> codes = Map.copyOf(blockingCodes);
+    for (SyncProgress each = this; each != null; each = each.whole) {
+      each.forget(named, codes);
+    }
+    missedAny = false;
+    condition = "";
+    covered = List.of();
+    positions.forget(mountId);
+  }
+
+  private synchronized void forget(List<SyncFailure> named, Map<ErrorCode, Long> codes) {
+    failures.removeAll(named);
+    odd.removeAll(named);
+    codes.forEach(
+        (code, count) ->
+            blockingCodes.computeIfPresent(
+                code, (unused, all) -> all > count ? all - count : null));
   }
 
   public void cover(Coverage coverage) {
@@ -208,7 +242,7 @@ public final class SyncProgress {
 
   private synchronized void block(ErrorCode code) {
 
-    blockingCodes.add(code);
+    blockingCodes.merge(code, 1L, Long::sum);
   }
 
   /**
@@ -241,7 +275,7 @@ public final class SyncProgress {
   /** The error for a caller whose path could not be compared. */
   public synchronized ErrorCode blockedCode() {
     for (ErrorCode code : SPECIFIC) {
-      if (blockingCodes.equals(Set.of(code))) {
+      if (blockingCodes.keySet().equals(Set.of(code))) {
         return code;
       }
     }

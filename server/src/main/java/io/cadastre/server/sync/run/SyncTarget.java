@@ -3,8 +3,8 @@ package io.cadastre.server.sync.run;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.ufs.spi.UnderFileSystem;
-import java.nio.charset.StandardCharsets;
 
 /** A path in a mount, and where that is in the store. */
 public record SyncTarget(MountPoint mount, UnderFileSystem store, NamespacePath path) {
@@ -31,27 +31,18 @@ public record SyncTarget(MountPoint mount, UnderFileSystem store, NamespacePath 
     return store.isOnThisHost() ? Math.min(allowed, Math.max(1, onThisHost)) : allowed;
   }
 
-  /** Whether the path of a child is not too long. */
-  public static boolean fits(NamespacePath directory, String name) {
-    String text = directory.isRoot() ? "/" : directory + "/";
-    // Each char is at most 3 bytes of UTF-8.
-    return text.length() + name.length() <= NamespacePath.MAX_PATH_BYTES / 3
-        || utf8Length(text) + utf8Length(name) <= NamespacePath.MAX_PATH_BYTES;
-  }
-
-  private static int utf8Length(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
-  }
-
   public boolean isRoot() {
     return path.equals(mount.path());
   }
 
-  /** Whether the path belongs to this mount by that table, and not to a mount inside it. */
+  /**
+   * Whether the path belongs to this mount by that table, and not to a mount inside it. False also
+   * if the mount has other settings by now.
+   */
   public boolean isOn(MountTable mounts) {
     return mounts
         .resolve(path)
-        .filter(found -> found.mount().mountId() == mount.mountId())
+        .filter(found -> MountedFileSystems.isSameStore(found.mount(), mount))
         .isPresent();
   }
 }

@@ -9,16 +9,16 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Invalidations;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.LoadedOwnership;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.Resolution;
-import io.cadastre.server.transaction.WriteLeases;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class DecisionRecords {
   private long parentId;
   private Optional<InodeAccess> inheritance = Optional.empty();
 
-  private static Count kind(SyncDecision decision) {
+  static Count kind(SyncDecision decision) {
     if (decision instanceof SyncDecision.Create) {
       return Count.CREATED;
     }
@@ -76,7 +76,19 @@ final class DecisionRecords {
    * @param row the namespace's current row; null for a create
    */
   List<JournalRecord> of(AppliedView view, Pending pending, byte[] row) {
-    List<JournalRecord> records = new ArrayList<>(planned(view, pending, row));
+    List<JournalRecord> records = new ArrayList<>();
+    if (pending.decision().removes()
+        && !holds(pending).ownership()
+        && context.names().excludes(pending.directory().at(pending.path()).storePath())) {
+      Optional<List<JournalRecord>> saved = new SavedPermissions(context, view, pending).of(row);
+      if (saved.isEmpty()) {
+        context.progress().add(Count.SKIPPED);
+        context.unsettled().add(pending.directoryId());
+        return records;
+      }
+      records.addAll(saved.get());
+    }
+    records.addAll(planned(view, pending, row));
     records.addAll(evidence.of(view, pending, row));
     return mended(records);
   }
@@ -91,7 +103,7 @@ final class DecisionRecords {
     if (decision instanceof SyncDecision.Update update) {
       InodeBody.Builder known = InodeRow.body(row).toBuilder();
       if (pending.directory().mount().isBucket()
-          && known.getSize() != Decider.size(update.status())
+          && known.getSize() != StoreRows.size(update.status())
           && !wasInvalidBeforeTerm(view, directoryId, update.name())) {
         context.leadership().keys().resized(directoryId, update.inodeId(), known.getSize());
       }
@@ -100,11 +112,17 @@ final class DecisionRecords {
         // Another program has written the file since its writer died.
         known.clearAbandoned();
       }
-      InodeBody body =
-          owned(pending.directory(), Decider.merged(known, update.status(), holds(pending)));
+      if (known.getIncomplete()) {
+        known.setIncomplete(false).setCompletedBySync(true).setMtimeFromStore(true);
+      }
+      StoreRows.Merged merged =
+          StoreRows.merge(row, known.build(), update.status(), holds(pending));
       byte[] changed =
           InodeRow.withBody(
-              row, update.status().mtimeMillis(), context.leadership().clock().millis(), body);
+              row,
+              merged.mtimeMillis(),
+              context.leadership().clock().millis(),
+              owned(pending.directory(), merged.body()));
       return List.of(Records.update(directoryId, update.name(), update.inodeId(), changed));
     }
     List<JournalRecord> records = new ArrayList<>();
@@ -159,8 +177,8 @@ final class DecisionRecords {
     return mended(records);
   }
 
-  static Decider.Holds holds(Pending pending) {
-    return Decider.Holds.of(pending.directory().store());
+  static StoreRows.Holds holds(Pending pending) {
+    return StoreRows.Holds.of(pending.directory().store());
   }
 
   private List<JournalRecord> create(AppliedView view, Pending pending, UfsStatus status) {
@@ -197,7 +215,7 @@ final class DecisionRecords {
   private byte[] row(AppliedView view, Pending pending, UfsStatus status) {
     long now = context.leadership().clock().millis();
     InodeBody body =
-        Decider.made(
+        StoreRows.created(
             InodeBody.newBuilder().setId(context.leadership().ids().next()).setCreatedMillis(now),
             status);
     if (!holds(pending).ownership()) {
@@ -208,6 +226,7 @@ final class DecisionRecords {
               : body.toBuilder().clearOwner().clearGroup().build();
       String writer = view.leaseCount() == 0 ? "" : WriteLeases.row(view, pending.path()).owner();
       body = writer.isEmpty() ? body : body.toBuilder().setOwner(writer).build();
+      body = SavedPermissions.restored(view, pending, body);
     }
     return InodeRow.encode(status.mtimeMillis(), now, owned(pending.directory(), body));
   }
@@ -286,8 +305,16 @@ final class DecisionRecords {
     return all;
   }
 
-  /** Counts a decision in the summary of a run that writes nothing. */
-  void count(SyncDecision decision) {
-    context.progress().add(kind(decision));
+  /**
+   * Ends the saved permissions of a name that is no longer excluded, and that gets no entry from
+   * its store.
+   *
+   * @param kept whether it is a directory that returns without any key
+   */
+  List<JournalRecord> ofUnlisted(AppliedView view, Pending pending, boolean kept) {
+    String name = pending.decision().name();
+    return kept
+        ? mended(create(view, pending, UfsStatus.impliedDirectory(name)))
+        : List.of(Records.dropHidden(pending.directoryId(), name));
   }
 }

@@ -9,6 +9,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
+import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.SpillQueue;
@@ -20,7 +21,6 @@ import io.cadastre.server.sync.run.SyncSettings;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.SteppedIntent;
-import io.cadastre.server.transaction.WriteLeases;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -105,18 +105,18 @@ public final class DeleteCollector implements AutoCloseable {
    * @param wholeMount whether the run has compared the whole mount, and so may clear its GUARDED
    *     state
    */
-  public void finish(SyncWriter writer, boolean wholeMount) throws InterruptedException {
-    if (deletes.size() > 0 && !context.how().overrideGuard() && !context.how().dryRun()) {
+  public void finish(Decisions writer, boolean wholeMount) throws InterruptedException {
+    if (deletes.size() > 0 && context.how().guardsDeletes()) {
       guard(writer, wholeMount);
     }
     write(writer, delete -> true);
     // A part that could not be read may contain the deletes that tripped the guard.
-    if (wholeMount && mount.guarded() && !context.how().dryRun() && context.progress().isWhole()) {
+    if (wholeMount && mount.guarded() && context.mode().writes() && context.progress().isWhole()) {
       journalGuard("");
     }
   }
 
-  private void write(SyncWriter writer, Predicate<Pending> matches) throws InterruptedException {
+  private void write(Decisions writer, Predicate<Pending> matches) throws InterruptedException {
     filter(
         delete -> {
           boolean written = matches.test(delete);
@@ -146,7 +146,7 @@ public final class DeleteCollector implements AutoCloseable {
     return all[0];
   }
 
-  private void guard(SyncWriter writer, boolean wholeMount) throws InterruptedException {
+  private void guard(Decisions writer, boolean wholeMount) throws InterruptedException {
     // If the mount's root is empty without explanation, an absent path below it proves nothing.
     if (!areReportedAsRemoved()
         && context.isListedEmpty(target.at(mount.path()))

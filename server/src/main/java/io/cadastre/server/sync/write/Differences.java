@@ -9,8 +9,8 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.mount.StoreTimes;
-import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.ufs.spi.UfsStatus;
@@ -26,7 +26,7 @@ final class Differences {
     if (decision instanceof SyncDecision.Create create) {
       return difference
           .setKind(Difference.Kind.ONLY_IN_STORE)
-          .setInStore(Decider.kind(create.status()))
+          .setInStore(StoreRows.kind(create.status()))
           .build();
     }
     byte[] row;
@@ -43,21 +43,21 @@ final class Differences {
       return difference
           .setKind(Difference.Kind.OTHER_KIND)
           .setInNamespace(row == null ? kind(replace.wasDirectory()) : InodeRow.body(row).getKind())
-          .setInStore(Decider.kind(replace.status()))
+          .setInStore(StoreRows.kind(replace.status()))
           .build();
     }
     UfsStatus status = ((SyncDecision.Update) decision).status();
     difference
         .setKind(Difference.Kind.CHANGED)
-        .setInNamespace(Decider.kind(status))
-        .setInStore(Decider.kind(status));
+        .setInNamespace(StoreRows.kind(status))
+        .setInStore(StoreRows.kind(status));
     if (row != null) {
       fields(
           difference,
           row,
           InodeRow.body(row),
           status,
-          Decider.Holds.of(pending.directory().store()));
+          StoreRows.Holds.of(pending.directory().store()));
     }
     return difference.build();
   }
@@ -66,14 +66,14 @@ final class Differences {
     return directory ? InodeKind.DIRECTORY : InodeKind.FILE;
   }
 
-  /** Compares the same fields, by the same rules, as {@link Decider#isSame}. */
+  /** Compares the same fields, by the same rules, as {@link StoreRows#isSame}. */
   private static void fields(
       Difference.Builder difference,
       byte[] row,
       InodeBody body,
       UfsStatus status,
-      Decider.Holds holds) {
-    field(difference, "size", body.getSize(), Decider.size(status));
+      StoreRows.Holds holds) {
+    field(difference, "size", body.getSize(), StoreRows.size(status));
     if (StoreTimes.differ(status, row, body, holds.times())) {
       field(difference, "modified", InodeRow.mtimeMillis(row), status.mtimeMillis());
     }

@@ -2,15 +2,13 @@ package io.cadastre.server.sync.write;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.InodeRow;
-import io.cadastre.core.mount.MountPoint;
-import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.server.mount.KeptDirectories;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.run.SyncContext;
 
@@ -38,7 +36,10 @@ public enum EmptyRoot {
     EmptyRoot state;
     try (AppliedView view = context.leadership().view()) {
       state =
-          context.directory(view, root).map(top -> of(view, root, top.id())).orElse(UNEXPLAINED);
+          context
+              .directory(view, root)
+              .map(top -> of(context.names(), view, root, top.id()))
+              .orElse(UNEXPLAINED);
       // A directory that is kept for a mount below it may hold entries of this store.
       if (state == EXPECTED && deleting && view.mounts().holdsMountBelow(root)) {
         state = UNEXPLAINED;
@@ -52,23 +53,24 @@ public enum EmptyRoot {
     return state == PARTLY_ANNOUNCED || state == UNEXPLAINED;
   }
 
-  private static EmptyRoot of(AppliedView view, NamespacePath root, long rootId) {
+  private static EmptyRoot of(
+      NameStates states, AppliedView view, NamespacePath root, long rootId) {
     boolean announced = false;
     boolean unannounced = false;
-    MountPoint on = view.mounts().resolve(root).map(MountResolution::mount).orElse(null);
+    NameStates.Directory names = states.in(view, root, rootId);
     boolean announcements = StaleEntries.areAnywhere(view);
     try (RowCursor rows = view.children(rootId)) {
       for (; rows.valid(); rows.next()) {
         String name = KeyLayout.nameOf(rows.key());
-        boolean mount = view.mounts().isMountPointOrAbove(root.child(name));
-        if (Decider.onlyInNamespace(name, rows.value(), mount).isEmpty()) {
+        NameState state = names.entry(name, null, rows.value()).state();
+        if (state == NameState.INCOMPLETE || names.holdsMount(name)) {
           continue;
         }
         EmptyRoot entry = UNEXPLAINED;
         if (announcements && StaleEntries.wasAnnounced(view, rootId, name)) {
           entry = ANNOUNCED;
-        } else if (on != null && KeptDirectories.holdsOne(view, on, rootId, rows.value())) {
-          entry = of(view, root.child(name), InodeRow.id(rows.value()));
+        } else if (state == NameState.KEPT) {
+          entry = of(states, view, root.child(name), InodeRow.id(rows.value()));
         }
         if (entry == PARTLY_ANNOUNCED || (entry == UNEXPLAINED && !announcements)) {
           return entry;

@@ -5,12 +5,12 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.effects.EvidenceRule;
+import io.cadastre.server.effects.EvidenceRule.Change;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.transaction.EvidenceRule;
-import io.cadastre.server.transaction.EvidenceRule.Change;
 import io.cadastre.server.transaction.Failpoints;
-import io.cadastre.server.transaction.Invalidations;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 
@@ -98,7 +98,7 @@ final class EvidenceRecords {
   private List<JournalRecord> subtreeOfRun(AppliedView view, Pending pending, long directoryId) {
     boolean all = context.run().listsAll || pending.source() == Pending.Source.SUBTREE_LISTING;
     return EvidenceRule.outdatedSubtree(
-        view, directoryId, all && context.how().refresh() ? context.run().beginIndex() : 0);
+        view, directoryId, all && context.mode().compares() ? context.run().beginIndex() : 0);
   }
 
   /**

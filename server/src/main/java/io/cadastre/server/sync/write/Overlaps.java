@@ -4,16 +4,16 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.transaction.Failpoints;
-import io.cadastre.server.transaction.Invalidations;
-import io.cadastre.server.transaction.Resolution;
 import io.cadastre.ufs.spi.UfsStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +76,14 @@ final class Overlaps {
       if (known == null || !known.parentExists() || entry.isRoot() || !entry.isOn(view.mounts())) {
         return;
       }
+      if (!bySync && known.exists() && known.body().getIncomplete()) {
+        // No sync compares this file. The client that ends it may have an older response.
+        if (observation.confirms(path, known.row(), status -> true)
+            || observation.confirms(path, null, status -> true)) {
+          conflicts.invalidations().addAll(Invalidations.ofFile(view, known));
+        }
+        return;
+      }
       // A prefix is listed without a lookup, while another sync may be about to delete it.
       boolean listed = bySync && known.isDirectory() && observation.lists(path);
       if (!listed && !observation.confirms(path, known.row(), sameAs(entry, known.row()))) {
@@ -117,6 +125,7 @@ final class Overlaps {
   }
 
   private static Predicate<UfsStatus> sameAs(SyncTarget any, byte[] row) {
-    return status -> Decider.isSame(status, row, InodeRow.body(row), Decider.Holds.of(any.store()));
+    return status ->
+        StoreRows.isSame(status, row, InodeRow.body(row), StoreRows.Holds.of(any.store()));
   }
 }

@@ -3,10 +3,11 @@ package io.cadastre.server.sync.write;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.server.mount.KeptDirectories;
-import io.cadastre.server.sync.compare.Decider;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.ufs.spi.UfsStatus;
 
@@ -42,6 +43,11 @@ public record Pending(
     return directory.path().child(decision.name());
   }
 
+  /** Whether a row has changed since the request. */
+  boolean isOlderThan(byte[] row) {
+    return InodeRow.changeIndex(row) > listingIndex;
+  }
+
   boolean lookedUp() {
     return source == Source.LOOKUP || source == Source.EXPECTED_LOOKUP;
   }
@@ -75,17 +81,21 @@ public record Pending(
    * In a file system, nothing can be written below a file. In a bucket it can, and the directory
    * then hides the file.
    */
-  boolean stays(AppliedView view, byte[] row) {
+  boolean stays(SyncContext context, AppliedView view, byte[] row) {
     boolean isBlocked =
         decision instanceof SyncDecision.Replace && directory.store().supportsDirectories();
     return (!isBlocked && EntryCounter.staysForIncomplete(view, decision, row))
         || (decision instanceof SyncDecision.Delete
-            && KeptDirectories.holdsOne(view, directory.mount(), directoryId, row));
+            && context
+                    .namesIn(view, directory, directoryId)
+                    .entry(decision.name(), null, row)
+                    .state()
+                == NameState.KEPT);
   }
 
   private boolean isSame(UfsStatus status, byte[] row) {
     return row != null
-        && Decider.isSame(status, row, InodeRow.body(row), DecisionRecords.holds(this));
+        && StoreRows.isSame(status, row, InodeRow.body(row), DecisionRecords.holds(this));
   }
 
   /** The decision of a new lookup, in place of this one. */

@@ -5,12 +5,12 @@ import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
+import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.sync.run.SyncTarget;
-import io.cadastre.server.transaction.Resolution;
 import java.util.List;
 
 /**

@@ -9,6 +9,8 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
@@ -107,7 +109,7 @@ final class SecondPass {
     }
   }
 
-  /** Returns the removals of directories that were kept for an incomplete file, each once. */
+  /** Returns the removals of directories that had to stay, each once. */
   List<Pending> takeKept() {
     List<Pending> taken = List.copyOf(kept);
     kept.clear();
@@ -198,21 +200,36 @@ final class SecondPass {
         return List.of();
       }
       byte[] row = view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), path.name()));
-      UfsStatus status = lookup.orThrow().orElse(null);
+      NameStates.Directory names =
+          context.namesIn(view, pending.directory(), pending.directoryId());
+      NameStates.Entry entry = names.entry(path.name(), lookup.orThrow().orElse(null), row);
+      UfsStatus status = entry.status();
+      if (entry.state() == NameState.KEPT
+          && !names.holdsMount(path.name())
+          && pending.decision().inodeId() == InodeRow.id(row)
+          && pending.decision().removes()) {
+        // It was given its permissions after the response, so its entries are still to be removed.
+        leave(pending);
+        kept.add(pending.revised(pending.decision(), index));
+        return List.of();
+      }
       Optional<SyncDecision> decision =
           Decider.decide(
-                  path.name(),
-                  status,
-                  row,
-                  view.mounts().isMountPointOrAbove(path),
+                  entry,
                   DecisionRecords.holds(pending),
                   () -> context.isEnded(pending.directory(), status))
-              .filter(found -> context.how().refresh() || found instanceof SyncDecision.Create);
+              .filter(found -> context.mode().compares() || found instanceof SyncDecision.Create);
       List<JournalRecord> made = new ArrayList<>();
       if (decision.isPresent()) {
         made.addAll(plan(view, pending, decision.get(), index, row));
       } else {
         context.progress().add(Count.SKIPPED);
+        names
+            .returning(path.name())
+            .ifPresent(
+                saved ->
+                    made.addAll(
+                        decisions.ofUnlisted(view, pending, row == null && names.keeps(saved))));
       }
       if (hasReturned(pending, row, lookup)) {
         made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));
@@ -232,7 +249,7 @@ final class SecondPass {
       deletes.accept(revised);
       return List.of();
     }
-    if (revised.stays(view, row)) {
+    if (revised.stays(context, view, row)) {
       leave(pending);
       kept.add(revised);
       return List.of();

@@ -9,11 +9,10 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.AbsentRange;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.effects.EvidenceRule;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.buffer.EntriesInFlight;
-import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.Count;
@@ -38,7 +37,7 @@ import java.util.function.Consumer;
  * Overlaps}. All other decisions, and those whose lock is taken, go to the {@link SecondPass}. Used
  * by one thread at a time.
  */
-public final class SyncWriter {
+public final class SyncWriter extends Decisions {
   /** Limit on the marks, and on the new directories, that may wait for the journal. */
   public static final int MAX_UNSETTLED = 1_000;
 
@@ -58,7 +57,6 @@ public final class SyncWriter {
    */
   private record Locked(List<Pending> run, LockedPaths locks) {}
 
-  private final SyncContext context;
   private final SyncPace.Worker pace;
   // These hold no locks, because the next page can take long.
   private final List<Pending> batch = new ArrayList<>();
@@ -69,18 +67,14 @@ public final class SyncWriter {
   private final SecondPass secondPass;
   private final Overlaps overlaps;
   private final EvidenceRecords evidence;
-  private final Consumer<Pending> deletes;
 
-  /**
-   * @param pace throttles the thread that uses this writer; null if the writer never pauses
-   * @param deletes holds removals for the mass-delete guard
-   */
-  public SyncWriter(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
+  SyncWriter(SyncContext context, SyncPace.Worker pace, Consumer<Pending> deletes) {
+    super(context, deletes);
     this.overlaps = new Overlaps(context);
     this.evidence = new EvidenceRecords(context);
-    this.context = context;
+
     this.pace = pace;
-    this.deletes = deletes;
+
     this.places = new PlaceCheck(context);
     this.records = new DecisionRecords(context, evidence);
     this.inFlight =
@@ -91,30 +85,30 @@ public final class SyncWriter {
     this.secondPass = new SecondPass(context, places, records, evidence, inFlight, deletes);
   }
 
-  /**
-   * Takes note of a response. Call it before reading the rows to compare the response with.
-   *
-   * @param any a path of the run's mount
-   * @param index the state index before the request
-   */
+  @Override
   public void received(SyncTarget any, Observation observation, long index)
       throws InterruptedException {
-    if (!context.how().dryRun()) {
-      Overlaps.Conflicts conflicts = overlaps.received(any, observation, index);
-      busy.addAll(conflicts.lookups());
-      send(conflicts.invalidations());
-    }
+    Overlaps.Conflicts conflicts = overlaps.received(any, observation, index);
+    busy.addAll(conflicts.lookups());
+    send(conflicts.invalidations());
   }
 
-  /** A directory that the store lacked exists again, so its subtree has to be compared anew. */
+  @Override
   public void returned(NamespacePath path, long directoryId) throws InterruptedException {
     List<JournalRecord> outdated;
     try (AppliedView view = context.leadership().view()) {
       outdated = evidence.ofReturned(view, path, directoryId);
     }
-    if (!context.how().dryRun()) {
-      send(outdated);
+    send(outdated);
+  }
+
+  @Override
+  public void mayHaveSkipped(long directoryId) throws InterruptedException {
+    List<JournalRecord> outdated;
+    try (AppliedView view = context.leadership().view()) {
+      outdated = EvidenceRule.outdatedListing(view, directoryId);
     }
+    send(outdated);
   }
 
   /** Waits for the journal, because a mark that follows must never be valid without these. */
@@ -125,19 +119,11 @@ public final class SyncWriter {
     }
   }
 
-  /** Writes a decision, or keeps it for the mass-delete guard if it is a removal. */
-  public void accept(Pending pending) throws InterruptedException {
-    if (pending.decision().removes()) {
-      deletes.accept(pending);
-    } else {
-      write(pending);
-    }
-  }
-
   /** Adds a decision to the batch, and journals the batch when it is full. */
+  @Override
   void write(Pending pending) throws InterruptedException {
-    if (context.how().dryRun()) {
-      report(pending);
+    if (pending.decision() instanceof SyncDecision.Return) {
+      busy.add(pending);
       return;
     }
     batch.add(pending);
@@ -153,62 +139,20 @@ public final class SyncWriter {
   }
 
   /** Pauses if the pace requires it, after waiting for the entries in flight. */
+  @Override
   public void rest() throws InterruptedException {
     if (pace != null) {
       pace.worked(inFlight::drain);
     }
   }
 
-  /** Whether anything was journaled since the last call. */
+  @Override
   public boolean takeWritten() {
     return inFlight.takeWritten();
   }
 
-  private void report(Pending pending) throws InterruptedException {
-    SyncDecision decision = pending.decision();
-    if (!(decision instanceof SyncDecision.Create) && isOvertaken(pending)) {
-      context.progress().add(Count.SKIPPED);
-      return;
-    }
-    if (isKept(pending)) {
-      context.progress().add(Count.SKIPPED);
-      removeEntries(pending);
-      return;
-    }
-    context.progress().difference(Differences.of(context, pending));
-    records.count(decision);
-  }
-
-  /** Whether an entry was removed, replaced or changed since the listing, or has to be kept. */
-  private boolean isOvertaken(Pending pending) {
-    SyncDecision decision = pending.decision();
-    try (AppliedView view = context.leadership().view()) {
-      byte[] row =
-          view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
-      // A directory's row changes with its entries too.
-      return row == null
-          || InodeRow.id(row) != decision.inodeId()
-          || (hasChanged(row, pending) && !(InodeRow.isDirectory(row) && decision.isUpdate()));
-    }
-  }
-
-  private boolean isKept(Pending pending) {
-    SyncDecision decision = pending.decision();
-    if (!decision.removes()) {
-      return false;
-    }
-    try (AppliedView view = context.leadership().view()) {
-      byte[] row =
-          view.get(Family.CHILDREN, KeyLayout.child(pending.directoryId(), decision.name()));
-      return row != null && pending.stays(view, row);
-    }
-  }
-
-  private static boolean hasChanged(byte[] row, Pending pending) {
-    return InodeRow.changeIndex(row) > pending.listingIndex();
-  }
-
   /** Journals the batch, runs the second pass, and waits until everything is applied. */
+  @Override
   public void finish() throws InterruptedException {
     List<Pending> kept = List.of();
     do {
@@ -220,26 +164,6 @@ public final class SyncWriter {
       kept = secondPass.takeKept();
     } while (!kept.isEmpty());
     inFlight.drain();
-  }
-
-  /**
-   * Removes the entries of a directory that the store lacks, but that is kept for an incomplete
-   * file. The mass-delete guard has counted them with the directory.
-   */
-  private void removeEntries(Pending removal) throws InterruptedException {
-    SyncTarget directory = removal.directory().at(removal.path());
-    long id = removal.decision().inodeId();
-    try (AppliedView view = context.leadership().view();
-        RowCursor rows = view.children(id)) {
-      for (; rows.valid(); rows.next()) {
-        String name = KeyLayout.nameOf(rows.key());
-        // A directory above a mount point is never removed, so no entry here holds a mount.
-        Optional<SyncDecision> delete = Decider.onlyInNamespace(name, rows.value(), false);
-        if (delete.isPresent() && SyncTarget.fits(directory.path(), name)) {
-          write(new Pending(directory, id, delete.get(), removal.listingIndex()));
-        }
-      }
-    }
   }
 
   /** Waits for the entries in flight first, because they hold locks. */
@@ -422,7 +346,7 @@ public final class SyncWriter {
       return List.of();
     }
     // A directory's row changes with its entries too, and perhaps by this very run.
-    if (hasChanged(row, pending)
+    if (pending.isOlderThan(row)
         || InodeRow.isDirectory(row) && !decision.isUpdate()
         || overlaps.disputes(pending).test(pending, row)) {
       busy.add(pending);
@@ -433,7 +357,7 @@ public final class SyncWriter {
 
   /** The entry was created meanwhile. */
   private void recheckMade(AppliedView view, Pending pending, byte[] row) {
-    if (pending.agreesWith(row) || !context.how().refresh()) {
+    if (pending.agreesWith(row) || !context.mode().compares()) {
       context.progress().add(Count.SKIPPED);
     } else {
       busy.add(pending);

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.mount.StoreRows;
 import io.cadastre.ufs.spi.UfsStatus;
 import org.junit.jupiter.api.Test;
 
 /** What a store can hold is compared; what it cannot is the namespace's own. */
 class DeciderTest {
-  private static final Decider.Holds ALL = new Decider.Holds(true, true);
-  private static final Decider.Holds NOTHING = new Decider.Holds(false, false);
+  private static final StoreRows.Holds ALL = new StoreRows.Holds(true, true);
+  private static final StoreRows.Holds NOTHING = new StoreRows.Holds(false, false);
   private static final InodeBody KNOWN =
       InodeBody.newBuilder()
           .setId(7)
@@ -28,8 +31,16 @@ class DeciderTest {
     return new UfsStatus("f", UfsStatus.Kind.FILE, size, mtime, owner, "", mode, print, "");
   }
 
-  private static boolean differs(UfsStatus status, Decider.Holds holds) {
-    return Decider.inBoth(status, ROW, false, holds, () -> false).isPresent();
+  private static boolean differs(UfsStatus status, StoreRows.Holds holds) {
+    return differs(status, ROW, holds);
+  }
+
+  private static boolean differs(UfsStatus status, byte[] row, StoreRows.Holds holds) {
+    return Decider.decide(
+            new NameStates.Entry("f", NameState.PRESENT, status, row, InodeRow.body(row)),
+            holds,
+            () -> false)
+        .isPresent();
   }
 
   @Test
@@ -53,22 +64,22 @@ class DeciderTest {
   void anEntryWithoutAnOwnerIsMended() {
     byte[] ownerless = InodeRow.encode(1_000, 1_000, KNOWN.toBuilder().clearOwner().build());
     UfsStatus same = status(10, 1_000, "", 0600, "etag");
-    assertThat(Decider.inBoth(same, ownerless, false, NOTHING, () -> false)).isPresent();
+    assertThat(differs(same, ownerless, NOTHING)).isTrue();
     assertThat(differs(same, NOTHING)).isFalse();
   }
 
   @Test
   void anUpdateLeavesWhatTheStoreDoesNotHold() {
     UfsStatus changed = status(12, 2_000, "bob", 0644, "other");
-    InodeBody kept = Decider.merged(KNOWN.toBuilder(), changed, NOTHING);
+    InodeBody kept = StoreRows.merge(ROW, KNOWN, changed, NOTHING).body();
     assertThat(kept.getMode()).isEqualTo(0600);
     assertThat(kept.getOwner()).isEqualTo("alice");
     assertThat(kept.getSize()).isEqualTo(12);
     assertThat(kept.getFingerprint()).isEqualTo("other");
-    InodeBody taken = Decider.merged(KNOWN.toBuilder(), changed, ALL);
+    InodeBody taken = StoreRows.merge(ROW, KNOWN, changed, ALL).body();
     assertThat(taken.getMode()).isEqualTo(0644);
     assertThat(taken.getOwner()).isEqualTo("bob");
     assertThat(taken.getGroup()).isEqualTo("staff");
-    assertThat(Decider.made(InodeBody.newBuilder(), changed).getMode()).isEqualTo(0644);
+    assertThat(StoreRows.created(InodeBody.newBuilder(), changed).getMode()).isEqualTo(0644);
   }
 }

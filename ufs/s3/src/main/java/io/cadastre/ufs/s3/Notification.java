@@ -71,9 +71,8 @@ final class Notification {
     String event = String.valueOf(record.get("eventName"));
     String key = keyOf(s3);
     return switch (String.valueOf(record.get("eventSource"))) {
-      case "aws:s3", "minio:s3" ->
-          Set.of(told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event));
-      case "ceph:s3" -> Set.of(told(s3, key, event));
+      case "aws:s3", "minio:s3" -> told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event);
+      case "ceph:s3" -> told(s3, key, event);
       default -> bothWays(s3, event);
     };
   }
@@ -82,9 +81,9 @@ final class Notification {
   private static Set<Told> bothWays(Map<?, ?> s3, String event) {
     String key = keyOf(s3);
     Set<Told> told = new LinkedHashSet<>();
-    told.add(told(s3, key, event));
+    told.addAll(told(s3, key, event));
     try {
-      told.add(told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event));
+      told.addAll(told(s3, URLDecoder.decode(key, StandardCharsets.UTF_8), event));
     } catch (IllegalArgumentException e) {
       // It was not encoded.
     }
@@ -99,16 +98,23 @@ final class Notification {
    * An event that is neither a creation nor a removal may still have removed the object and its
    * directories.
    */
-  private static Told told(Map<?, ?> s3, String key, String event) {
+  private static Set<Told> told(Map<?, ?> s3, String key, String event) {
     String bucket = text(object(s3.get("bucket"), "bucket").get("name"), "name");
     String path = path(key);
     boolean removed = REMOVAL.matcher(event).find();
     boolean created = !removed && event.contains("Created");
-    return new Told(
-        bucket,
-        path,
-        created ? Scope.ENTRY : Scope.REMOVED,
-        (created || removed) && path.equals(key));
+    Told entry =
+        new Told(
+            bucket,
+            path,
+            created ? Scope.ENTRY : Scope.REMOVED,
+            (created || removed) && path.equals(key));
+    if (key.equals(path) || (!path.isEmpty() && key.equals(path + "/"))) {
+      return Set.of(entry);
+    }
+    // Only a listing shows a key that is not a path.
+    Told entries = new Told(bucket, path, Scope.ENTRIES, false);
+    return created ? Set.of(entries) : new LinkedHashSet<>(List.of(entries, entry));
   }
 
   /** As much of a key as is a path. A slash at its end stands for a directory. */

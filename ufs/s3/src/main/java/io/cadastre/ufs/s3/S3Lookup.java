@@ -33,8 +33,13 @@ final class S3Lookup {
    * The result of a lookup.
    *
    * @param file null if there is none, or if a directory made its lookup unnecessary
+   * @param hidesFile whether the lookup has seen an object with the name of the directory
    */
-  record Found(String path, ObjectStatus file, boolean directory) {
+  record Found(String path, ObjectStatus file, boolean directory, boolean hidesFile) {
+    Found(String path, ObjectStatus file, boolean directory) {
+      this(path, file, directory, false);
+    }
+
     boolean absent() {
       return file == null && !directory;
     }
@@ -64,11 +69,12 @@ final class S3Lookup {
     ListPage first = bucket.list(bucket.firstKeys(key, 2), deadline);
     List<ObjectStatus> objects = first.objects();
     boolean all = !first.truncated();
-    if (objects.stream().anyMatch(object -> object.key().startsWith(below))) {
-      return new Found(path, null, true);
-    }
     Optional<ObjectStatus> file =
         objects.stream().filter(object -> object.key().equals(key)).findFirst();
+    Found directory = new Found(path, null, true, !noDirectory(path, file).absent());
+    if (objects.stream().anyMatch(object -> object.key().startsWith(below))) {
+      return directory;
+    }
     boolean passed =
         !objects.isEmpty()
             && NamespacePath.compareNames(objects.get(objects.size() - 1).key(), below) > 0;
@@ -76,7 +82,7 @@ final class S3Lookup {
       return noDirectory(path, file);
     }
     if (isDirectory(path, deadline)) {
-      return new Found(path, null, true);
+      return directory;
     }
     if (file.isEmpty()) {
       file = bucket.head(key, deadline).flatMap(head -> describe(key, head, deadline));

@@ -140,7 +140,9 @@ final class S3UnderFileSystem implements UnderFileSystem {
     UfsPath.check(path);
     try {
       Found found = request.get();
-      return found.absent() ? StoreLookup.ABSENT : StoreLookup.present(found.status());
+      return found.absent()
+          ? StoreLookup.ABSENT
+          : new StoreLookup.Present(found.status(), found.hidesFile());
     } catch (UfsException e) {
       return StoreLookup.unknown(e);
     }

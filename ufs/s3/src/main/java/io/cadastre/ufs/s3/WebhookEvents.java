@@ -5,6 +5,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
+import io.cadastre.ufs.spi.StoreEvents.Scope;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsLocation;
@@ -83,7 +84,9 @@ final class WebhookEvents implements StoreEvents {
     List<Notification.Told> changes;
     try {
       changes =
-          Notification.read(notification).stream().filter(told -> !told.path().isEmpty()).toList();
+          Notification.read(notification).stream()
+              .filter(told -> !told.path().isEmpty() || told.scope() == Scope.ENTRIES)
+              .toList();
     } catch (IllegalArgumentException e) {
       throw MetadataException.invalid(
           "body", "expected an S3 event notification, but " + e.getMessage());
@@ -144,7 +147,9 @@ final class WebhookEvents implements StoreEvents {
 
   private boolean isMounted(Notification.Told told) {
     return told.bucket().equals(location.authority())
-        && (prefix.isEmpty() || told.path().startsWith(prefix + "/"));
+        && (prefix.isEmpty()
+            || told.path().startsWith(prefix + "/")
+            || (told.scope() == Scope.ENTRIES && told.path().equals(prefix)));
   }
 
   @Override

@@ -29,7 +29,12 @@ public interface StoreEvents extends AutoCloseable {
      * The entry was removed, possibly together with its ancestors. This is for stores in which a
      * directory exists only while it has entries.
      */
-    REMOVED
+    REMOVED,
+    /**
+     * The directory at the place, and any of its entries. This is for a change of an entry that has
+     * no valid name.
+     */
+    ENTRIES
   }
 
   /**

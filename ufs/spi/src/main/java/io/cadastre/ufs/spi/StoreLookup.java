@@ -5,8 +5,16 @@ import java.util.Optional;
 /** The result of looking up a path in a store: present, absent or unknown. */
 public sealed interface StoreLookup {
 
-  /** The store has the entry. */
-  record Present(UfsStatus status) implements StoreLookup {}
+  /**
+   * The store has the entry.
+   *
+   * @param hidesFile whether it is a directory, and the store also has a file of its name
+   */
+  record Present(UfsStatus status, boolean hidesFile) implements StoreLookup {
+    public Present(UfsStatus status) {
+      this(status, false);
+    }
+  }
 
   /** The store is reachable, its root is in place, and it has nothing at the path. */
   record Absent() implements StoreLookup {}

@@ -1,0 +1,152 @@
+package io.cadastre.journal.apply;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.proto.PutHidden;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.StoreBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The family `hidden`: the permissions of excluded entries whose store cannot hold them. Its keys
+ * are those of `children`, so a rename of the parent moves nothing. No listing, total or feed
+ * includes these rows.
+ *
+ * <p>A hidden directory has the id that it gets when it returns. Its hidden entries then belong to
+ * the new directory without any change. Only the apply thread writes the rows.
+ */
+public final class HiddenRows implements TreeObserver {
+  private final StoreBatch batch;
+  private final ClusterState state;
+
+  /** Receives the hidden entries of a directory, and returns whether it wants more. */
+  public interface Visitor {
+    boolean visit(String name, InodeBody body);
+  }
+
+  HiddenRows(StoreBatch batch, ClusterState state) {
+    this.batch = batch;
+    this.state = state;
+  }
+
+  public static Optional<InodeBody> find(AppliedView view, long parentId, String name) {
+    return view.hasHidden()
+        ? Optional.ofNullable(view.get(Family.HIDDEN, KeyLayout.child(parentId, name)))
+            .map(HiddenRows::parse)
+        : Optional.empty();
+  }
+
+  /**
+   * Visits the hidden entries of a directory in the order of their names.
+   *
+   * @param after only greater names are visited; empty for all
+   * @return false if the visitor has stopped
+   */
+  public static boolean visit(AppliedView view, long parentId, String after, Visitor visitor) {
+    if (!view.hasHidden()) {
+      return true;
+    }
+    try (RowCursor rows =
+        view.scan(
+            Family.HIDDEN,
+            KeyLayout.after(KeyLayout.child(parentId, after)),
+            KeyLayout.afterChildren(parentId))) {
+      while (rows.valid() && visitor.visit(KeyLayout.nameOf(rows.key()), parse(rows.value()))) {
+        rows.next();
+      }
+      return !rows.valid();
+    }
+  }
+
+  /** Whether a directory has a hidden entry. */
+  public static boolean areIn(AppliedView view, long parentId) {
+    return !visit(view, parentId, "", (name, body) -> false);
+  }
+
+  /** Visits all hidden entries of a directory, in the order of their names. */
+  public static void forEach(
+      AppliedView view, long parentId, BiConsumer<String, InodeBody> action) {
+    visit(
+        view,
+        parentId,
+        "",
+        (name, body) -> {
+          action.accept(name, body);
+          return true;
+        });
+  }
+
+  private static InodeBody parse(byte[] row) {
+    try {
+      return InodeBody.parseFrom(row);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A hidden entry cannot be parsed", e);
+    }
+  }
+
+  void put(PutHidden entry) {
+    if (state.formatLevel < FormatVersion.HIDDEN_ENTRIES) {
+      throw new ApplyException("PutHidden is too new", state.stateIndex());
+    }
+    byte[] key = KeyLayout.child(entry.getParentId(), entry.getName().toByteArray());
+    remove(key, 0);
+    if (!entry.getBody().isEmpty()) {
+      byte[] row = entry.getBody().toByteArray();
+      batch.put(Family.HIDDEN, key, row);
+      state.hiddenRows++;
+      state.nextInodeId = Math.max(state.nextInodeId, parse(row).getId() + 1);
+    }
+  }
+
+  /** Removes a row, and the rows below it unless its directory has this id. */
+  private void remove(byte[] key, long returnedId) {
+    byte[] row = state.hiddenRows == 0 ? null : batch.get(Family.HIDDEN, key);
+    if (row != null) {
+      batch.delete(Family.HIDDEN, key);
+      state.hiddenRows--;
+      InodeBody body = parse(row);
+      if (body.getKind() == InodeKind.DIRECTORY && body.getId() != returnedId) {
+        forgotten(body.getId());
+      }
+    }
+  }
+
+  @Override
+  public void added(byte[] key, byte[] row) {
+    remove(key, InodeRow.id(row));
+  }
+
+  @Override
+  public void updated(byte[] key, byte[] oldRow, byte[] row) {}
+
+  @Override
+  public void moved(byte[] oldKey, byte[] oldRow, byte[] key, byte[] row) {
+    remove(key, 0);
+  }
+
+  @Override
+  public void removed(byte[] key, byte[] row) {}
+
+  @Override
+  public void forgotten(long directoryId) {
+    if (state.hiddenRows > 0) {
+      List<byte[]> keys = new ArrayList<>();
+      batch.scan(
+          Family.HIDDEN,
+          KeyLayout.firstChild(directoryId),
+          KeyLayout.afterChildren(directoryId),
+          (key, row) -> keys.add(key));
+      keys.forEach(key -> remove(key, 0));
+    }
+  }
+}

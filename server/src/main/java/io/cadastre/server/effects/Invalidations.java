@@ -1,0 +1,303 @@
+package io.cadastre.server.effects;
+
+import com.google.protobuf.ByteString;
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.DeleteInode;
+import io.cadastre.journal.record.proto.DetachSubtree;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.PutSyncMark;
+import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.journal.store.DirectoryRow;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.server.access.Resolution;
+import io.cadastre.server.cache.DirectoryState;
+import io.cadastre.server.cache.Overrides;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Plans the records that say where a store may differ from the namespace. The next read there
+ * syncs, whatever its interval.
+ *
+ * <p>An invalidation has the index after the newest view. It overrides every comparison that has
+ * begun, and none that begins once it is applied.
+ */
+public final class Invalidations {
+  /** A name in a directory. */
+  private record Entry(long parentId, ByteString name) {}
+
+  private Invalidations() {}
+
+  /**
+   * Invalidates each entry that an abandoned, half-finished change was to create, change or remove,
+   * with its subtree.
+   *
+   * @param effect what the change would have done to the namespace
+   */
+  static List<JournalRecord> ofGivenUp(AppliedView view, List<JournalRecord> effect) {
+    Set<Entry> entries = new LinkedHashSet<>();
+    Set<Long> directories = new TreeSet<>();
+    for (JournalRecord record : effect) {
+      switch (record.getKindCase()) {
+        case CREATE_INODE ->
+            entries.add(
+                new Entry(
+                    record.getCreateInode().getParentId(), record.getCreateInode().getName()));
+        case UPDATE_INODE ->
+            entries.add(
+                new Entry(
+                    record.getUpdateInode().getParentId(), record.getUpdateInode().getName()));
+        case DELETE_INODE ->
+            entries.add(
+                new Entry(
+                    record.getDeleteInode().getParentId(), record.getDeleteInode().getName()));
+        case RENAME_INODE -> {
+          entries.add(
+              new Entry(
+                  record.getRenameInode().getFromParentId(),
+                  record.getRenameInode().getFromName()));
+          entries.add(
+              new Entry(
+                  record.getRenameInode().getToParentId(), record.getRenameInode().getToName()));
+        }
+        case DETACH_SUBTREE -> {
+          entries.add(
+              new Entry(
+                  record.getDetachSubtree().getParentId(), record.getDetachSubtree().getName()));
+          directories.add(record.getDetachSubtree().getId());
+        }
+        default -> {
+          // Policies and marks have no entry that could differ.
+        }
+      }
+    }
+    return isFine(view) ? fine(view, entries) : coarse(view, entries, directories);
+  }
+
+  /**
+   * Invalidates the paths of a rename or recursive delete that has run in steps, because other
+   * programs may have written to them meanwhile. Apply these records after its effect.
+   */
+  static List<JournalRecord> afterSteps(AppliedView view, List<JournalRecord> effect) {
+    List<JournalRecord> records = new ArrayList<>();
+    for (JournalRecord record : effect) {
+      if (record.hasRenameInode()) {
+        RenameInode moved = record.getRenameInode();
+        records.add(entry(view, moved.getFromParentId(), moved.getFromName()));
+        records.add(
+            InodeRow.isDirectory(moved.getRow().toByteArray())
+                ? subtree(view, moved.getId())
+                : entry(view, moved.getToParentId(), moved.getToName()));
+      } else if (record.hasDetachSubtree()) {
+        DetachSubtree deleted = record.getDetachSubtree();
+        records.add(entry(view, deleted.getParentId(), deleted.getName()));
+      } else if (record.hasDeleteInode()) {
+        DeleteInode deleted = record.getDeleteInode();
+        records.add(entry(view, deleted.getParentId(), deleted.getName()));
+      }
+    }
+    return records;
+  }
+
+  /** Invalidates one name of a directory, whether it is known or not. */
+  static JournalRecord ofEntry(AppliedView view, long parentId, String name) {
+    return entry(view, parentId, ByteString.copyFromUtf8(name));
+  }
+
+  private static JournalRecord entry(AppliedView view, long parentId, ByteString name) {
+    return isFine(view)
+        ? Records.invalidEntry(parentId, name.toByteArray(), next(view))
+        : subtree(view, parentId);
+  }
+
+  private static boolean isFine(AppliedView view) {
+    return view.formatLevel() >= FormatVersion.ENTRY_INVALIDATIONS;
+  }
+
+  private static List<JournalRecord> fine(AppliedView view, Set<Entry> entries) {
+    List<JournalRecord> records = new ArrayList<>();
+    for (Entry entry : entries) {
+      byte[] name = entry.name().toByteArray();
+      records.add(Records.invalidEntry(entry.parentId(), name, next(view)));
+      byte[] row = view.get(Family.CHILDREN, KeyLayout.child(entry.parentId(), name));
+      if (row != null && InodeRow.isDirectory(row)) {
+        records.add(subtree(view, InodeRow.id(row)));
+      }
+    }
+    return records;
+  }
+
+  /**
+   * Invalidates whole subtrees, for a cluster whose members may not support finer invalidations.
+   */
+  private static List<JournalRecord> coarse(
+      AppliedView view, Set<Entry> entries, Set<Long> directories) {
+    entries.forEach(entry -> directories.add(entry.parentId()));
+    return directories.stream().map(id -> subtree(view, id)).toList();
+  }
+
+  /**
+   * Precedes the delete or rename of a directory. If the store gets a new directory there before
+   * the change is applied, its invalidations must not leave with the old one.
+   *
+   * @param index the state index before the store was accessed
+   */
+  public static List<JournalRecord> ofLeaving(
+      AppliedView view, long parentId, String name, long index) {
+    return hasEvidence(view) ? List.of(Records.leaving(parentId, bytes(name), index)) : List.of();
+  }
+
+  /** Follows the creation or rename of a directory whose contents the marks above do not cover. */
+  public static List<JournalRecord> ofArrival(AppliedView view, long parentId, String name) {
+    return hasEvidence(view) ? List.of(Records.arrived(parentId, bytes(name))) : List.of();
+  }
+
+  /**
+   * Follows the rename of a directory, which stays invalid or outdated if a subtree above it was.
+   * What the directory and its subtree record themselves moves with them.
+   *
+   * <p>Write leases stay at their paths, and a notification from another mount or a peer cluster
+   * may still arrive for the old path. The rename takes such changes along, so in both cases it
+   * invalidates the directory.
+   */
+  static List<JournalRecord> ofMoved(AppliedView view, long directoryId) {
+    Overrides above = Overrides.NONE;
+    Deque<String> names = new ArrayDeque<>();
+    for (long id = directoryId; id != InodeRow.ROOT_ID; ) {
+      DirectoryRow place = DirectoryRow.decode(view.get(Family.DIRECTORIES, KeyLayout.id(id)));
+      names.push(KeyLayout.text(place.name()));
+      id = place.parentId();
+      above = above.and(Overrides.ofSubtree(DirectoryState.read(view, id)));
+    }
+    NamespacePath path = NamespacePath.of("/" + String.join("/", names));
+    Overrides own = Overrides.ofSubtree(DirectoryState.read(view, directoryId));
+    List<JournalRecord> records = new ArrayList<>();
+    boolean contended =
+        WriteLeases.isHeldBelow(view, path)
+            || SharedPlaces.isShared(view, view.mounts().resolve(path).orElseThrow());
+    if (contended || above.invalidated() > own.invalidated()) {
+      records.add(subtree(view, directoryId));
+    }
+    if (contended) {
+      // Without an index, this also overrides the syncs that run during the rename.
+      records.addAll(EvidenceRule.outdatedSubtree(view, directoryId, 0));
+    } else if (above.outdated() > own.outdated()) {
+      records.addAll(EvidenceRule.outdatedSubtree(view, directoryId, above.outdated()));
+    }
+    return records;
+  }
+
+  /**
+   * Follows an unmount inside another mount. Syncs and events have ignored the name in the outer
+   * store, and have kept the directories above it whether or not that store has them.
+   */
+  public static List<JournalRecord> ofUncovered(AppliedView view, Resolution mountPoint) {
+    NamespacePath path = mountPoint.path();
+    Optional<MountResolution> outer = view.mounts().resolve(path.parent());
+    if (outer.isEmpty()) {
+      return List.of();
+    }
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(entry(view, mountPoint.parentId(), ByteString.copyFromUtf8(path.name())));
+    records.addAll(ofArrival(view, mountPoint.parentId(), path.name()));
+    mountPoint.directories().stream()
+        .skip(outer.get().mount().path().depth())
+        .forEach(above -> records.addAll(EvidenceRule.outdatedListing(view, above.id())));
+    return records;
+  }
+
+  /** Follows the creation of directories that the store may have had before, with entries. */
+  static List<JournalRecord> ofAdopted(AppliedView view, List<JournalRecord> effect) {
+    return effect.stream()
+        .filter(JournalRecord::hasCreateInode)
+        .map(JournalRecord::getCreateInode)
+        .filter(create -> InodeRow.isDirectory(create.getRow().toByteArray()))
+        .flatMap(
+            create ->
+                ofArrival(view, create.getParentId(), create.getName().toStringUtf8()).stream())
+        .toList();
+  }
+
+  /** Whether the cluster's format level records arrivals and evidence. */
+  public static boolean hasEvidence(AppliedView view) {
+    return view.formatLevel() >= FormatVersion.SYNC_EVIDENCE;
+  }
+
+  private static byte[] bytes(String name) {
+    return name.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Invalidates one file, whether it is known or not. Empty if its parent is missing, or if the
+   * cluster's format level can invalidate only whole subtrees.
+   */
+  public static List<JournalRecord> ofFile(AppliedView view, Resolution file) {
+    return isFine(view) && file.parentExists()
+        ? List.of(Records.invalidEntry(file.parentId(), name(file), next(view)))
+        : List.of();
+  }
+
+  /** Clears {@link #ofFile}. The caller must look the file up after it has taken this view. */
+  static List<JournalRecord> endOfFile(AppliedView view, Resolution file) {
+    return isFine(view) && file.parentExists()
+        ? List.of(Records.comparedEntry(file.parentId(), name(file), view.stateIndex()))
+        : List.of();
+  }
+
+  private static byte[] name(Resolution file) {
+    return bytes(file.path().name());
+  }
+
+  /** Invalidates a directory and its subtree. */
+  public static JournalRecord ofDirectory(AppliedView view, long directoryId) {
+    return subtree(view, directoryId);
+  }
+
+  /**
+   * Invalidates a path and its subtree, whether it is known or not. A directory's own entry is not
+   * invalidated: that would count as an announced change, which passes the mass-delete guard.
+   */
+  public static JournalRecord ofPath(AppliedView view, NamespacePath path) {
+    long directoryId = InodeRow.ROOT_ID;
+    for (int i = 0; i < path.depth(); i++) {
+      byte[] name = path.component(i).getBytes(StandardCharsets.UTF_8);
+      byte[] row = view.get(Family.CHILDREN, KeyLayout.child(directoryId, name));
+      if (row == null || !InodeRow.isDirectory(row)) {
+        if (view.formatLevel() >= FormatVersion.NAME_INVALIDATIONS) {
+          // The caller holds no lock, so a sync may create a directory there first.
+          return Records.invalidPath(directoryId, name, next(view));
+        }
+        return isFine(view)
+            ? Records.invalidEntry(directoryId, name, next(view))
+            : subtree(view, directoryId);
+      }
+      directoryId = InodeRow.id(row);
+    }
+    return subtree(view, directoryId);
+  }
+
+  private static JournalRecord subtree(AppliedView view, long directoryId) {
+    return Records.mark(
+        isFine(view) ? PutSyncMark.Depth.SUBTREE : PutSyncMark.Depth.INVALIDATED,
+        directoryId,
+        0,
+        next(view));
+  }
+
+  private static long next(AppliedView view) {
+    return view.stateIndex() + 1;
+  }
+}

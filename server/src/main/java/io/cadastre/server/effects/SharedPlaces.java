@@ -1,0 +1,65 @@
+package io.cadastre.server.effects;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.Peer;
+import io.cadastre.journal.record.proto.PutMount;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.ufs.spi.StorePlace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the other mounts and the peer clusters that notify this cluster of changes in a store. */
+public final class SharedPlaces {
+  private SharedPlaces() {}
+
+  /** Whether another writable mount, or a peer cluster, shows a part of this subtree. */
+  static boolean isShared(AppliedView view, MountResolution path) {
+    long mountId = path.mount().mountId();
+    return rootOf(view, mountId)
+        .map(root -> root.resolve(path.relativePath()))
+        .filter(place -> isOnOtherMount(view, place, mountId) || isOnPeer(view, place))
+        .isPresent();
+  }
+
+  private static boolean isOnOtherMount(AppliedView view, StorePlace place, long mountId) {
+    return view.mounts().all().stream()
+        .filter(other -> other.writable() && other.mountId() != mountId)
+        .flatMap(other -> rootOf(view, other.mountId()).stream())
+        .anyMatch(place::intersects);
+  }
+
+  private static boolean isOnPeer(AppliedView view, StorePlace place) {
+    return clusters(view).stream()
+        .map(Peer::getEntry)
+        .filter(peer -> !peer.getLeft() && !peer.getClusterId().equals(view.clusterId()))
+        .flatMap(peer -> peer.getPlacesList().stream())
+        .anyMatch(root -> place.intersects(new StorePlace(root.getRealm(), root.getPath())));
+  }
+
+  /** The location of a mount's root; empty until its store has reported that. */
+  static Optional<StorePlace> rootOf(AppliedView view, long mountId) {
+    PutMount mount = view.storedMount(mountId);
+    return mount.getPlaceRealm().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new StorePlace(mount.getPlaceRealm(), mount.getPlacePath()));
+  }
+
+  /** The rows of the cluster registry, including this cluster's own. */
+  public static List<Peer> clusters(AppliedView view) {
+    List<Peer> peers = new ArrayList<>();
+    try (RowCursor rows = view.scan(Family.PEERS, new byte[0], null)) {
+      for (; rows.valid(); rows.next()) {
+        peers.add(Peer.parseFrom(rows.value()));
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A stored peer cluster cannot be parsed", e);
+    }
+    return peers;
+  }
+}

@@ -1,0 +1,141 @@
+package io.cadastre.server.effects;
+
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.mount.MountResolution;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.Records;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.WriteLease;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.WriteLeaseRow;
+import io.cadastre.server.access.Resolution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Plans and reads write leases, which enforce the upload rule: while a client uploads a key, every
+ * access syncs that key, whatever marks exist. So the object appears even if its writer dies before
+ * the commit. Below format level 7 there are no leases.
+ */
+public final class WriteLeases {
+  private WriteLeases() {}
+
+  /**
+   * Begins an upload. Its invalidation follows a rename of the parent, and is all that older format
+   * levels have.
+   */
+  public static List<JournalRecord> begin(AppliedView view, Resolution file) {
+    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
+    if (view.formatLevel() >= FormatVersion.WRITE_LEASES) {
+      records.add(Records.writeLease(WriteLease.Step.BEGIN, file.path(), 0));
+    }
+    return records;
+  }
+
+  /** Ends one upload. The caller must look the key up in the store after it has taken this view. */
+  public static List<JournalRecord> end(AppliedView view, Resolution file) {
+    List<JournalRecord> records = new ArrayList<>(Invalidations.endOfFile(view, file));
+    if (isHeld(view, file.path())) {
+      records.add(Records.writeLease(WriteLease.Step.END, file.path(), 0));
+    }
+    return records;
+  }
+
+  /**
+   * Ends an upload whose entry another writer has taken. Its object is in the store nevertheless.
+   */
+  public static List<JournalRecord> overtaken(
+      AppliedView view, MountResolution mount, Resolution file) {
+    List<JournalRecord> records = new ArrayList<>(Invalidations.ofFile(view, file));
+    records.addAll(ChangedPlaces.of(view, mount.mount().mountId(), mount.relativePath()));
+    return records;
+  }
+
+  /**
+   * Ends one upload without a lookup; empty if none is open. The next access still checks the key
+   * once, in case the writer is wrong about its object.
+   */
+  public static List<JournalRecord> abort(AppliedView view, NamespacePath file) {
+    return row(view, file).writers() == 0
+        ? List.of()
+        : List.of(
+            Records.writeLease(WriteLease.Step.END, file, 0), Invalidations.ofPath(view, file));
+  }
+
+  /** Turns a lease into an invalidation, also for the other mounts and clusters of its store. */
+  public static List<JournalRecord> expire(AppliedView view, NamespacePath file, long begunMillis) {
+    List<JournalRecord> records = new ArrayList<>();
+    records.add(Records.writeLease(WriteLease.Step.EXPIRE, file, begunMillis));
+    Optional<MountResolution> mount =
+        view.mounts().resolve(file).filter(on -> !on.mount().inactive());
+    if (mount.isPresent()) {
+      records.add(Invalidations.ofPath(view, file));
+      records.addAll(
+          ChangedPlaces.of(view, mount.get().mount().mountId(), mount.get().relativePath()));
+    }
+    return records;
+  }
+
+  public static boolean isHeld(AppliedView view, NamespacePath path) {
+    return view.leaseCount() > 0
+        && !path.isRoot()
+        && view.get(Family.LEASES, WriteLeaseRow.key(path)) != null;
+  }
+
+  /** The cluster time at which the last upload to a file began; 0 if it has no lease. */
+  public static long begunMillis(AppliedView view, NamespacePath file) {
+    return row(view, file).begunMillis();
+  }
+
+  /** The leases of a path other than the root. */
+  public static WriteLeaseRow row(AppliedView view, NamespacePath path) {
+    return view.leaseCount() == 0
+        ? WriteLeaseRow.NONE
+        : WriteLeaseRow.decode(view.get(Family.LEASES, WriteLeaseRow.key(path)));
+  }
+
+  /** Whether a path below a directory is leased, at any depth. */
+  public static boolean isHeldBelow(AppliedView view, NamespacePath directory) {
+    if (view.leaseCount() == 0) {
+      return false;
+    }
+    try (RowCursor entries = WriteLeaseRow.scanEntries(view, directory);
+        RowCursor deeper = WriteLeaseRow.scanDeeper(view, directory)) {
+      return entries.valid() || deeper.valid();
+    }
+  }
+
+  /** The leased paths in a directory, or anywhere below it, by their parents. */
+  public static Map<NamespacePath, List<NamespacePath>> in(
+      AppliedView view, NamespacePath directory, boolean recursive) {
+    if (view.leaseCount() == 0) {
+      return Map.of();
+    }
+    Map<NamespacePath, List<NamespacePath>> paths = new TreeMap<>();
+    collect(WriteLeaseRow.scanEntries(view, directory), paths);
+    if (recursive) {
+      collect(WriteLeaseRow.scanDeeper(view, directory), paths);
+    }
+    return paths;
+  }
+
+  private static void collect(RowCursor rows, Map<NamespacePath, List<NamespacePath>> paths) {
+    try (rows) {
+      for (; rows.valid(); rows.next()) {
+        NamespacePath path = WriteLeaseRow.path(rows.key());
+        paths.computeIfAbsent(path.parent(), parent -> new ArrayList<>()).add(path);
+      }
+    }
+  }
+
+  /** The options with which a leased path is synced. */
+  public static SyncOptions due(SyncOptions options) {
+    return options.toBuilder().setIntervalMillis(0).build();
+  }
+}

@@ -1,0 +1,206 @@
+package io.cadastre.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.FileOptions;
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.api.proto.LoadMetadataProgress;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.ufs.s3.BucketOperation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What the table and the simulation of names leave out: sizes, upgrades, and other users' changes.
+ */
+class S3HiddenNamesTest extends AbstractKeysTest {
+  private MetadataClient bob;
+
+  private void startForBob(String... objects) {
+    startWith(objects);
+    load("/m", ALL);
+    bob = client.withCaller(new CallerIdentity("bob", List.of()));
+  }
+
+  private void makePrivate(String path, int mode) {
+    client.setAttributes(path, AttributeChanges.NONE.owner("alice").mode(mode));
+  }
+
+  private void exclude(String names) {
+    client.updateMount("/m", MountChanges.NONE.withSet(Map.of("exclude", names)));
+    client.count("/m");
+  }
+
+  private void includeAll() {
+    client.updateMount("/m", MountChanges.NONE.withRemove(List.of("exclude")));
+  }
+
+  private boolean hasHidden() {
+    try (AppliedView view = master.view()) {
+      return view.hasHidden();
+    }
+  }
+
+  @Test
+  void permissionsThatNeedSeveralJournalEntriesAllReturn() {
+    int files = 2_000;
+    IntStream.range(0, files).forEach(i -> put("t/p/" + "n".repeat(200) + i));
+    options.put("permissions.inherit", "true");
+    master.with("cadastre.master.metadata.sync.delete.guard.count", "100000");
+    startWith("top");
+    makePrivate("/m/t/p", 0750);
+    load("/m", ALL);
+    client.setAttributes("/m/t/p", AttributeChanges.NONE.mode(0755));
+
+    exclude("t");
+    assertThat(client.count("/m").value().getFiles()).isEqualTo(1);
+    restart();
+    includeAll();
+
+    List<FileStatus> entries = new ArrayList<>();
+    try (ListStream pages = client.list("/m/t/p", ListOptions.DEFAULT)) {
+      pages.forEachRemaining(page -> entries.addAll(page.entries()));
+    }
+    assertThat(entries)
+        .hasSize(files)
+        .allMatch(file -> file.getMode() == 0640 && file.getOwner().equals("alice"));
+    assertThat(hasHidden()).isFalse();
+  }
+
+  @Test
+  void publicEntriesLeaveNoRow() {
+    startForBob("top", "t/_temporary/0/part");
+    exclude("_temporary");
+    assertThat(hasHidden()).isFalse();
+  }
+
+  @Test
+  void aUserCannotDeleteAnExcludedDirectoryOfAnother() {
+    startForBob("top", "home/d/.Trash/old");
+    Stream.of("/m/home", "/m/home/d")
+        .forEach(path -> client.setAttributes(path, AttributeChanges.NONE.owner("bob")));
+    makePrivate("/m/home/d/.Trash", 0700);
+    exclude(".Trash");
+
+    DeleteOptions all = DeleteOptions.DEFAULT.withRecursive(true).withUnchecked(true);
+    for (DeleteOptions how :
+        List.of(all, DeleteOptions.DEFAULT, DeleteOptions.DEFAULT.withCadastreOnly(true))) {
+      assertThat(failure(() -> bob.delete("/m/home/d", how)).code())
+          .isEqualTo(ErrorCode.PERMISSION_DENIED);
+    }
+    assertFails(
+        ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").beginDelete(List.of("home/d/.Trash/old")));
+
+    client.delete("/m/home", all);
+    await().until(() -> !hasHidden());
+  }
+
+  @Test
+  void aUserCannotTakeTheNameOfADirectoryThatHasNotReturnedYet() {
+    startForBob("top", "shared/f", "shared/alice/old");
+    client.setAttributes("/m/shared", AttributeChanges.NONE.mode(0777));
+    makePrivate("/m/shared/alice", 0700);
+    exclude("alice");
+    bucket.remove(ROOT + "shared/alice/old");
+    includeAll();
+
+    assertThat(
+            failure(
+                    () ->
+                        bob.createFile(
+                            "/m/shared/alice/mine", FileOptions.DEFAULT.withParents(true)))
+                .code())
+        .isEqualTo(ErrorCode.PERMISSION_DENIED);
+    assertThat(client.getStatus("/m/shared/alice").value().getOwner()).isEqualTo("alice");
+  }
+
+  @Test
+  void aNewObjectDoesNotGetThePermissionsOfOneThatWasDeletedWhileExcluded() {
+    startForBob("top", "key.pem");
+    makePrivate("/m/key.pem", 0666);
+    exclude("*.pem");
+    bucket.remove(ROOT + "key.pem");
+    includeAll();
+    client.count("/m");
+
+    put("key.pem");
+    assertThat(
+            client
+                .getStatus("/m/key.pem", ReadOptions.DEFAULT.withSyncIntervalMillis(0))
+                .value()
+                .getMode())
+        .isEqualTo(0644);
+  }
+
+  @Test
+  void aPrivateEntryStaysUntilTheUpgradeCanSaveItsPermissions() {
+    master.withFormatLevel(FormatVersion.HIDDEN_ENTRIES - 1);
+    startForBob("top", "key.pem", "public.pem");
+    makePrivate("/m/key.pem", 0600);
+    exclude("*.pem");
+    assertThat(client.count("/m").value().getFiles()).isEqualTo(2);
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("key.pem"));
+
+    master.withFormatLevel(FormatVersion.HIDDEN_ENTRIES);
+    restart();
+    await().until(() -> client.count("/m").value().getFiles() == 1);
+    assertThat(hasHidden()).isTrue();
+  }
+
+  @Test
+  void aKeyThatIsNoPathIsReportedAfterItsLease() {
+    startForBob("d/f");
+    leasedPut(keys, "d//g");
+    assertThat(client.count("/m").served().skippedEntries()).isEqualTo(1);
+    leasedDelete(keys, List.of("d//g"));
+    assertThat(client.count("/m").served().skippedEntries()).isZero();
+  }
+
+  @Test
+  void anInvalidatedDirectoryIsDueOnEveryMountAndDoesNotPassTheGuard() {
+    master.with("cadastre.master.metadata.sync.delete.guard.count", "2");
+    startForBob("top", "d/a", "d/b", "d/c", "d/e", "d/f");
+    mountKeys("/n");
+    load("/n", ALL);
+
+    write(ROOT + "d/a", "longer".repeat(20));
+    client.invalidate(List.of("/m/d"), false);
+    assertThat(Stream.of("/m/d/a", "/n/d/a"))
+        .allMatch(path -> client.getStatus(path).value().getSize() == 120);
+
+    Stream.of("b", "c", "e", "f").forEach(name -> bucket.remove(ROOT + "d/" + name));
+    client.invalidate(List.of("/m/d"), false);
+    assertThat(client.count("/m").served().staleReason()).contains("GUARDED");
+  }
+
+  @Test
+  void aLoadWhoseMountGetsAnotherLimitEndsWithoutFailures() {
+    IntStream.range(0, 30).forEach(i -> put("t/p" + i + "/f"));
+    startWith();
+    beforeFirst(
+        BucketOperation.LIST_OBJECTS,
+        () ->
+            client.updateMount(
+                "/m", MountChanges.NONE.withSet(Map.of("requests.concurrency", "7"))));
+
+    LoadMetadataProgress result = client.loadMetadata("/m", ALL, progress -> {});
+
+    assertThat(result.getFailuresList()).isEmpty();
+    assertThat(result.getFiles()).isEqualTo(30);
+  }
+}

@@ -9,6 +9,7 @@ from fsspec.callbacks import NoOpCallback
 
 from .batches import split, uploads
 from .calls import outside_call
+from .exclusions import ExcludedTargets
 from .namespace import Namespace
 from .paths import is_job_marker, parents
 from .plans import Pairs
@@ -47,7 +48,7 @@ class Progress:
 
 
 class Transfers:
-    """The pairs of one call, which `Plan` has checked."""
+    """The pairs of one call, which `Plan` has checked. The end of the `with` block reports the excluded targets."""
 
     def __init__(self, namespace: Namespace, transfer: Transfer, progress: Progress, workers: int, batched: bool) -> None:
         self._namespace = namespace
@@ -55,6 +56,14 @@ class Transfers:
         self._progress = progress
         self._workers = workers
         self._batched = batched
+        self._excluded = ExcludedTargets()
+
+    def __enter__(self) -> "Transfers":
+        return self
+
+    def __exit__(self, kind: Optional[type[BaseException]], *details: object) -> None:
+        if kind is None:
+            self._excluded.report()
 
     def run_in_order(self, pairs: Pairs) -> None:
         self._each(pairs, self._transfer, 1)
@@ -88,4 +97,8 @@ class Transfers:
                 self._each([(sources[target], target) for target in targets], self._transfer, self._workers)
 
     def _each(self, pairs: Pairs, transfer: Transfer, workers: int) -> None:
-        concurrently(lambda pair: self._progress.run(transfer, *pair), pairs, workers)
+        def run(pair: tuple[str, str]) -> None:
+            with self._excluded.collect(pair[0]):
+                self._progress.run(transfer, *pair)
+
+        concurrently(run, pairs, workers)

@@ -30,6 +30,7 @@ class Refusal(NamedTuple):
     retry: str
     outcome: str
     progress_id: str = ""  # Set while the change is still running. It differs whenever the change has advanced.
+    excluded: str = ""  # The mount's exclusions, if they have caused the error or may have.
 
     @staticmethod
     def read(status: int, reason: str, body: bytes) -> "Refusal":
@@ -47,13 +48,15 @@ class Refusal(NamedTuple):
             text += ". To compare with the store first, pass sync_interval=0"
         final = status in (400, 403, 404, 409, 412, 413) and code not in UNSETTLED
         outcome = error.get("outcome", "failed" if final else "unknown")
-        return Refusal(code, text, error.get("retry", _retry_for(status)), outcome, context.get("progress id", ""))
+        return Refusal(code, text, error.get("retry", _retry_for(status)), outcome, context.get("progress id", ""),
+                       context.get("excluded", ""))
 
     def exception(self) -> OSError:
         error = ERRORS.get(self.code, OSError)(self.text)
         if self.code in _ERRNOS:
             error.errno = _ERRNOS[self.code]
         setattr(error, "code", self.code)
+        setattr(error, "excluded", self.excluded)
         return error
 
 

@@ -429,9 +429,8 @@ class CadastreFileSystem(AbstractFileSystem):
             super().pipe(path, value, **kwargs)
             return
         values = {normalize(name): data for name, data in path.items()}
-        with self._one_call():
-            transfers = self._transfers(lambda name, _, child: self.pipe_file(name, values[name], **kwargs),
-                                        Progress(callback, len(values)), worker_count(batch_size), kwargs)
+        with self._one_call(), self._transfers(lambda name, _, child: self.pipe_file(name, values[name], **kwargs),
+                                               Progress(callback, len(values)), worker_count(batch_size), kwargs) as transfers:
             transfers.run([(name, name) for name in values])
 
     def pipe_file(self, path: PathLike, value: bytes, mode: str = "overwrite", **kwargs: Any) -> None:
@@ -524,12 +523,12 @@ class CadastreFileSystem(AbstractFileSystem):
               write_options: Optional[dict[str, Any]]) -> None:
         """A source without a type waits for those before it, so that a missing one stops the call there."""
         workers = 1 if self._copier.check(pairs).is_ordered else worker_count(batch_size)
-        transfers = self._transfers(transfer, Progress(callback, len(pairs)), workers, write_options)
-        for exist, run in groupby(pairs, lambda pair: workers > 1 and bool(type_of(pair[0]))):
-            if exist:
-                transfers.run(list(run), lambda source: type_of(source) == "directory")
-            else:
-                transfers.run_in_order(list(run))
+        with self._transfers(transfer, Progress(callback, len(pairs)), workers, write_options) as transfers:
+            for exist, run in groupby(pairs, lambda pair: workers > 1 and bool(type_of(pair[0]))):
+                if exist:
+                    transfers.run(list(run), lambda source: type_of(source) == "directory")
+                else:
+                    transfers.run_in_order(list(run))
 
     def _transfers(self, transfer: Transfer, progress: Progress, workers: int,
                    write_options: Optional[dict[str, Any]]) -> Transfers:

@@ -17,6 +17,7 @@ from .attributes import inherit_in_cluster
 from .calls import outside_call
 from .downloads import local_target
 from .errors import code_of
+from .exclusions import ExcludedTargets, stays_for_excluded
 from .mounts import Mounts
 from .moved import check_movable, keep_time_in_cluster, keep_xattrs
 from .namespace import Entry, Namespace
@@ -154,11 +155,13 @@ class Mover:
         self._copier = copier
         self._options = options
         self._overwrite = overwrite
+        self._excluded = ExcludedTargets()
 
     def move(self, pairs: Pairs, maxdepth: Optional[int]) -> None:
         """Merges a directory into an existing one. Entries more than `maxdepth` levels below a source stay there."""
         pairs = list(dict.fromkeys(pairs))
         self._move_all(pairs, self._copier.check(pairs, moving=True), maxdepth)
+        self._excluded.report()
 
     def _move_all(self, pairs: Pairs, plan: Plan, maxdepth: Optional[int]) -> None:
         """Consecutive files move concurrently. Anything else waits for them, so a missing source stops the call there."""
@@ -167,8 +170,13 @@ class Mover:
             pairs = sorted(pairs, key=lambda pair: is_job_marker(pair[0]))
         files = {source: entry for source, entry in known.items()
                  if entry and entry["type"] == "file" and not entry["incomplete"] and not is_job_marker(source)}
+
+        def move(pair: tuple[str, str]) -> None:
+            with self._excluded.collect(pair[0]):
+                self._move(*pair, maxdepth, files.get(pair[0]))
+
         for are_files, run in groupby(pairs, lambda pair: pair[0] in files):
-            concurrently(lambda pair: self._move(*pair, maxdepth, files.get(pair[0])), list(run), self._workers if are_files else 1)
+            concurrently(move, list(run), self._workers if are_files else 1)
 
     def _move(self, source: str, target: str, maxdepth: Optional[int], known: Optional[Entry]) -> None:
         entry = known or self._namespace.status(source)
@@ -227,7 +235,7 @@ class Mover:
         if created:
             keep_time_in_cluster(self._namespace, directory, target)
             inherit_in_cluster(self._namespace, target, directory)
-        if maxdepth is None or not self._namespace.children(source):
+        if not self._excluded.has_any_below(source) and (maxdepth is None or not self._namespace.children(source)):
             self._delete_moved(directory, target)
 
     def _delete_moved(self, entry: Entry, target: str) -> None:
@@ -237,7 +245,8 @@ class Mover:
             pass
         except OSError as error:
             if code_of(error) in ("INODE_CHANGED", "OUT_OF_SYNC", "NOT_EMPTY"):
-                if not self._namespace.lookup(entry["name"], fresh=True):
+                path = entry["name"]
+                if not self._namespace.lookup(path, fresh=True) or stays_for_excluded(self._namespace, path, error):
                     return
                 raise OSError(f"{entry['name']} has changed while it was moved to {target}, so it was not deleted. "
                               "Move it again when its writer has finished") from error

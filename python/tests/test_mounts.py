@@ -344,3 +344,42 @@ def test_a_range_of_an_empty_archived_object_is_refused(memory_fs: CadastreFileS
     with pytest.raises(PermissionError):
         memory_fs.cat_file(memory.path + "/cold", start=0)
     assert memory_fs.cat_file(memory.path + "/warm", start=0) == b""
+
+
+def write_tree(root: Path, *names: str) -> Path:
+    for name in names:
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(name)
+    return root
+
+
+def names_below(root: Path) -> list[str]:
+    return sorted(str(file.relative_to(root)) for file in root.rglob("*") if file.is_file())
+
+
+def test_a_move_leaves_only_excluded_names(fs: CadastreFileSystem, mount: Mount, tmp_path: Path, caplog: Any) -> None:
+    hot = write_tree(tmp_path / "hot", "t/d1/a", "t/d1/.DS_Store", "t/d2/b")
+    cold = write_tree(tmp_path / "cold", "kept")
+    source = mount(hot, exclude=".DS_Store")
+
+    fs.mv(f"{source}/t", f"{mount(cold)}/t", recursive=True)
+
+    assert (names_below(hot), names_below(cold)) == (["t/d1/.DS_Store"], ["kept", "t/d1/a", "t/d2/b"])
+    assert f"{source}/t/d1 stays" in caplog.text
+
+
+@pytest.mark.parametrize("call", ["mv", "cp", "put", "pipe"])
+def test_an_excluded_target_stops_no_other_file(fs: CadastreFileSystem, mount: Mount, tmp_path: Path, call: str) -> None:
+    names = ["t/a/.DS_Store", "t/a/f", "t/b/g"]
+    hot = write_tree(tmp_path / "hot", *names)
+    cold = write_tree(tmp_path / "cold", "kept")
+    source, target = mount(hot), mount(cold, exclude=".DS_Store")
+
+    with pytest.raises(PermissionError, match="'exclude'.*t/a/.DS_Store"):
+        if call == "pipe":
+            fs.pipe({f"{target}/{name}": b"x" for name in names})
+        else:
+            getattr(fs, call)(f"{hot if call == 'put' else source}/t", f"{target}/t", recursive=True)
+
+    assert names_below(cold) == ["kept", "t/a/f", "t/b/g"]
+    assert names_below(hot) == (names[:1] if call == "mv" else names)

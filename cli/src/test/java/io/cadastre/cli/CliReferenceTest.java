@@ -16,7 +16,7 @@ final class CliReferenceTest {
   @Test
   void thePageIsUpToDate() throws Exception {
     if (Boolean.getBoolean("cadastre.docs.write")) {
-      CliReference.main(new String[] {PAGE.toString()});
+      Files.writeString(PAGE, CliReference.text());
     }
     assertThat(Files.exists(PAGE) ? Files.readString(PAGE) : "")
         .as("docs/reference/cli.md is out of date; regenerate it with:\n  %s\n", REGENERATE)

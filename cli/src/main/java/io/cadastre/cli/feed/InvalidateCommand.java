@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Report paths that another program has created, changed or deleted in a store.",
       "The next access syncs them, and so does the leader in the background. Paths need not exist,"
-          + " and are not patterns. You need write access to their directories."
+          + " and are not patterns. A directory stands for all entries directly in it. You need write access to their directories."
     })
 public final class InvalidateCommand extends RepeatedCommand<String> {
   private static final String STANDARD_INPUT = "-";

@@ -35,6 +35,7 @@ public final class Refusal extends IOException {
   private final Retry retry;
   private final boolean isFinal;
   private String progressId;
+  private boolean excluded;
 
   private Refusal(String code, String message, Retry retry, boolean isFinal) {
     super(message);
@@ -81,6 +82,7 @@ public final class Refusal extends IOException {
             "failed".equals(error.get("outcome")));
     Object progress = context instanceof Map ? ((Map<?, ?>) context).get("progress id") : null;
     refusal.progressId = progress == null ? null : progress.toString();
+    refusal.excluded = context instanceof Map && ((Map<?, ?>) context).containsKey("excluded");
     return refusal;
   }
 
@@ -137,6 +139,13 @@ public final class Refusal extends IOException {
 
   public boolean is(String expected) {
     return code.equals(expected);
+  }
+
+  /** Whether the mount's exclusions have caused this exception or its cause, or may have. */
+  public static boolean isForExclusion(Throwable error) {
+    return error instanceof Refusal
+        ? ((Refusal) error).excluded
+        : error != null && isForExclusion(error.getCause());
   }
 
   /** Null unless the change is still running. Then it differs whenever the change has advanced. */

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.logging.Logger;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -279,9 +280,21 @@ public final class ClusterSide implements Side {
       if (e.is("NOT_EMPTY") || e.is("OUT_OF_SYNC")) {
         // Lets the next attempt list what this one has missed.
         refresh(path);
-        return false;
+        return Refusal.isForExclusion(e) && staysForExcluded(path);
       }
       throw e;
     }
+  }
+
+  /** Warns if a directory that cannot be deleted shows no file. */
+  private boolean staysForExcluded(Path directory) throws IOException {
+    if (((Number) cluster.count(name(directory)).get("files")).longValue() > 0) {
+      return false;
+    }
+    Logger.getLogger(ClusterSide.class.getName())
+        .warning(
+            directory
+                + " stays, because it holds names that its mount excludes. They were not moved");
+    return true;
   }
 }

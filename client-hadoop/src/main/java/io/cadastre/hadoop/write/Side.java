@@ -66,7 +66,10 @@ public interface Side {
 
   void setXattrInStore(Path path, String name, byte[] value) throws IOException;
 
-  /** Deletes a directory. Returns false if the path is not an empty directory. */
+  /**
+   * Deletes a directory. Returns false if the path is not an empty directory. One that holds only
+   * names that its mount excludes counts as empty, but stays.
+   */
   boolean deleteIfEmpty(Path directory) throws IOException;
 
   /**

@@ -20,6 +20,7 @@ import org.apache.hadoop.fs.PathExistsException;
 import org.apache.hadoop.fs.PathIsDirectoryException;
 import org.apache.hadoop.io.IOUtils;
 import org.apache.hadoop.io.MultipleIOException;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.util.functional.FutureIO;
 
 /**
@@ -64,6 +65,9 @@ public final class Transfer {
   private final Kind kind;
   private final boolean overwrite;
 
+  /** The sources whose names the target's mount excludes. They stop nothing else. */
+  private final List<Path> excluded = new ArrayList<>();
+
   public Transfer(End from, End to, Kind kind, boolean overwrite) {
     this.from = from;
     this.to = to;
@@ -83,6 +87,17 @@ public final class Transfer {
       } catch (IOException e) {
         failures.add(e);
       }
+    }
+    if (!excluded.isEmpty()) {
+      failures.add(
+          new AccessControlException(
+              "The mount of "
+                  + top
+                  + " excludes "
+                  + excluded.size()
+                  + " of the names, such as that of "
+                  + excluded.get(0)
+                  + ". They stay at the source, and all other entries were transferred"));
     }
     if (!failures.isEmpty()) {
       throw MultipleIOException.createIOException(failures);
@@ -130,13 +145,21 @@ public final class Transfer {
     if (kind != Kind.COPY) {
       from.side.refresh(source);
     }
+    int before = excluded.size();
     for (FileStatus child : from.files.listStatus(source)) {
-      transfer(child, Stores.below(target, child.getPath().getName()), top, placeOfTop);
+      try {
+        transfer(child, Stores.below(target, child.getPath().getName()), top, placeOfTop);
+      } catch (IOException e) {
+        if (!Refusal.isForExclusion(e)) {
+          throw e;
+        }
+        excluded.add(child.getPath());
+      }
     }
     if (takesAfterSource) {
       MovedAttributes.keep(from.side, source, status.getModificationTime(), to.side, target);
     }
-    if (kind != Kind.COPY) {
+    if (kind != Kind.COPY && excluded.size() == before) {
       Copies.deleteEmptied(from.side, source);
     }
   }

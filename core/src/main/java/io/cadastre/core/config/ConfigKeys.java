@@ -17,8 +17,9 @@ import java.util.Optional;
  * section of the reference page, and code refers to them as {@code ConfigKeys.NAME}.
  *
  * <p>To add a key, declare it in its section, add it to the table in {@code ConfigKeysTest}, and
- * regenerate {@code docs/reference/configuration.md} with {@link ConfigReference}. The initializer
- * of this class reads the sections, so a section and its value types must not use this class.
+ * regenerate {@code docs/reference/configuration.md} with {@code ConfigReferenceTest}. The
+ * initializer of this class reads the sections, so a section and its value types must not use this
+ * class.
  */
 public final class ConfigKeys
     implements ClusterKeys,

@@ -2,12 +2,11 @@
  * Configuration. Open {@link io.cadastre.core.config.ConfigKeys} first: it inherits every key, with
  * its type, default, range and description, from one interface for each section. {@link
  * io.cadastre.core.config.ConfigurationLoader} reads the properties file and the {@code -D}
- * overrides into an immutable {@link io.cadastre.core.config.Configuration}. {@link
- * io.cadastre.core.config.ConfigReference} generates {@code docs/reference/configuration.md} from
- * the same keys. {@link io.cadastre.core.config.MachineDefault} and {@link
- * io.cadastre.core.config.MasterJvm} compute the defaults and JVM options that depend on the
- * machine. {@link io.cadastre.core.config.TypedText} owns the comments, quotes and separators of
- * every file that people type.
+ * overrides into an immutable {@link io.cadastre.core.config.Configuration}. {@code
+ * ConfigReferenceTest} generates {@code docs/reference/configuration.md} from the same keys. {@link
+ * io.cadastre.core.config.MachineDefault} and {@link io.cadastre.core.config.MasterJvm} compute the
+ * defaults and JVM options that depend on the machine. {@link io.cadastre.core.config.TypedText}
+ * owns the comments, quotes and separators of every file that people type.
  *
  * <p>Imports the JDK and {@code core.error}. Any package may import it, but only wiring code reads
  * a Configuration; components receive their settings through constructors. Invariant: a

@@ -1,6 +1,7 @@
 package io.cadastre.core.json;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.inode.AclEntry;
 import io.cadastre.core.inode.InodeAcls;
@@ -17,42 +18,40 @@ import java.util.Optional;
 
 /** One inode as JSON. */
 public final class StatusJson {
+  private static final EntryField[] FIELDS = EntryField.values();
+
   private StatusJson() {}
 
-  /** Returns all fields. Each time is given both in UTC milliseconds and in ISO-8601. */
+  /** Returns all fields of {@link EntryField}. */
   public static Json of(FileStatus status, String path) {
-    Json json =
-        Json.object()
-            .put("path", path)
-            .put("type", type(status))
-            .put("id", status.getId())
-            .put("size", status.getSize())
-            .put(
-                "childCount",
-                status.getKind() == InodeKind.DIRECTORY ? status.getChildCount() : null)
-            .put("owner", status.getOwner())
-            .put("group", status.getGroup())
-            .put("mode", mode(status.getMode()))
-            .moment("modified", status.hasMtimeMillis() ? status.getMtimeMillis() : null)
-            .time("changed", status.getCtimeMillis())
-            .time("created", status.getCreatedMillis())
-            .put("incomplete", status.getIncomplete())
-            .putIfPresent("linkTarget", status.getLinkTarget())
-            .putIfPresent("storeUri", status.getStoreUri())
-            .put("mountPoint", status.getMountPoint())
-            .putIfPresent("fingerprint", status.getFingerprint())
-            .time("synced", status.getSyncedMillis())
-            .time("childrenSynced", status.getChildrenSyncedMillis())
-            .putIfPresent("syncDue", status.getDue())
-            .put("changeIndex", status.getChangeIndex())
-            .putAll("xattrs", status.getXattrsList(), StatusJson::of);
-    if (status.getAbandoned()) {
-      json.put("abandoned", true);
+    Json json = Json.object().put("path", path);
+    for (EntryField field : FIELDS) {
+      put(json, field, status);
     }
-    if (!status.getAcl().getUnreadable().isEmpty()) {
-      return json.put("aclUnreadable", status.getAcl().getUnreadable());
-    }
-    return status.hasAcl() ? json.put("acl", aclEntries(status.getAcl(), status.getMode())) : json;
+    return json;
+  }
+
+  private static Json put(Json json, EntryField field, FileStatus status) {
+    String name = field.jsonName();
+    FieldDescriptor source = field.source();
+    return switch (field.form()) {
+      case KIND -> json.put(name, type(status));
+      case NUMBER, TEXT, FLAG -> json.put(name, status.getField(source));
+      case DIRECTORY_NUMBER ->
+          json.put(name, status.getKind() == InodeKind.DIRECTORY ? status.getField(source) : null);
+      case OPTIONAL_TEXT, OPTIONAL_FLAG ->
+          status.hasField(source) ? json.put(name, status.getField(source)) : json;
+      case MODE -> json.put(name, mode(status.getMode()));
+      case MILLIS -> json.put(name, status.hasField(source) ? status.getField(source) : null);
+      case ISO_TIME ->
+          json.put(name, status.hasField(source) ? Json.utc((Long) status.getField(source)) : null);
+      case XATTRS -> json.putAll(name, status.getXattrsList(), StatusJson::of);
+      case ACL ->
+          status.hasAcl() && status.getAcl().getUnreadable().isEmpty()
+              ? json.put(name, aclEntries(status.getAcl(), status.getMode()))
+              : json;
+      case ACL_UNREADABLE -> json.putIfPresent(name, status.getAcl().getUnreadable());
+    };
   }
 
   /** All entries of an ACL, including those that the mode holds, as getfacl prints them. */

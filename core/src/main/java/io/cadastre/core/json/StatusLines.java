@@ -9,7 +9,6 @@ import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.inode.proto.InodeAcl;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.inode.proto.Xattr;
-import io.cadastre.core.json.EntryFields.Field;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -21,18 +20,18 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Entries of a listing as lines of JSON, the same that {@link StatusJson} gives, from a serialised
- * page and without an object for an entry. For one listing, one thread.
+ * Writes the entries of a serialized page as JSON lines, without creating an object for each entry.
+ * The lines equal those of {@link StatusJson}. An instance serves one listing, on one thread.
  */
 public final class StatusLines {
   private static final byte[] NULL = constant("null");
   private static final int LAST_OCTAL_OF_FOUR = 07777;
 
   private final JsonBytes out = new JsonBytes(8 << 10);
-  private final EntryFields fields;
+  private final EntryField[] fields;
   private final byte[] parent;
 
-  // Where texts of the entry lie in the page: offset and length; length 0 if it has none.
+  // The offset and length in the page of each string of the entry, by field number.
   private final int[] starts = new int[32];
   private final int[] lengths = new int[32];
   private final long[] numbers = new long[32];
@@ -41,8 +40,8 @@ public final class StatusLines {
   private boolean timed;
 
   /**
-   * @param directory the path of those that have none of their own: a listing that is not recursive
-   *     gives names only
+   * @param directory the parent of entries without a path; a listing that is not recursive has only
+   *     names
    */
   public StatusLines(String directory) {
     this(directory, EntryFields.ALL);
@@ -50,7 +49,7 @@ public final class StatusLines {
 
   /** As above, with only these fields in each line. */
   public StatusLines(String directory, EntryFields fields) {
-    this.fields = fields;
+    this.fields = Arrays.stream(EntryField.values()).filter(fields::has).toArray(EntryField[]::new);
     parent = (directory.equals("/") ? "/" : directory + "/").getBytes(StandardCharsets.UTF_8);
   }
 
@@ -135,8 +134,8 @@ public final class StatusLines {
 
   /** What precedes the value of each field. */
   private static final byte[][] NAMES =
-      Arrays.stream(Field.values())
-          .map(field -> constant(",\"" + field.jsonName + "\":"))
+      Arrays.stream(EntryField.values())
+          .map(field -> constant(",\"" + field.jsonName() + "\":"))
           .toArray(byte[][]::new);
 
   private static final byte[][] KINDS = kinds();
@@ -160,67 +159,64 @@ public final class StatusLines {
 
   private void otherFields(byte[] page) {
     out.raw(QUOTE);
-    int kind = (int) numbers[FileStatus.KIND_FIELD_NUMBER];
-    if (begin(Field.TYPE)) {
-      out.raw(QUOTE).raw(KINDS[kind]).raw(QUOTE);
-    }
-    number(Field.ID, true, FileStatus.ID_FIELD_NUMBER);
-    number(Field.SIZE, true, FileStatus.SIZE_FIELD_NUMBER);
-    number(
-        Field.CHILD_COUNT, kind == InodeKind.DIRECTORY_VALUE, FileStatus.CHILD_COUNT_FIELD_NUMBER);
-    string(page, Field.OWNER, FileStatus.OWNER_FIELD_NUMBER);
-    string(page, Field.GROUP, FileStatus.GROUP_FIELD_NUMBER);
-    if (begin(Field.MODE)) {
-      out.raw(QUOTE);
-      mode((int) numbers[FileStatus.MODE_FIELD_NUMBER]);
-      out.raw(QUOTE);
-    }
-    moment(Field.MODIFIED_MILLIS, Field.MODIFIED, timed, FileStatus.MTIME_MILLIS_FIELD_NUMBER);
-    time(Field.CHANGED_MILLIS, Field.CHANGED, FileStatus.CTIME_MILLIS_FIELD_NUMBER);
-    time(Field.CREATED_MILLIS, Field.CREATED, FileStatus.CREATED_MILLIS_FIELD_NUMBER);
-    flag(Field.INCOMPLETE, FileStatus.INCOMPLETE_FIELD_NUMBER);
-    optional(page, Field.LINK_TARGET, FileStatus.LINK_TARGET_FIELD_NUMBER);
-    optional(page, Field.STORE_URI, FileStatus.STORE_URI_FIELD_NUMBER);
-    flag(Field.MOUNT_POINT, FileStatus.MOUNT_POINT_FIELD_NUMBER);
-    optional(page, Field.FINGERPRINT, FileStatus.FINGERPRINT_FIELD_NUMBER);
-    time(Field.SYNCED_MILLIS, Field.SYNCED, FileStatus.SYNCED_MILLIS_FIELD_NUMBER);
-    time(
-        Field.CHILDREN_SYNCED_MILLIS,
-        Field.CHILDREN_SYNCED,
-        FileStatus.CHILDREN_SYNCED_MILLIS_FIELD_NUMBER);
-    optional(page, Field.SYNC_DUE, FileStatus.DUE_FIELD_NUMBER);
-    number(Field.CHANGE_INDEX, true, FileStatus.CHANGE_INDEX_FIELD_NUMBER);
-    if (begin(Field.XATTRS)) {
-      out.raw(xattrs.isEmpty() ? NO_XATTRS : constant(xattrArray()));
-    }
-    if (numbers[FileStatus.ABANDONED_FIELD_NUMBER] != 0) {
-      flag(Field.ABANDONED, FileStatus.ABANDONED_FIELD_NUMBER);
-    }
-    if (acl != null) {
-      acl();
+    for (EntryField field : fields) {
+      if (isWritten(field)) {
+        out.raw(NAMES[field.ordinal()]);
+        value(page, field.form(), field.number());
+      }
     }
   }
 
-  private void acl() {
-    if (!acl.getUnreadable().isEmpty()) {
-      if (begin(Field.ACL_UNREADABLE)) {
-        quoted(acl.getUnreadable());
-      }
-    } else if (begin(Field.ACL)) {
-      String before = "[";
-      for (String entry : StatusJson.aclEntries(acl, (int) numbers[FileStatus.MODE_FIELD_NUMBER])) {
-        out.raw(constant(before));
-        quoted(entry);
-        before = ",";
-      }
-      out.raw(constant("]"));
-    }
+  private boolean isWritten(EntryField field) {
+    return switch (field.form()) {
+      case OPTIONAL_TEXT, OPTIONAL_FLAG -> has(field.number());
+      case ACL -> acl != null && acl.getUnreadable().isEmpty();
+      case ACL_UNREADABLE -> acl != null && !acl.getUnreadable().isEmpty();
+      default -> true;
+    };
   }
 
-  private void quoted(String text) {
+  private boolean has(int source) {
+    // Only the modification time can be present and 0.
+    return source == FileStatus.MTIME_MILLIS_FIELD_NUMBER
+        ? timed
+        : numbers[source] != 0 || lengths[source] > 0;
+  }
+
+  private JsonBytes value(byte[] page, EntryField.Form form, int source) {
+    long number = numbers[source];
+    return switch (form) {
+      case KIND -> out.raw(QUOTE).raw(KINDS[(int) number]).raw(QUOTE);
+      case NUMBER -> out.number(number);
+      case DIRECTORY_NUMBER ->
+          numbers[FileStatus.KIND_FIELD_NUMBER] == InodeKind.DIRECTORY_VALUE
+              ? out.number(number)
+              : out.raw(NULL);
+      case TEXT, OPTIONAL_TEXT ->
+          out.raw(QUOTE).escaped(page, starts[source], lengths[source]).raw(QUOTE);
+      case MODE -> mode((int) number);
+      case MILLIS -> has(source) ? out.number(number) : out.raw(NULL);
+      case ISO_TIME -> has(source) ? out.utc(number) : out.raw(NULL);
+      case FLAG, OPTIONAL_FLAG -> out.bool(number != 0);
+      case XATTRS -> out.raw(xattrs.isEmpty() ? NO_XATTRS : constant(xattrArray()));
+      case ACL -> aclEntries();
+      case ACL_UNREADABLE -> quoted(acl.getUnreadable());
+    };
+  }
+
+  private JsonBytes aclEntries() {
+    String before = "[";
+    for (String entry : StatusJson.aclEntries(acl, (int) numbers[FileStatus.MODE_FIELD_NUMBER])) {
+      out.raw(constant(before));
+      quoted(entry);
+      before = ",";
+    }
+    return out.raw(constant("]"));
+  }
+
+  private JsonBytes quoted(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    out.raw(QUOTE).escaped(utf8, 0, utf8.length);
-    out.raw(QUOTE);
+    return out.raw(QUOTE).escaped(utf8, 0, utf8.length).raw(QUOTE);
   }
 
   private String xattrArray() {
@@ -229,71 +225,19 @@ public final class StatusLines {
         .collect(Collectors.joining(",", "[", "]"));
   }
 
-  /** Writes the name of a field; false, with nothing written, if the field is not selected. */
-  private boolean begin(Field field) {
-    if (!fields.has(field)) {
-      return false;
-    }
-    out.raw(NAMES[field.ordinal()]);
-    return true;
-  }
-
   private void text(byte[] page, int source) {
     out.escaped(page, starts[source], lengths[source]);
   }
 
-  private void string(byte[] page, Field field, int source) {
-    if (begin(field)) {
-      out.raw(QUOTE);
-      text(page, source);
-      out.raw(QUOTE);
-    }
-  }
-
-  private void optional(byte[] page, Field field, int source) {
-    if (lengths[source] > 0) {
-      string(page, field, source);
-    }
-  }
-
-  private void number(Field field, boolean known, int source) {
-    if (begin(field)) {
-      if (known) {
-        out.number(numbers[source]);
-      } else {
-        out.raw(NULL);
-      }
-    }
-  }
-
-  private void flag(Field field, int source) {
-    if (begin(field)) {
-      out.bool(numbers[source] != 0);
-    }
-  }
-
-  private void mode(int mode) {
+  private JsonBytes mode(int mode) {
+    out.raw(QUOTE);
     if (mode < 0 || mode > LAST_OCTAL_OF_FOUR) {
       out.raw(constant(StatusJson.mode(mode)));
-      return;
-    }
-    for (int shift = 9; shift >= 0; shift -= 3) {
-      out.number(mode >> shift & 7);
-    }
-  }
-
-  private void time(Field millis, Field text, int source) {
-    moment(millis, text, numbers[source] != 0, source);
-  }
-
-  private void moment(Field millis, Field text, boolean known, int source) {
-    number(millis, known, source);
-    if (begin(text)) {
-      if (known) {
-        out.utc(numbers[source]);
-      } else {
-        out.raw(NULL);
+    } else {
+      for (int shift = 9; shift >= 0; shift -= 3) {
+        out.number(mode >> shift & 7);
       }
     }
+    return out.raw(QUOTE);
   }
 }

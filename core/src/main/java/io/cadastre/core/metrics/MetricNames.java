@@ -3,10 +3,10 @@ package io.cadastre.core.metrics;
 import java.util.List;
 
 /**
- * All metrics, from which {@link MetricsReference} generates {@code docs/reference/metrics.md}. The
- * interfaces that this class implements declare them by subject, and code refers to them as {@code
- * MetricNames.NAME}. Dashboards and alerts depend on the names and labels: add new ones, and never
- * rename.
+ * All metrics, from which {@code MetricsReferenceTest} generates {@code docs/reference/metrics.md}.
+ * The interfaces that this class implements declare them by subject, and code refers to them as
+ * {@code MetricNames.NAME}. Dashboards and alerts depend on the names and labels: add new ones, and
+ * never rename.
  */
 public final class MetricNames
     implements CallMetricNames,

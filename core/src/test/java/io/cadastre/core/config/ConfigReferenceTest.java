@@ -13,11 +13,11 @@ class ConfigReferenceTest {
 
   @Test
   void theCommittedPageIsTheGeneratedOne() throws IOException {
+    if (Boolean.getBoolean("cadastre.docs.write")) {
+      Files.writeString(PAGE, ConfigReference.page());
+    }
     assertThat(Files.readString(PAGE))
-        .as(
-            "docs/reference/configuration.md is not up to date; from the top of the checkout run:\n"
-                + "  mvn -q -pl core compile && java -cp core/target/classes"
-                + " io.cadastre.core.config.ConfigReference docs/reference/configuration.md\n")
+        .as("%s is out of date; run this test with -Dcadastre.docs.write=true", PAGE)
         .isEqualTo(ConfigReference.page());
   }
 

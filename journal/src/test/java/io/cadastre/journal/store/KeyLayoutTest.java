@@ -115,6 +115,7 @@ class KeyLayoutTest {
     assertThat(names)
         .containsExactlyInAnyOrder(
             "children",
+            "hidden",
             "directories",
             "mounts",
             "policies",

@@ -73,6 +73,7 @@ import org.slf4j.LoggerFactory;
 public final class MasterServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MasterServer.class);
   private static final long SWEEP_MILLIS = 50;
+  private final OpenResources opened = new OpenResources();
   private final MasterExecutors executors;
   private final JournalMember journal;
   private final MasterRole role;
@@ -173,70 +174,89 @@ public final class MasterServer implements AutoCloseable {
     ClusterMember self = self(name, members);
     tls = TlsFiles.of(configuration).map(ReloadingTls::ofServer);
     dialer = new Dialer(tls);
-    groups = new GroupMapping(configuration, name);
-    storage = StorageParts.open(configuration, name, parts.journals(), fatal);
-    issued = IssuedTokens.of(configuration, name);
-    executors = executors(configuration, name);
-    disk = disk(configuration, diskSpace);
-    JournalParts following =
-        JournalParts.of(configuration, members, storage, tls, metrics, fatal, failpoints, parts);
-    journal = following.journal();
-    role = following.role();
-    peers = new TopLinks(storage.groupId(), journal::membership, dialer);
-    balances = BalanceParts.of(configuration, storage, peers, metrics);
-    UfsParts ufs = ufs(configuration, storeTypes, failpoints);
-    mounted = ufs.mounted();
-    ChangeParts changes =
-        ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
-    SyncParts syncs =
-        SyncParts.of(configuration, ufs, changes, executors, metrics, disk::checkWrite, failpoints);
-    syncs.follow(journal);
-    checkpoints =
-        CheckpointParts.of(configuration, storage, journal, disk, dialer, metrics, this::fetched);
-    checks = stateChecks(name);
-    backups = backups(configuration, storeTypes, ufs);
-    others = new MemberInfos(name, storage.groupId(), journal::membership, dialer);
-    epochs = new EpochParts(self, members, storage, journal, dialer, fatal);
-    status = status(configuration, name, parts.formatLevel());
-    haltIfDifferent(name, fatal);
-    replica =
-        ReplicaParts.of(
-            configuration,
-            storage,
-            following,
-            changes,
-            syncs,
-            executors,
-            dialer,
-            metrics,
-            failpoints);
-    clusters =
-        ClusterParts.of(
-            configuration, storage, following, syncs, replica, executors, dialer, metrics);
-    NamespaceParts namespace = namespace(configuration, following, ufs, changes, syncs);
-    mountStates = namespace.mounts();
-    views = namespace.views();
-    rpc = rpc(configuration, self, namespace);
-    quorum = new RaftQuorum(journal, role, name);
-    wire(
+    try {
+      groups = opened.add(new GroupMapping(configuration, name));
+      executors = opened.add(executors(configuration, name));
+      storage = StorageParts.open(configuration, name, parts.journals(), fatal, opened);
+      issued = IssuedTokens.of(configuration, name).map(opened::add);
+      disk = disk(configuration, diskSpace);
+      JournalParts following =
+          JournalParts.of(configuration, members, storage, tls, metrics, fatal, failpoints, parts);
+      journal = opened.add(following.journal());
+      role = following.role();
+      peers = new TopLinks(storage.groupId(), journal::membership, dialer);
+      balances = BalanceParts.of(configuration, storage, peers, metrics);
+      UfsParts ufs = ufs(configuration, storeTypes, failpoints);
+      mounted = opened.add(ufs.mounted());
+      ChangeParts changes =
+          ChangeParts.of(configuration, following.cache(), ufs, executors, failpoints);
+      SyncParts syncs =
+          SyncParts.of(
+              configuration, ufs, changes, executors, metrics, disk::checkWrite, failpoints);
+      syncs.follow(journal);
+      checkpoints =
+          opened.add(
+              CheckpointParts.of(
+                  configuration, storage, journal, disk, dialer, metrics, this::fetched));
+      checks = opened.add(stateChecks(name));
+      backups = backups(configuration, storeTypes, ufs);
+      opened.add(backups::close);
+      others = new MemberInfos(name, storage.groupId(), journal::membership, dialer);
+      epochs = new EpochParts(self, members, storage, journal, dialer, fatal);
+      opened.add(epochs.watch());
+      status = status(configuration, name, parts.formatLevel());
+      haltIfDifferent(name, fatal);
+      replica = replica(configuration, following, changes, syncs, failpoints);
+      opened.add(replica.link()::close);
+      clusters =
+          ClusterParts.of(
+              configuration, storage, following, syncs, replica, executors, dialer, metrics);
+      opened.add(clusters.links()::close);
+      NamespaceParts namespace = namespace(configuration, following, ufs, changes, syncs);
+      mountStates = namespace.mounts();
+      views = opened.add(namespace.views());
+      quorum = new RaftQuorum(journal, role, name);
+      wire(configuration, parts, leaderWork(configuration, ufs, changes, syncs, parts));
+      opened.add(role::notLeading);
+      rpc = opened.add(rpc(configuration, self, namespace));
+      rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
+      http = opened.add(new HttpParts(configuration, self, tls));
+      memberMetrics =
+          MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
+    } catch (RuntimeException | Error e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  private ReplicaParts replica(
+      Configuration configuration,
+      JournalParts following,
+      ChangeParts changes,
+      SyncParts syncs,
+      Failpoints failpoints) {
+    return ReplicaParts.of(
+        configuration, storage, following, changes, syncs, executors, dialer, metrics, failpoints);
+  }
+
+  private List<LeaderTask> leaderWork(
+      Configuration configuration,
+      UfsParts ufs,
+      ChangeParts changes,
+      SyncParts syncs,
+      MasterParts parts) {
+    return LeaderWork.of(
         configuration,
-        parts,
-        LeaderWork.of(
-            configuration,
-            ufs,
-            changes,
-            syncs,
-            others,
-            quorum,
-            backups,
-            clusters,
-            balances,
-            metrics,
-            parts));
-    rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
-    http = new HttpParts(configuration, self, tls);
-    memberMetrics =
-        MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
+        ufs,
+        changes,
+        syncs,
+        others,
+        quorum,
+        backups,
+        clusters,
+        balances,
+        metrics,
+        parts);
   }
 
   private UfsParts ufs(
@@ -486,7 +506,7 @@ public final class MasterServer implements AutoCloseable {
     } else if (!storage.identity().joined()) {
       storage.identity().markJoined(storage.directory().path());
     }
-    disk.start(quorum);
+    opened.add(disk).start(quorum);
     executors.timer.scheduleWithFixedDelay(
         this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -573,7 +593,7 @@ public final class MasterServer implements AutoCloseable {
   public void close() {
     quorum.leave(others);
     rpc.close();
-    release();
+    opened.close();
   }
 
   /**
@@ -582,27 +602,6 @@ public final class MasterServer implements AutoCloseable {
    */
   void closeAtOnce() {
     rpc.closeAtOnce();
-    release();
-  }
-
-  private void release() {
-    http.close();
-    epochs.watch().close();
-    disk.close();
-    issued.ifPresent(IssuedTokens::close);
-    groups.close();
-    role.notLeading();
-    replica.link().close();
-    clusters.links().close();
-    views.close();
-    mounted.close();
-    backups.close();
-    checks.close();
-    checkpoints.close();
-    journal.close();
-    storage.store().sync();
-    storage.store().close();
-    executors.close();
-    storage.lock().close();
+    opened.close();
   }
 }

@@ -19,20 +19,23 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** This master's storage directory: whose it is, locked, with the inode store in it. */
-record StorageParts(
-    StorageDirectory directory, NodeIdentity identity, StorageLock lock, RocksInodeStore store) {
+/** This master's locked storage directory, with its identity and its inode store. */
+record StorageParts(StorageDirectory directory, NodeIdentity identity, RocksInodeStore store) {
   /**
-   * Opens it.
+   * Opens the storage, and adds its lock and its inode store to {@code opened}.
    *
-   * @throws MetadataException if it does not allow a start
+   * @throws MetadataException if the storage does not allow a start
    */
   static StorageParts open(
-      Configuration configuration, String name, Journals journals, FatalHandler fatal) {
+      Configuration configuration,
+      String name,
+      Journals journals,
+      FatalHandler fatal,
+      OpenResources opened) {
     Path storage = configuration.get(ConfigKeys.MASTER_STORAGE_DIR);
     NodeIdentity identity = NodeIdentity.load(storage, name);
     EpochParts.requireNotSuperseded(storage, fatal);
-    StorageLock lock = StorageLock.acquire(storage);
+    opened.add(StorageLock.acquire(storage));
     StorageDirectory directory = new StorageDirectory(storage);
     StoreSwap.complete(directory, identity.groupId());
     if (identity.joined() && !journals.hasLog(directory.raft())) {
@@ -47,12 +50,13 @@ record StorageParts(
     }
     NativeLibrary.load(directory.nativeLibraries());
     RocksInodeStore store =
-        RocksInodeStore.open(directory.store(), StoreSettings.of(configuration));
+        opened.add(RocksInodeStore.open(directory.store(), StoreSettings.of(configuration)));
+    opened.add(store::sync);
     store.onFailure(
         failure ->
             fatal.halt(
                 "The inode store has failed. Check the disk, then restart this master", failure));
-    return new StorageParts(directory, identity, lock, store);
+    return new StorageParts(directory, identity, store);
   }
 
   /** In a new or restored cluster, every configured master becomes a voter. */

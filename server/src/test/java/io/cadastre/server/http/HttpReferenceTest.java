@@ -19,7 +19,8 @@ class HttpReferenceTest {
   @Test
   void thePageIsUpToDate() throws Exception {
     if (Boolean.getBoolean("cadastre.docs.write")) {
-      HttpReference.main(new String[] {PAGE.toString()});
+      Files.writeString(PAGE, HttpReference.page());
+      Files.writeString(PAGE.resolveSibling("openapi.json"), OpenApi.TEXT);
     }
     assertThat(Files.exists(PAGE) ? Files.readString(PAGE) : "")
         .as("docs/reference/http.md is out of date; run this test with -Dcadastre.docs.write=true")

@@ -40,6 +40,7 @@ final class Aftermath {
   private final long storeFaultsBefore;
   private final long startNanos = System.nanoTime();
   private final Set<String> mayBeGivenUp = new TreeSet<>();
+  private final Set<String> besideSync = new TreeSet<>();
 
   /** Begins before the changes are sent. */
   Aftermath(World world, Reads reads) {
@@ -47,6 +48,31 @@ final class Aftermath {
     this.reads = reads;
     this.termBefore = world.cluster.term();
     this.storeFaultsBefore = world.storeFaults.injected();
+  }
+
+  /** Declares that a sync of this subtree runs beside the changes. */
+  void expectSync(String synced, List<Change> changes) {
+    besideSync.addAll(incompleteFiles(world.namespace, synced, changes));
+  }
+
+  /**
+   * The incomplete files that the changes lock in a subtree. A sync cannot compare such a file, so
+   * it invalidates the name.
+   */
+  static List<String> incompleteFiles(Namespace namespace, String synced, List<Change> changes) {
+    return changes.stream()
+        .flatMap(
+            change ->
+                change.paths().stream()
+                    .filter(
+                        path -> {
+                          Inode known = namespace.find(path);
+                          return known == null
+                              ? change instanceof Change.MakeFile
+                              : known.incomplete;
+                        }))
+        .filter(path -> Paths.isUnder(path, synced))
+        .toList();
   }
 
   /** Whether a leader may have had to find the outcome by inspecting the store. */
@@ -65,7 +91,7 @@ final class Aftermath {
   /** Does to the plain namespace what was done; the verdicts are in the order of the changes. */
   List<Verdict> settle(List<Sent> sent) {
     List<Outcome> outcomes = Collections.nCopies(sent.size(), Outcome.DECIDED);
-    boolean disagreed = false;
+    boolean disagreed = !besideSync.isEmpty();
     for (Sent one : sent) {
       if (one.expected().storeDisagrees() || mayInvalidateAfterSteps(one.change())) {
         disagreed = true;
@@ -77,7 +103,7 @@ final class Aftermath {
       Set<String> invalidated = after.invalidatedSince(world.lastMarks(), moved(sent));
       world.invariants.check(
           Invariant.INVALIDATIONS,
-          invalidated.stream().allMatch(this::isAtGivenUp),
+          invalidated.stream().allMatch(this::mayBeInvalid),
           sent + ": may invalidate " + mayBeGivenUp + ", invalidated " + invalidated);
       if (!invalidated.isEmpty() || wasInterrupted()) {
         outcomes = explain(sent, outcomes);
@@ -169,10 +195,14 @@ final class Aftermath {
     return mayBeGivenUp.stream().anyMatch(entry -> Paths.isUnder(path, entry));
   }
 
-  /** Whether it is an entry of a change that may have been given up, or has one in it. */
-  private boolean isAtGivenUp(String directory) {
-    return mayBeGivenUp.stream()
-        .anyMatch(entry -> entry.equals(directory) || Paths.parent(entry).equals(directory));
+  /**
+   * Whether a directory is or has an entry of a change that may have been given up, or is above a
+   * file beside a sync.
+   */
+  private boolean mayBeInvalid(String directory) {
+    return besideSync.stream().anyMatch(file -> Paths.isUnder(file, directory))
+        || mayBeGivenUp.stream()
+            .anyMatch(entry -> entry.equals(directory) || Paths.parent(entry).equals(directory));
   }
 
   /** Null if it cannot be. */

@@ -49,6 +49,9 @@ final class Bursts {
       conditions.add(mutations.condition(change));
     }
     Aftermath aftermath = new Aftermath(world, reads);
+    if (load != null) {
+      aftermath.expectSync(step.synced(), step.changes());
+    }
     Namespace then = namespace.copy();
     List<Verdict> expected = step.changes().stream().map(then::apply).toList();
     CompletableFuture<Void> sync =

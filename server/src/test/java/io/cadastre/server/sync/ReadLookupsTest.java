@@ -4,6 +4,7 @@ import static io.cadastre.server.sync.SyncFixture.ALL_AGAIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
@@ -66,6 +67,17 @@ class ReadLookupsTest {
     lookups = new Lookups(sync.master.raft().store()::viewReads);
     sync.client.setPolicy(HOURLY, Map.of("cadastre.user.file.metadata.sync.interval", "1h"));
     sync.load("/m", ALL_AGAIN);
+    // A short listing relies on journaled marks, and the leader journals them with a delay.
+    await()
+        .until(
+            () ->
+                !sync.master
+                    .reads()
+                    .mayNeedSync(
+                        need(
+                            NEVER_AGAIN + DIRECTORY,
+                            SyncDepth.CHILDREN,
+                            SyncOptions.getDefaultInstance())));
   }
 
   @AfterAll
@@ -137,18 +149,19 @@ class ReadLookupsTest {
 
   /** Whether a read that asks for fresh tables, as Hadoop's and Python's do, goes to the store. */
   private boolean syncsForEngine(String path) {
-    long now = System.nanoTime();
     ReadNeed need =
-        new ReadNeed(
-            Recency.of(CallRequest.getDefaultInstance()),
-            User.ADMINISTRATION,
-            new Query(
-                NamespacePath.of(path),
-                SyncDepth.SELF,
-                SyncOptions.newBuilder().setFreshTables(true).build()),
-            now,
-            now + TimeUnit.MINUTES.toNanos(1));
+        need(path, SyncDepth.SELF, SyncOptions.newBuilder().setFreshTables(true).build());
     return sync.master.reads().ready(need, () -> null).join().state() == null;
+  }
+
+  private static ReadNeed need(String path, SyncDepth depth, SyncOptions options) {
+    long now = System.nanoTime();
+    return new ReadNeed(
+        Recency.of(CallRequest.getDefaultInstance()),
+        User.ADMINISTRATION,
+        new Query(NamespacePath.of(path), depth, options),
+        now,
+        now + TimeUnit.MINUTES.toNanos(1));
   }
 
   @Test

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of copies and moves. The differential test checks them on random trees. */
 @ExtendWith(HadoopMaster.class)
@@ -98,6 +100,45 @@ class CopiesTest {
   void aCopyToTheLocalPathIsRefused() {
     assertRefused(() -> files.copyToLocalFile(second, local));
     assertRefused(() -> files.moveToLocalFile(second, local.getParent()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMoveLeavesOnlyExcludedNames(boolean byHadoop, @TempDir java.nio.file.Path target)
+      throws IOException {
+    Files.writeString(Files.createDirectory(stored.resolveSibling("a")).resolve(".DS_Store"), "");
+    HadoopMaster.exclude(second.getParent().getParent().toString(), ".DS_Store");
+    Path moved = new Path(target.resolve("d").toUri());
+
+    if (byHadoop) {
+      FileUtil.copy(
+          files,
+          second.getParent(),
+          FileSystem.getLocal(configuration),
+          moved,
+          true,
+          configuration);
+    } else {
+      files.moveToLocalFile(second.getParent(), moved);
+    }
+
+    assertThat(target.resolve("d/f")).hasContent("rows");
+    assertThat(names(stored.getParent())).containsExactly("a");
+    assertThat(stored.resolveSibling("a/.DS_Store")).exists();
+  }
+
+  @Test
+  void anExcludedTargetStopsNoOtherFile(@TempDir java.nio.file.Path source) throws IOException {
+    for (String name : List.of("a", "b.tmp", "c")) {
+      Files.writeString(source.resolve(name), name);
+    }
+    HadoopMaster.exclude(second.getParent().getParent().toString(), "*.tmp");
+
+    assertThatThrownBy(() -> files.moveFromLocalFile(new Path(source.toUri()), second.suffix("2")))
+        .hasMessageContaining("b.tmp");
+
+    assertThat(names(stored.resolveSibling("f2"))).containsExactlyInAnyOrder("a", "c");
+    assertThat(names(source)).containsExactly("b.tmp");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.cadastre.hadoop;
 
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.hadoop.config.Settings;
 import io.cadastre.server.testing.TestMaster;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -106,6 +108,13 @@ public final class HadoopMaster implements BeforeAllCallback {
   }
 
   /** What is mounted. */
+  static void exclude(String mountPoint, String names) {
+    running
+        .master
+        .client()
+        .updateMount(mountPoint, MountChanges.NONE.withSet(Map.of("exclude", names)));
+  }
+
   static Path store() {
     return running.directory.resolve("store");
   }

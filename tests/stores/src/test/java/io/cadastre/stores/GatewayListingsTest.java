@@ -3,6 +3,9 @@ package io.cadastre.stores;
 import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.client.AttributeChanges;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.ufs.s3.RealS3;
 import io.cadastre.ufs.s3.RealS3.Limit;
@@ -35,7 +38,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Compares random listings through a gateway with the bucket's plain listing, page by page, between
- * writes through the gateway. The check gateway-listings sends more requests.
+ * writes through the gateway and changes of the states of names. The check gateway-listings sends
+ * more requests.
  */
 class GatewayListingsTest {
   private static final int REQUESTS = Integer.getInteger("cadastre.gateway.requests", 400);
@@ -76,6 +80,7 @@ class GatewayListingsTest {
   private final Map<String, String> objects = new TreeMap<>(NamespacePath::compareNames);
   private Predicate<Limit> limits = limit -> false;
   private GatewayFixture lake;
+  private String excluded = "";
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -133,6 +138,9 @@ class GatewayListingsTest {
         if (random.nextInt(100) == 0) {
           change(writer);
         }
+        if (random.nextInt(25) == 0) {
+          changeState();
+        }
         requests += compare(newQuery());
       }
       long served = lake.servedPages();
@@ -164,6 +172,44 @@ class GatewayListingsTest {
     }
     String key = keys.get(index);
     lake.put(writer, key, (ROOT + key).endsWith("/") ? "" : "" + random.nextInt());
+  }
+
+  /** Excludes a name, keeps a directory or leaves a file incomplete. No page may change by that. */
+  private void changeState() {
+    MetadataClient client = lake.master.client();
+    String path = "/m/" + any(NAMES) + "/" + any(NAMES);
+    switch (random.nextInt(5)) {
+      case 0 -> {
+        excluded = excluded.isEmpty() ? any(List.of("a0", "a.b*", "x=1", "*1")) : "";
+        client.updateMount(
+            "/m",
+            excluded.isEmpty()
+                ? MountChanges.NONE.withRemove(List.of("exclude"))
+                : MountChanges.NONE.withSet(Map.of("exclude", excluded)));
+      }
+      case 1 -> keepWithoutKeys(client, "kept-" + random.nextInt(1_000_000) + "x");
+      case 2 -> {
+        String key = "open-" + random.nextInt(1_000_000) + "x";
+        client.createFile("/m/" + key);
+        if (random.nextBoolean()) {
+          lake.put(lake.bare, key, "written");
+          client.invalidate(List.of("/m/" + key), false);
+        }
+        keys.add(key);
+      }
+      case 3 -> client.invalidate(List.of(path), random.nextBoolean());
+      default -> lake.load();
+    }
+    objects.clear();
+  }
+
+  private void keepWithoutKeys(MetadataClient client, String name) {
+    lake.put(lake.bare, name + "/f", "");
+    client.invalidate(List.of("/m/" + name), true);
+    client.setAttributes("/m/" + name, AttributeChanges.NONE.mode(0700));
+    lake.deleteAll(lake.bare, name + "/f");
+    client.invalidate(List.of("/m/" + name), true);
+    keys.add(name + "/f");
   }
 
   private String startOf(String key) {

@@ -13,15 +13,15 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A change of the namespace.
+ * Answers a request that changes the namespace.
  *
- * @param request the request, with its operation only
- * @param told what is told when it is done
+ * @param request builds the call, with only its operation set
+ * @param body builds the response from the result
  */
 record ChangeResource(
     ApiCalls calls,
     Function<ApiExchange, CallRequest.Builder> request,
-    BiFunction<Arguments, Done, Json> told)
+    BiFunction<Arguments, Done, Json> body)
     implements Route.Resource {
   @Override
   public void answer(ApiExchange exchange) {
@@ -32,7 +32,7 @@ record ChangeResource(
     Done done = response.getDone();
     exchange.answer(
         HttpStatus.OK,
-        told.apply(exchange.arguments(), done)
+        body.apply(exchange.arguments(), done)
             .put("repeated", done.getRepeated())
             .put("stateIndex", response.getServed().getStateIndex()));
   }

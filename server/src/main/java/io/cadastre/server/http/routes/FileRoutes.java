@@ -1,7 +1,6 @@
 package io.cadastre.server.http.routes;
 
 import static io.cadastre.server.http.request.Field.optional;
-import static io.cadastre.server.http.request.Field.required;
 
 import io.cadastre.core.block.Frames;
 import io.cadastre.server.http.request.ApiCalls;
@@ -10,22 +9,8 @@ import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
 import java.util.List;
 
-/** The routes that read and change files and directories. */
+/** The routes that read files and directories. */
 final class FileRoutes {
-  private static final Field MODE =
-      optional(
-          "mode",
-          Field.Type.MODE,
-          "The permission bits as a string of octal digits, such as `\"0750\"`.");
-  private static final Field UNMASKED_MODE =
-      optional(
-          "unmaskedMode",
-          Field.Type.MODE,
-          "The mode before the caller's umask. Below a default ACL, it applies instead of `mode`.");
-  private static final Field XATTRS =
-      optional("xattrs", Field.Type.MAP, "Extended attributes by name, such as user.team.");
-  private static final Field ID =
-      optional("id", Field.Type.NUMBER, "Succeeds only if the inode at the path has this id.");
 
   private static final String STATUS_EXAMPLE =
       """
@@ -43,18 +28,7 @@ final class FileRoutes {
   private FileRoutes() {}
 
   static List<Route> of(ApiSources sources, ApiCalls calls) {
-    return List.of(
-        status(sources, calls),
-        waitFor(sources, calls),
-        list(sources),
-        count(calls),
-        mkdir(calls),
-        create(calls),
-        complete(calls),
-        abort(calls),
-        delete(calls),
-        rename(calls),
-        attributes(calls));
+    return List.of(status(sources, calls), waitFor(sources, calls), list(sources), count(calls));
   }
 
   private static Route status(ApiSources sources, ApiCalls calls) {
@@ -169,201 +143,6 @@ final class FileRoutes {
             """
                 {"path":"/data","directories":3,"files":120,"bytes":5242880,"stateIndex":1042,
                  "node":"m1","epoch":1,"ageMillis":0}
-                """);
-  }
-
-  private static Route mkdir(ApiCalls calls) {
-    return Route.post(
-            "/v1/mkdir",
-            "Creates a directory, like `fs mkdir`.",
-            List.of(
-                Field.PATH,
-                optional(
-                    "parents",
-                    Field.Type.FLAG,
-                    "Creates missing parent directories, and succeeds if the directory already"
-                        + " exists."),
-                MODE,
-                UNMASKED_MODE,
-                XATTRS),
-            new ChangeResource(calls, FileChanges::mkdir, FileChanges::made))
-        .returns(FileSchemas.WRITTEN)
-        .example(
-            """
-                {"path":"/data/new","mode":"0750"}
-                """,
-            """
-                {"path":"/data/new","id":18,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
-  }
-
-  private static Route create(ApiCalls calls) {
-    return Route.post(
-            "/v1/create",
-            "Creates an incomplete file, like `fs create`. On a mount, write the bytes to"
-                + " the returned `storeUri`, then complete the file.",
-            List.of(
-                Field.PATH,
-                optional("parents", Field.Type.FLAG, "Creates missing parent directories."),
-                MODE,
-                UNMASKED_MODE,
-                XATTRS,
-                optional(
-                    "complete",
-                    Field.Type.FLAG,
-                    "Also completes the file, with size 0. Only outside mounts."),
-                optional(
-                    "overwrite",
-                    Field.Type.FLAG,
-                    "In an object store: checks permissions and creates parents, but creates no"
-                        + " entry (`id` is 0) and keeps an existing file. In other stores: an existing"
-                        + " file gives 403 instead of 409 if the caller may not write it.")),
-            new ChangeResource(calls, FileChanges::create, FileChanges::made))
-        .returns(FileSchemas.WRITTEN)
-        .example(
-            """
-                {"path":"/data/b.csv"}
-                """,
-            """
-                {"path":"/data/b.csv","id":19,"changed":true,"storeUri":"s3://bucket/b.csv",
-                 "repeated":false,"stateIndex":1043}
-                """);
-  }
-
-  private static Route complete(ApiCalls calls) {
-    return Route.post(
-            "/v1/complete",
-            "Completes a file, like `fs complete`. On a mount, its size is read from the"
-                + " store.",
-            List.of(
-                Field.PATH,
-                optional("size", Field.Type.NUMBER, "The size in bytes. Only outside mounts."),
-                ID,
-                optional(
-                    "overwrite",
-                    Field.Type.FLAG,
-                    "Only in an object store: creates or replaces the entry from the current"
-                        + " object. Not allowed with `id` or `size`."),
-                optional(
-                    "mode",
-                    Field.Type.MODE,
-                    "With `overwrite`: the mode of the new entry. Without it, a replaced file"
-                        + " keeps its owner, group and mode.")),
-            new ChangeResource(calls, FileChanges::complete, FileChanges::made))
-        .returns(FileSchemas.WRITTEN)
-        .example(
-            """
-                {"path":"/data/b.csv","id":19}
-                """,
-            """
-                {"path":"/data/b.csv","id":19,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
-  }
-
-  private static Route abort(ApiCalls calls) {
-    return Route.post(
-            "/v1/abort",
-            "Ends an upload that `/v1/create` with `overwrite` has begun in an object store, so that"
-                + " reads stop checking its key. Send it only if the object can no longer appear.",
-            List.of(Field.PATH),
-            new ChangeResource(calls, FileChanges::abort, FileChanges::made))
-        .returns(FileSchemas.WRITTEN)
-        .example(
-            """
-                {"path":"/data/b.csv"}
-                """,
-            """
-                {"path":"/data/b.csv","id":0,"changed":true,"repeated":false,"stateIndex":1043}
-                """);
-  }
-
-  private static Route delete(ApiCalls calls) {
-    return Route.post(
-            "/v1/delete",
-            "Deletes a file or directory, like `fs rm`, without asking for confirmation.",
-            List.of(
-                Field.PATH,
-                Field.RECURSIVE,
-                optional(
-                    "cadastreOnly",
-                    Field.Type.FLAG,
-                    "Removes the entry but leaves the store unchanged. A later sync loads it"
-                        + " again."),
-                optional(
-                    "unchecked",
-                    Field.Type.FLAG,
-                    "Does not compare the path with its store first."),
-                optional(
-                    "fingerprint",
-                    Field.Type.TEXT,
-                    "Fails with INODE_CHANGED unless the file still has the contents that it had"
-                        + " when its status showed this fingerprint."),
-                ID),
-            new ChangeResource(calls, FileChanges::delete, FileChanges::deleted))
-        .returns(FileSchemas.DELETED)
-        .example(
-            """
-                {"path":"/data/old","recursive":true}
-                """,
-            """
-                {"path":"/data/old","deleted":true,"repeated":false,"stateIndex":1043}
-                """);
-  }
-
-  private static Route rename(ApiCalls calls) {
-    return Route.post(
-            "/v1/rename",
-            "Renames a file or directory, like `fs mv -T`.",
-            List.of(
-                required("source", Field.Type.PATH, "The absolute path to rename."),
-                required("destination", Field.Type.PATH, "The new absolute path."),
-                optional(
-                    "overwrite",
-                    Field.Type.FLAG,
-                    "Replaces an existing file, or replaces an empty directory with a directory.")),
-            new ChangeResource(calls, FileChanges::rename, FileChanges::renamed))
-        .returns(FileSchemas.RENAMED)
-        .example(
-            """
-                {"source":"/data/b.csv","destination":"/data/c.csv"}
-                """,
-            """
-                {"source":"/data/b.csv","destination":"/data/c.csv","repeated":false,
-                 "stateIndex":1043}
-                """);
-  }
-
-  private static Route attributes(ApiCalls calls) {
-    return Route.post(
-            "/v1/attributes",
-            "Changes attributes, like `fs chmod`, `chown`, `touch` and `xattr`. With the"
-                + " ETag of a status in `If-Match`, it succeeds only if the inode is unchanged.",
-            List.of(
-                Field.PATH,
-                optional("owner", Field.Type.TEXT, "The new owner."),
-                optional("group", Field.Type.TEXT, "The new group."),
-                MODE,
-                optional(
-                    "modifiedMillis",
-                    Field.Type.NUMBER,
-                    "The new modification time, in Unix milliseconds."),
-                optional("size", Field.Type.NUMBER, "The new size in bytes. Only outside mounts."),
-                XATTRS,
-                optional(
-                    "removeXattrs", Field.Type.LIST, "The names of extended attributes to remove."),
-                optional(
-                    "recursive",
-                    Field.Type.FLAG,
-                    "Changes the owner, group and mode of the whole subtree in a background task."
-                        + " The response has its `taskId`, and `/v1/loads` shows its progress.")),
-            new ChangeResource(calls, FileChanges::attributes, FileChanges::changed))
-        .returns(FileSchemas.ATTRIBUTES_SET)
-        .example(
-            """
-                {"path":"/data/a.csv","mode":"0640"}
-                """,
-            """
-                {"path":"/data/a.csv","changed":true,"repeated":false,"stateIndex":1043}
                 """);
   }
 }

@@ -4,6 +4,7 @@ import static io.cadastre.server.http.request.Schema.Type.BOOLEAN;
 import static io.cadastre.server.http.request.Schema.Type.INTEGER;
 import static io.cadastre.server.http.request.Schema.Type.STRING;
 
+import io.cadastre.core.json.EntryField;
 import io.cadastre.server.http.request.Schema;
 import io.cadastre.server.http.request.Schema.Type;
 
@@ -15,61 +16,7 @@ final class FileSchemas {
           .optional("text", STRING, "The value, if it is valid UTF-8.")
           .has("base64", STRING, "The value in Base64.");
 
-  static final Schema ENTRY =
-      Schema.object("Entry", "A file, directory or symbolic link.")
-          .has("path", STRING, "The absolute path.")
-          .has("type", STRING, "`file`, `directory` or `symlink`.")
-          .has("id", INTEGER, "The inode id.")
-          .has("size", INTEGER, "The size in bytes.")
-          .nullable(
-              "childCount",
-              INTEGER,
-              "The number of loaded children of a directory; null for other types.")
-          .has("owner", STRING, "The owning user.")
-          .has("group", STRING, "The owning group.")
-          .has("mode", STRING, "The permission bits as four octal digits.")
-          .time("modified", "The modification time; null if it is unknown.")
-          .time("changed", "The time of the last change of the inode (ctime).")
-          .time("created", "The time at which the inode was created.")
-          .has("incomplete", BOOLEAN, "True for a file that was created and is not completed yet.")
-          .optional("linkTarget", STRING, "The target of a symbolic link.")
-          .optional(
-              "storeUri",
-              STRING,
-              "The location in the store. Absent outside mounts and in listings.")
-          .has("mountPoint", BOOLEAN, "True for the root of a mount.")
-          .optional(
-              "fingerprint",
-              STRING,
-              "The store's version identifier of the content, such as an ETag.")
-          .time(
-              "synced",
-              "When the entry was last compared with the store; null if never. In a"
-                  + " listing, only comparisons of this entry alone count.")
-          .time(
-              "childrenSynced",
-              "When the children of a directory were last compared with the store; null if"
-                  + " never, and in listings.")
-          .optional(
-              "syncDue",
-              STRING,
-              "An explanation for people of whether the next access will sync the entry.")
-          .has("changeIndex", INTEGER, "The state index of the last change of the inode.")
-          .has("xattrs", Type.of(XATTR).array(), "The extended attributes.")
-          .optional(
-              "acl",
-              STRING.array(),
-              "If the entry has an ACL: all entries, as getfacl prints them, such as"
-                  + " `user:carol:r-x`. The group bits of `mode` are its mask, if it has one.")
-          .optional(
-              "aclUnreadable",
-              STRING,
-              "Instead of `acl`: why the store's ACL could not be read. Only the owner and"
-                  + " superusers then have access.")
-          .optional(
-              "abandoned",
-              BOOLEAN,
-              "True for a file that expired before its writer completed it, and may be truncated.");
+  static final Schema ENTRY = entry();
 
   static final Schema STATUS =
       Schema.object("Status", "The entry at a path.")
@@ -153,4 +100,27 @@ final class FileSchemas {
           .optional("taskId", INTEGER, "With `recursive`: the id of the background task.");
 
   private FileSchemas() {}
+
+  private static Schema entry() {
+    Schema entry =
+        Schema.object("Entry", "A file, directory or symbolic link.")
+            .has("path", STRING, "The absolute path.");
+    for (EntryField field : EntryField.values()) {
+      String name = field.jsonName();
+      String text = field.description();
+      entry =
+          switch (field.form()) {
+            case KIND, TEXT, MODE -> entry.has(name, STRING, text);
+            case NUMBER -> entry.has(name, INTEGER, text);
+            case DIRECTORY_NUMBER, MILLIS -> entry.nullable(name, INTEGER, text);
+            case OPTIONAL_TEXT, ACL_UNREADABLE -> entry.optional(name, STRING, text);
+            case ISO_TIME -> entry.nullable(name, STRING, text);
+            case FLAG -> entry.has(name, BOOLEAN, text);
+            case OPTIONAL_FLAG -> entry.optional(name, BOOLEAN, text);
+            case XATTRS -> entry.has(name, Type.of(XATTR).array(), text);
+            case ACL -> entry.optional(name, STRING.array(), text);
+          };
+    }
+    return entry;
+  }
 }

@@ -20,6 +20,7 @@ public final class Routes {
     ApiCalls calls = new ApiCalls(sources.calls(), sources.leader());
     return Stream.of(
             FileRoutes.of(sources, calls),
+            FileChangeRoutes.of(calls),
             BatchRoutes.of(calls),
             SyncRoutes.of(sources, calls),
             MountRoutes.of(calls),

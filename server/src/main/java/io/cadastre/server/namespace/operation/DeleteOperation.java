@@ -71,7 +71,10 @@ public final class DeleteOperation implements Operation {
     boolean directory = body.getKind() == InodeKind.DIRECTORY;
     boolean empty = !directory || isEmpty(context.view(), body.getId());
     if (!empty && !request.getRecursive()) {
-      throw new MetadataException(ErrorCode.NOT_EMPTY, "Directory not empty: " + path);
+      throw MountRules.withExclusions(
+          context.view().mounts(),
+          path,
+          new MetadataException(ErrorCode.NOT_EMPTY, "Directory not empty: " + path));
     }
     Optional<MountResolution> mount =
         request.getCadastreOnly()

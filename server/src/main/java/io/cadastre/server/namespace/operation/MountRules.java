@@ -65,6 +65,16 @@ final class MountRules {
     return found;
   }
 
+  /** Tells the client of a refused delete that excluded entries may be what keeps the directory. */
+  static MetadataException withExclusions(
+      MountTable mounts, NamespacePath path, MetadataException refusal) {
+    return mounts
+        .resolve(path)
+        .flatMap(found -> found.mount().option(MountOption.EXCLUDE))
+        .map(names -> refusal.with(ErrorInfos.EXCLUDED, names))
+        .orElse(refusal);
+  }
+
   /**
    * Returns the value to store for a mount option that is being set.
    *

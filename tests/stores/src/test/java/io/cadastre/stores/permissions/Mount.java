@@ -9,6 +9,7 @@ import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountChanges;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.proto.CountResult;
@@ -20,6 +21,7 @@ import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.proto.InodeKind;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,6 +51,16 @@ final class Mount implements AutoCloseable {
 
   private static String at(String path) {
     return MOUNT_POINT + path.substring(Tree.ROOT.length());
+  }
+
+  /** Excludes a name, and syncs the mount so that its entries are gone. */
+  void exclude(String name) {
+    admin.updateMount(MOUNT_POINT, MountChanges.NONE.withSet(Map.of("exclude", name)));
+    admin.count(MOUNT_POINT);
+  }
+
+  void excludeNothing() {
+    admin.updateMount(MOUNT_POINT, MountChanges.NONE.withRemove(List.of("exclude")));
   }
 
   Outcome run(Call call) throws IOException {

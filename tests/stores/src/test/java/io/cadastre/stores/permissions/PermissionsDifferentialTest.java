@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <ul>
  *   <li>A refused call must change nothing.
  *   <li>An allowed call must return and leave the same owners, groups, modes and ACLs.
+ *   <li>Excluding a name must not allow a call that the store refuses.
  *   <li>No error may name an entry that the caller may not list, or reveal what is at a path that
  *       the caller may not reach.
  * </ul>
@@ -43,6 +44,7 @@ class PermissionsDifferentialTest {
 
   private static final int CALLS_PER_SEED = 100;
   private static final int OUTSIDE_CHANGE_PERCENT = 25;
+  private static final int CALLS_PER_EXCLUSION = 5;
   private static final int SEEDS_BETWEEN_REPORTS = 50;
 
   static Stream<Store.Kind> stores() {
@@ -124,7 +126,18 @@ class PermissionsDifferentialTest {
           String path = generator.existingPath(run.tree());
           run.changeOutside(path, generator.changed(run.tree().at(path)));
         }
-        run.compare(generator.call(run.tree()));
+        Call call = generator.call(run.tree());
+        List<String> near =
+            run.tree()
+                .paths(
+                    path ->
+                        !path.equals(Tree.ROOT)
+                            && call.paths().stream().anyMatch(top -> Tree.isWithin(path, top)));
+        if (i % CALLS_PER_EXCLUSION == 0 && !call.operation().isRead() && !near.isEmpty()) {
+          run.compareWhileExcluded(near.get(i / CALLS_PER_EXCLUSION % near.size()), call);
+        } else {
+          run.compare(call);
+        }
       }
     }
   }

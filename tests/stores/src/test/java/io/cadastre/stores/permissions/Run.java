@@ -61,9 +61,36 @@ final class Run implements AutoCloseable {
     }
     fault.ifPresent(text -> tally.fail(call.operation() + " " + text, report(step)));
 
-    history.add(call + " -> " + cadastre.outcome().verdict());
-    tree = cadastre.tree();
-    if (!bare.tree().equals(tree)) {
+    continueAfter(step);
+  }
+
+  /**
+   * Makes a change while the name of a path is excluded. Cadastre may then refuse more than the
+   * store, but never grant more.
+   */
+  void compareWhileExcluded(String path, Call change) throws IOException {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    history.add("excluded during the next call: " + name);
+    mount.exclude(name);
+    Step.Side cadastre = side(change, mount.run(change), mountedRoot);
+    mount.excludeNothing();
+    Step step =
+        new Step(
+            store,
+            syncs,
+            tree,
+            change,
+            side(change, store.run(bareRoot, change), bareRoot),
+            cadastre);
+    step.violation().ifPresent(text -> tally.fail(change.operation() + " " + text, report(step)));
+    continueAfter(step);
+  }
+
+  /** Continues with the tree that Cadastre has left. */
+  private void continueAfter(Step step) throws IOException {
+    history.add(step.call() + " -> " + step.cadastre().outcome().verdict());
+    tree = step.cadastre().tree();
+    if (!step.bare().tree().equals(tree)) {
       store.delete(bareRoot);
       bareRoot = store.create(tree);
     }

@@ -4,9 +4,6 @@ import io.cadastre.cli.base.CliEnvironment;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.tools.StorageTools;
 import io.cadastre.core.error.ErrorCode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -97,14 +94,6 @@ final class CliReference {
       """;
 
   private CliReference() {}
-
-  /** Writes the page to the file named by the argument. */
-  public static void main(String[] arguments) throws IOException {
-    if (arguments.length != 1) {
-      throw new IllegalArgumentException("expected one argument: the file to write");
-    }
-    Files.writeString(Path.of(arguments[0]), text());
-  }
 
   static String text() {
     CommandLine root = CommandLines.create(CliEnvironment.ofProcess(), new StorageTools());

@@ -1,18 +1,7 @@
 package io.cadastre.core.config;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
-/**
- * Writes the reference page of all keys. Run it with the page's path, from the top of the checkout:
- *
- * <pre>
- * mvn -q -pl core compile
- * java -cp core/target/classes io.cadastre.core.config.ConfigReference docs/reference/configuration.md
- * </pre>
- */
-public final class ConfigReference {
+/** Generates the reference page of all keys. {@code ConfigReferenceTest} writes it. */
+final class ConfigReference {
   private static final String HEAD =
       """
       # Configuration
@@ -77,15 +66,6 @@ public final class ConfigReference {
       """;
 
   private ConfigReference() {}
-
-  public static void main(String[] args) throws IOException {
-    if (args.length != 1) {
-      System.err.println(
-          "usage: ConfigReference FILE, for example docs/reference/configuration.md");
-      System.exit(2);
-    }
-    Files.writeString(Path.of(args[0]), page());
-  }
 
   /** The whole page, in Markdown. */
   static String page() {

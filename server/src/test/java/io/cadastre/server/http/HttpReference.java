@@ -11,9 +11,6 @@ import io.cadastre.server.http.request.Route;
 import io.cadastre.server.http.request.Schema;
 import io.cadastre.server.http.routes.CommonSchemas;
 import io.cadastre.server.http.routes.Routes;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -23,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the reference page of the HTTP API from {@link Routes}, and writes openapi.json beside
- * it. Run it with the page's path.
+ * Generates the reference page of the HTTP API from {@link Routes}. {@code HttpReferenceTest}
+ * writes it.
  */
-public final class HttpReference {
+final class HttpReference {
   private static final String HEAD =
       """
       # HTTP API reference
@@ -74,15 +71,6 @@ public final class HttpReference {
             routes.stream().flatMap(route -> route.doc().responses().stream()))
         .flatMap(Schema::referenced)
         .forEach(schema -> shared.put(schema.name(), schema));
-  }
-
-  public static void main(String[] args) throws IOException {
-    if (args.length != 1) {
-      System.err.println("usage: HttpReference FILE, for example docs/reference/http.md");
-      System.exit(2);
-    }
-    Files.writeString(Path.of(args[0]), page());
-    Files.writeString(Path.of(args[0]).resolveSibling("openapi.json"), OpenApi.TEXT);
   }
 
   /** The whole page, in Markdown. */

@@ -1,12 +1,13 @@
 /**
- * The open stores, and what their entries mean. {@link io.cadastre.server.mount.MountedFileSystems} maps each mount to its
- * decorated store, and {@link io.cadastre.server.mount.RekeyedStore} reloads secrets when their
- * files change. {@link io.cadastre.server.mount.NameStates} gives each name of a mount its state, and
- * {@link io.cadastre.server.mount.StoreRows} turns a store's status into a row.
+ * The open stores, and what their entries mean. {@link io.cadastre.server.mount.MountedFileSystems}
+ * maps each mount to its decorated store, and {@link io.cadastre.server.mount.RekeyedStore} reloads
+ * secrets when their files change. {@link io.cadastre.server.mount.NameStates} gives each name of a
+ * mount its state, and {@link io.cadastre.server.mount.StoreRows} turns a store's status into a
+ * row.
  *
- * <p>Imports {@code core.mount}, {@code core.time}, {@code journal}, {@code ufs.spi} and {@code ufs.decorate}; used
- * by {@code server.sync}, {@code server.namespace} and {@code server.bootstrap}. Invariant: every
- * request to a store has a deadline, and a response is trusted only if the store's root is still
- * the one that was mounted.
+ * <p>Imports {@code core.mount}, {@code core.time}, {@code journal}, {@code ufs.spi} and {@code
+ * ufs.decorate}; used by {@code server.sync}, {@code server.namespace} and {@code
+ * server.bootstrap}. Invariant: every request to a store has a deadline, and a response is trusted
+ * only if the store's root is still the one that was mounted.
  */
 package io.cadastre.server.mount;

@@ -6,7 +6,8 @@
  * io.cadastre.server.transaction.StoreChangeRunner} applies changes to stores under intents.
  *
  * <p>Shared by {@code server.namespace} and {@code server.sync}, so that they do not depend on each
- * other to write. Imports {@code server.access}, {@code server.effects}, {@code server.lock}, {@code server.cache}, {@code journal} and {@code
- * core}. Invariant: no change is visible or acknowledged before it is committed and applied.
+ * other to write. Imports {@code server.access}, {@code server.effects}, {@code server.lock},
+ * {@code server.cache}, {@code journal} and {@code core}. Invariant: no change is visible or
+ * acknowledged before it is committed and applied.
  */
 package io.cadastre.server.transaction;

@@ -20,6 +20,7 @@ const WARNING_COMMANDS = {
   BACKUP_REPOSITORY_IN_USE: 'cadastre journal backups',
   LOG_ARCHIVE_INCOMPLETE: 'cadastre journal backups',
   STORE_EVENTS_INCOMPLETE: 'cadastre fs mounts',
+  STORE_EVENTS_FAILING: 'cadastre fs mounts -l',
   MOUNT_WASTEFUL: 'cadastre fs mounts -l',
 };
 

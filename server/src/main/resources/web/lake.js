@@ -12,6 +12,7 @@ const WAIT_MILLIS = 1000;
 /** A gateway announces itself every 5 seconds. */
 const SILENT_MILLIS = 20000;
 
+const EVENT_STATES = { failing: 'The source is failing.', unproven: 'No event has arrived yet.' };
 const CAUSES = { read: 'due reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands' };
 
 /** The requests of the open view. They start anew with each view, because the user may have changed. */
@@ -63,7 +64,9 @@ function facts({ path, events, options, state }) {
     'Last full sync': ago(state.syncedMillis),
     Events: events && [`${count(events.changes)} received, ${count(events.missed)} missed`,
       state.lagMillis !== undefined && h('span', { class: state.lagMillis > 60000 && 'warn' }, `; lag ${span(state.lagMillis)}`),
-      h('div', { class: 'soft' }, visible(events.source), ', read ', ago(events.readMillis))],
+      EVENT_STATES[events.state] && h('div', { class: 'warn' }, EVENT_STATES[events.state]),
+      h('div', { class: 'soft' }, visible(events.source), ', read ', ago(events.readMillis),
+        events.deliveredMillis ? [', last event ', ago(events.deliveredMillis)] : '')],
     Size: state.files !== undefined && `${plural(state.files, 'file')}, ${size(state.bytes)}${state.loaded ? '' : ' loaded so far'}`,
     Served: balance && `${plural(balance.listings, 'listing')}, ${plural(balance.lookups, 'lookup')}`,
     Saved: balance && `${plural(balance.saved, 'request')} (estimated)`,

@@ -63,6 +63,7 @@ public final class MountStateText {
                   + " received, "
                   + count(events.getMissed())
                   + " missed"
+                  + delivery(events, nowMillis)
                   + (state.hasLagMillis()
                       ? "; synced with a lag of " + TimeText.elapsed(state.getLagMillis())
                       : "")));
@@ -74,6 +75,17 @@ public final class MountStateText {
       addBalance(lines, state.getBalance(), nowMillis);
     }
     return lines;
+  }
+
+  private static String delivery(MountEvents events, long nowMillis) {
+    return switch (events.getState()) {
+      case "unproven" -> "; unproven, because no event has arrived yet";
+      case "failing" -> "; FAILING";
+      default ->
+          events.getDeliveredMillis() == 0
+              ? ""
+              : "; last event " + ago(events.getDeliveredMillis(), nowMillis);
+    };
   }
 
   private static void addBalance(List<String> lines, MountBalance balance, long nowMillis) {

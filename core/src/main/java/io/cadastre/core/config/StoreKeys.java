@@ -82,6 +82,34 @@ public interface StoreKeys {
               "How often mounts that receive store events are fully compared with their stores,"
                   + " to find and count changes that no event reported. 0 disables this audit.");
 
+  ConfigKey<Duration> EVENTS_MAX_DELAY =
+      key("cadastre.master.ufs.events.max.delay", DurationType.between("100ms", "1d"))
+          .defaultValue("2m")
+          .doc(
+              "How late a store event may arrive. If a sync finds a change that no event reports within"
+                  + " this time, the event source counts as failing.");
+
+  ConfigKey<Duration> EVENTS_SAMPLE_INTERVAL =
+      key("cadastre.master.ufs.events.sample.interval", DurationType.between("0", "1d"))
+          .defaultValue("1m")
+          .doc(
+              "How often the leader syncs a sample of the directories of each mount that receives store"
+                  + " events, to verify those events. 0 disables the samples.");
+
+  ConfigKey<Integer> EVENTS_SAMPLE_REQUESTS =
+      key("cadastre.master.ufs.events.sample.requests", ValueTypes.integer(1, 10_000, "requests"))
+          .defaultValue("10")
+          .doc(
+              "The requests that one sample may spend on directories that are being read. A mount that"
+                  + " nobody reads gets one.");
+
+  ConfigKey<Duration> EVENTS_FALLBACK_INTERVAL =
+      key("cadastre.master.ufs.events.fallback.interval", DurationType.betweenOrNever("0", "3650d"))
+          .defaultValue("1m")
+          .doc(
+              "The longest sync interval of a mount while its event source is failing. -1 disables this"
+                  + " fallback. Use the same value on every master.");
+
   ConfigKey<Integer> EVENTS_SOURCES_MAX =
       key("cadastre.master.ufs.events.sources.max", ValueTypes.integer(1, 1_000, "sources"))
           .defaultValue("100")

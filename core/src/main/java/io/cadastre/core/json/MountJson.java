@@ -106,7 +106,9 @@ public final class MountJson {
     Json json =
         Json.object()
             .put("source", events.getSource())
+            .putIfPresent("state", events.getState())
             .time("read", events.getReadMillis())
+            .time("delivered", events.getDeliveredMillis())
             .put("changes", events.getChanges())
             .put("missed", events.getMissed())
             .put("gaps", events.getGaps());

@@ -22,6 +22,12 @@ public interface StoreMetricNames {
           .unit("changes")
           .advice("If it rises, events are lost or are read too late.")
           .help("Changes that a comparison found and that no event had reported.");
+  MetricName EVENTS_FAILING =
+      EVENTS
+          .gauge("cadastre.events.failing")
+          .unit("mounts")
+          .advice("Above 0, `cadastre fs mounts` shows the cause.")
+          .help("Mounts whose event source is failing.");
   MetricName EVENTS_BACKLOG =
       EVENTS
           .gauge("cadastre.events.backlog", "source")

@@ -80,6 +80,10 @@ class ConfigKeysTest {
       cadastre.ufs.listing.sort.memory = heap / 8, at most 64MB
       cadastre.master.ufs.events.gap.pause = 1m
       cadastre.master.ufs.events.compare.interval = 1d
+      cadastre.master.ufs.events.max.delay = 2m
+      cadastre.master.ufs.events.sample.interval = 1m
+      cadastre.master.ufs.events.sample.requests = 10
+      cadastre.master.ufs.events.fallback.interval = 1m
       cadastre.master.ufs.events.sources.max = 100
       cadastre.master.balance.window = 1h
       cadastre.master.ufs.changes.max = 50000 per GB of disk, from 1 million to 100 million

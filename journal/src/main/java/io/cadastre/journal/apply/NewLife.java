@@ -103,6 +103,7 @@ final class NewLife {
         batch.delete(Family.EVENTS, rows.key());
       }
     }
+    tables.reload(EventRows.TABLE);
   }
 
   private void endTasks() {

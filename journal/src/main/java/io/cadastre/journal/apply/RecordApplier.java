@@ -12,7 +12,6 @@ import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.PlannedOperation;
-import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
 import io.cadastre.journal.record.proto.PutTask;
@@ -170,10 +169,7 @@ final class RecordApplier {
       case PUT_PEER -> peers.put(record.getPutPeer());
       case REMOVE_PEER -> peers.remove(record.getRemovePeer());
       case PUT_POSITION -> peers.put(record.getPutPosition());
-      case PUT_EVENT_SOURCE -> putEventSource(record.getPutEventSource());
-      case REMOVE_EVENT_SOURCE ->
-          batch.delete(
-              Family.EVENTS, KeyLayout.eventSource(record.getRemoveEventSource().getName()));
+
       case COUNT_ROWS -> countRows(record.getCountRows());
       case WRITE_LEASE -> LeaseRows.apply(batch, state, record.getWriteLease());
       case PUT_KEY_LEASE -> LeaseRows.apply(batch, state, record.getPutKeyLease());
@@ -226,15 +222,6 @@ final class RecordApplier {
       storeChanges.add(change);
       changes.storeChanged();
     }
-  }
-
-  private void putEventSource(PutEventSource source) {
-    require(!source.getName().isEmpty(), "PutEventSource without a name");
-    require(state.formatLevel >= FormatVersion.STORE_EVENTS, "PutEventSource is too new");
-    batch.put(
-        Family.EVENTS,
-        KeyLayout.eventSource(source.getName()),
-        source.toBuilder().setClusterMillis(state.clusterMillis).build().toByteArray());
   }
 
   private void countRows(CountRows limits) {

@@ -11,8 +11,9 @@ import java.util.Set;
  * A feature's replicated state: its records, its rows, and an image of the rows that every view
  * holds in memory ({@link AppliedView#image}). {@link ReplicatedTables} lists all tables.
  *
- * <p>The apply thread reloads the whole image after each batch that changes the table. A table must
- * therefore be bounded, and change rarely. An implementation has no state of its own.
+ * <p>The apply thread reloads the whole image after each batch that changes it. A table must
+ * therefore be bounded, and its image must change rarely. An implementation has no state of its
+ * own.
  *
  * @param <T> the image; immutable
  */
@@ -40,6 +41,11 @@ public abstract class ReplicatedTable<T> {
    * @throws ApplyException if the record does not fit the state
    */
   abstract void apply(JournalRecord record, StoreBatch batch, ClusterState state);
+
+  /** Whether a record, which is not applied yet, requires a new image. */
+  boolean changesImage(JournalRecord record, StoreBatch batch) {
+    return true;
+  }
 
   /**
    * Builds the image from the committed rows. There are none below the table's format level.

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
  */
 public final class ReplicatedTables {
   /** Register a new table here. */
-  public static final List<ReplicatedTable<?>> ALL = List.of(ReadOnlyRow.TABLE, TokenRows.TABLE);
+  public static final List<ReplicatedTable<?>> ALL =
+      List.of(ReadOnlyRow.TABLE, TokenRows.TABLE, EventRows.TABLE);
 
   /** Fails if two tables claim the same kind of record. */
   private static final Map<JournalRecord.KindCase, ReplicatedTable<?>> BY_RECORD =
@@ -58,7 +59,14 @@ public final class ReplicatedTables {
     if (state.formatLevel < table.formatLevel()) {
       throw new ApplyException(name(record) + " is too new", state.stateIndex());
     }
+    if (table.changesImage(record, batch)) {
+      changed.add(table);
+    }
     table.apply(record, batch, state);
+  }
+
+  /** The rows of a table were changed without one of its records. */
+  void reload(ReplicatedTable<?> table) {
     changed.add(table);
   }
 

@@ -12,7 +12,6 @@ import io.cadastre.journal.record.proto.DirectoryKeys;
 import io.cadastre.journal.record.proto.OpenIntent;
 import io.cadastre.journal.record.proto.OperationAnswer;
 import io.cadastre.journal.record.proto.Peer;
-import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutKeyLease;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutPolicy;
@@ -106,7 +105,7 @@ final class StoreVerify {
     verifyAll(Family.TASKS, PutTask.parser());
     verifyAll(Family.CHANGES, StoreChanged.parser());
     verifyAll(Family.PEERS, Peer.parser());
-    verifyAll(Family.EVENTS, PutEventSource.parser());
+
     verifyAll(Family.KEYS, DirectoryKeys.parser());
     verifyAll(Family.KEY_LEASES, PutKeyLease.parser());
     verifyAll(Family.SKIPPED, SkippedRow.parser());

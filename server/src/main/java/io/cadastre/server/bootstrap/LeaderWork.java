@@ -22,6 +22,8 @@ import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.PreferredLeader;
 import io.cadastre.server.sync.event.BackgroundRate;
+import io.cadastre.server.sync.event.EventSamples;
+import io.cadastre.server.sync.event.EventSettings;
 import io.cadastre.server.sync.event.EventSources;
 import io.cadastre.server.sync.event.InvalidatedPaths;
 import io.cadastre.server.sync.task.MarkFlusher;
@@ -85,9 +87,15 @@ final class LeaderWork {
             ufs.mounted(),
             syncs.sync(),
             syncs.webhooks(),
-            configuration.get(ConfigKeys.EVENTS_GAP_PAUSE),
-            configuration.get(ConfigKeys.EVENTS_COMPARE_INTERVAL),
+            new EventSettings(
+                configuration.get(ConfigKeys.EVENTS_GAP_PAUSE),
+                configuration.get(ConfigKeys.EVENTS_COMPARE_INTERVAL),
+                configuration.get(ConfigKeys.EVENTS_MAX_DELAY)),
             metrics),
+        new EventSamples(
+            syncs.sync(),
+            configuration.get(ConfigKeys.EVENTS_SAMPLE_INTERVAL),
+            configuration.get(ConfigKeys.EVENTS_SAMPLE_REQUESTS)),
         new InvalidatedPaths(
             syncs.sync().invalidations(),
             new BackgroundRate(

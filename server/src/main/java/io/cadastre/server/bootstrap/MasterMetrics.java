@@ -9,6 +9,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.metrics.ProcessMetrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyMetrics;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.apply.ReadOnlyRow;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.store.Family;
@@ -93,6 +94,11 @@ final class MasterMetrics {
         MetricNames.READ_ONLY,
         journal,
         view -> view.image(ReadOnlyRow.TABLE).getOn() ? 1 : 0);
+    viewed(
+        metrics,
+        MetricNames.EVENTS_FAILING,
+        journal,
+        view -> view.image(EventRows.TABLE).failing().size());
     viewed(metrics, MetricNames.TOTALS_COMPLETE, journal, view -> view.hasTotals() ? 1 : 0);
     viewed(metrics, MetricNames.TOTALS_COUNTED, journal, view -> view.uncounted().countedRows());
     viewed(metrics, MetricNames.RECLAIM_PENDING, journal, MasterMetrics::detached);

@@ -134,11 +134,14 @@ final class MasterStatus implements NodeStatus, HealthSource {
                     + ReadOnlyGate.since(view.image(ReadOnlyRow.TABLE))
                     + " and refuses changes. `cadastre read-only status` shows who set that and why"));
       }
-      EventStanding.all(view).stream()
-          .map(EventStanding::problem)
-          .filter(problem -> !problem.isEmpty())
-          .map(WarningCode.STORE_EVENTS_INCOMPLETE::warning)
-          .forEach(all::add);
+      for (EventStanding source : EventStanding.all(view)) {
+        if (source.state() == EventStanding.State.FAILING) {
+          all.add(WarningCode.STORE_EVENTS_FAILING.warning(source.problem()));
+        }
+        if (!source.readProblem().isEmpty()) {
+          all.add(WarningCode.STORE_EVENTS_INCOMPLETE.warning(source.readProblem()));
+        }
+      }
     }
     return all;
   }

@@ -3,7 +3,9 @@ package io.cadastre.server.effects;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.DeleteInode;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.OpenIntentOrBuilder;
@@ -42,10 +44,25 @@ public record Effects(AppliedView view, LongSupplier ids, long nowMillis) {
    * store alone. No sync has compared the name of an incomplete file, so its removal invalidates
    * that name.
    */
-  public static List<JournalRecord> withoutStore(AppliedView view, List<JournalRecord> own) {
+  public static List<JournalRecord> withoutStore(
+      AppliedView view, NamespacePath path, List<JournalRecord> own) {
     List<JournalRecord> records = withMoves(view, own);
     records.addAll(Invalidations.ofAdopted(view, own));
+    boolean hasEvents =
+        view.mounts()
+            .resolve(path)
+            .filter(on -> view.image(EventRows.TABLE).all().contains(on.mount().mountId()))
+            .isPresent();
     for (JournalRecord record : own) {
+      if (hasEvents && (record.hasDeleteInode() || record.hasDetachSubtree())) {
+        // The sync that finds the entry again must not take it for a change without an event.
+        records.addAll(
+            EvidenceRule.outdatedListing(
+                view,
+                record.hasDeleteInode()
+                    ? record.getDeleteInode().getParentId()
+                    : record.getDetachSubtree().getParentId()));
+      }
       DeleteInode delete = record.getDeleteInode();
       if (record.hasDeleteInode()
           && InodeRow.body(row(view, delete.getParentId(), delete.getName())).getIncomplete()) {

@@ -6,6 +6,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -15,12 +16,14 @@ import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.CheckRun;
 import io.cadastre.ufs.spi.Finding;
 import io.cadastre.ufs.spi.StoreDeadline;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Checks that a store delivers events to a mount's webhook. If the run has written to the store,
- * one of those writes must arrive. Otherwise the check reports what has arrived so far.
+ * Checks that a mount's events arrive. If the run has written to a store with a webhook, one of
+ * those writes must arrive. Otherwise the check reports the state of the event source.
  */
 final class DeliveryCheck {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -45,30 +48,39 @@ final class DeliveryCheck {
   }
 
   void run(CheckRun run) {
-    if (mount.options().stream()
-        .anyMatch(option -> option.name().equals(MountOption.WEBHOOK_SECRET))) {
+    boolean webhook =
+        mount.options().stream()
+            .anyMatch(option -> option.name().equals(MountOption.WEBHOOK_SECRET));
+    if (webhook && !run.claimed().isEmpty()) {
+      run.check("delivery", deadline -> await(run.scratch(), deadline));
+    } else if (webhook || source().isPresent()) {
       run.check(
-          "delivery",
-          deadline -> run.claimed().isEmpty() ? received() : await(run.scratch(), deadline));
+          "delivery", deadline -> received(webhook ? REMEDY : "Check the store's notifications"));
     }
   }
 
-  private Finding received() {
+  private Optional<EventStanding> source() {
     try (AppliedView view = leadership.view()) {
-      long changes =
-          EventStanding.all(view).stream()
-              .filter(source -> source.isNamedBy(mount.mountId()))
-              .mapToLong(source -> source.row().getMountedChanges())
-              .sum();
-      return changes > 0
-          ? Finding.ok(
-              "The webhook has received "
-                  + changes
-                  + " changes; --test-writes on a writable mount also checks that it still does")
-          : Finding.warning(
-              "The webhook has received no change yet",
-              "Write an object, and check again. " + REMEDY);
+      return EventStanding.all(view).stream()
+          .filter(source -> source.isNamedBy(mount.mountId()))
+          .max(Comparator.comparing(EventStanding::state));
     }
+  }
+
+  private Finding received(String remedy) {
+    EventStanding source = source().orElse(new EventStanding(PutEventSource.getDefaultInstance()));
+    return switch (source.state()) {
+      case FAILING -> Finding.failed("Events do not arrive reliably: " + source.problem(), remedy);
+      case UNPROVEN ->
+          Finding.warning(
+              "The event source has reported no change yet",
+              "Write a file, and check again. " + remedy);
+      case WORKING ->
+          Finding.ok(
+              "The event source has reported "
+                  + source.row().getMountedChanges()
+                  + " changes, and is not known to be failing");
+    };
   }
 
   private Finding await(String scratch, StoreDeadline deadline) {
@@ -78,7 +90,15 @@ final class DeliveryCheck {
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
-    return Finding.ok("The store has delivered an event for the test writes");
+    String delivered = "The store has delivered an event for the test writes";
+    return source()
+        .filter(source -> source.state() == EventStanding.State.FAILING)
+        .map(
+            source ->
+                Finding.warning(
+                    delivered + ", but " + source.problem(),
+                    "If the warning stays, the store omits some events; set a sync interval"))
+        .orElse(Finding.ok(delivered));
   }
 
   private boolean hasArrived(String scratch) {

@@ -13,7 +13,9 @@ import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.ufs.spi.SecretOptions;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsLocation;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Turns the mount table into what callers get: secrets hidden. Stateless. */
 final class MountReader {
@@ -47,7 +49,7 @@ final class MountReader {
     }
     events.stream()
         .filter(source -> source.isNamedBy(mount.mountId()))
-        .findFirst()
+        .max(Comparator.comparing(EventStanding::state))
         .ifPresent(source -> add(entry, source));
     mount
         .options()
@@ -73,7 +75,9 @@ final class MountReader {
             .setGaps(row.getGaps())
             .setGapMillis(row.getGapMillis())
             .setGapReason(row.getGapReason())
-            .setMissed(row.getMissed()));
+            .setMissed(row.getMissed())
+            .setState(source.state().name().toLowerCase(Locale.ROOT))
+            .setDeliveredMillis(row.getDeliveredMillis()));
     if (entry.getCondition().isEmpty() && !source.problem().isEmpty()) {
       entry.setCondition("EVENTS: " + source.problem());
     }

@@ -48,6 +48,8 @@ public enum WarningCode {
   LOG_ARCHIVE_INCOMPLETE,
   /** An event source of a store cannot be read, or may miss changes. */
   STORE_EVENTS_INCOMPLETE,
+  /** An event source has lost changes, or has not been read for too long. */
+  STORE_EVENTS_FAILING,
   /** A mount has sent more requests to its store than it has saved. */
   MOUNT_WASTEFUL;
 

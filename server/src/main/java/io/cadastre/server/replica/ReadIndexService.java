@@ -16,11 +16,13 @@ import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -32,11 +34,17 @@ import java.util.function.Supplier;
 public final class ReadIndexService {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final long SAMPLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Bounds the size of a request. */
+  private static final int MAX_SAMPLED_PATHS = 128;
+
   private final Supplier<Leadership> leaderships;
   private final JournalMember journal;
   private final ReadGate gate;
   private final SyncService sync;
   private final String groupId;
+  private volatile long nextSampleNanos = System.nanoTime();
 
   /**
    * @param leaderships throws NOT_LEADER if this master is not the leader
@@ -72,12 +80,45 @@ public final class ReadIndexService {
                 answer.setError(ErrorInfos.toProto(MetadataExceptions.unwrap(failure))).build());
   }
 
+  /**
+   * On a follower: passes the paths that it has read to the leader, which verifies their events.
+   */
+  public void addReadPaths(BarrierRequest.Builder request) {
+    if (System.nanoTime() - nextSampleNanos < 0) {
+      return;
+    }
+    nextSampleNanos = System.nanoTime() + SAMPLE_PAUSE_NANOS;
+    Collection<ReadPaths.Sample> samples = sync.readPaths().take().values();
+    samples.stream()
+        .flatMap(sample -> sample.subtrees().stream())
+        .limit(MAX_SAMPLED_PATHS)
+        .forEach(path -> request.addReadSubtrees(path.toString()));
+    samples.stream()
+        .flatMap(sample -> sample.others().stream())
+        .limit(MAX_SAMPLED_PATHS)
+        .forEach(path -> request.addReadPaths(path.toString()));
+  }
+
+  private void noteReadPaths(Leadership leadership, BarrierRequest request) {
+    if (request.getReadSubtreesCount() + request.getReadPathsCount() > 0) {
+      try (AppliedView view = leadership.view()) {
+        request
+            .getReadSubtreesList()
+            .forEach(path -> sync.readPaths().add(view, NamespacePath.of(path), true));
+        request
+            .getReadPathsList()
+            .forEach(path -> sync.readPaths().add(view, NamespacePath.of(path), false));
+      }
+    }
+  }
+
   private BarrierResponse point(
       Leadership leadership, BarrierRequest request, BarrierResponse.Builder answer) {
     ApplyEngine.Published published = journal.engine().published();
     if (!request.getRaftId().equals(journal.raftId())) {
       journal.tellCommit(request.getRaftId(), published.raftIndex());
     }
+    noteReadPaths(leadership, request);
     sync.staleMounts()
         .all()
         .forEach(

@@ -76,6 +76,9 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
         BarrierRequest.newBuilder().setGroupId(groupId).setRaftId(raftId);
     try {
       Connection current = connection();
+      if (current != null) {
+        own.addReadPaths(request);
+      }
       CompletableFuture<BarrierResponse> answer =
           current == null ? own.barrier(request.build()) : current.ask(request);
       return answer.thenApply(

@@ -8,6 +8,7 @@ import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.run.Observations;
 import io.cadastre.server.sync.run.SpanDigests;
+import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.Optional;
@@ -28,7 +29,8 @@ final class SyncMemory {
       MarkBuffer buffer,
       Freshness freshness,
       Observations observations,
-      SpanDigests digests) {}
+      SpanDigests digests,
+      UnreportedChanges unreported) {}
 
   SyncMemory(
       int maxAbsentPaths,
@@ -66,7 +68,14 @@ final class SyncMemory {
       MarkBuffer buffer = new MarkBuffer(leadership, metrics.marks);
       AbsentPathCache absent = new AbsentPathCache(maxAbsentPaths, facts, metrics.absent);
       Freshness freshness = new Freshness(rules(), new Marks(facts, buffer, failpoints), absent);
-      term = new Term(leadership, buffer, freshness, new Observations(), new SpanDigests());
+      term =
+          new Term(
+              leadership,
+              buffer,
+              freshness,
+              new Observations(),
+              new SpanDigests(),
+              new UnreportedChanges());
     }
     return term;
   }

@@ -290,6 +290,7 @@ final class SyncQueue {
               retries,
               term.observations(),
               term.digests(),
+              term.unreported(),
               new RunState(),
               memory.failpoints());
       request

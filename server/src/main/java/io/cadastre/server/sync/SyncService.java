@@ -12,6 +12,7 @@ import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
@@ -20,6 +21,7 @@ import io.cadastre.server.sync.pool.StoreWaiters;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.pool.SyncPool;
 import io.cadastre.server.sync.run.SyncSettings;
+import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
@@ -94,9 +96,23 @@ public final class SyncService {
         () -> memory.current().map(term -> term.freshness().absent().size()).orElse(0L));
   }
 
-  /** The mounts whose events or peer clusters are unreachable. */
+  /** The mounts whose peer clusters are unreachable. */
   public StaleMounts staleMounts() {
     return staleMounts;
+  }
+
+  public ReadPaths readPaths() {
+    return memory.rules().readPaths();
+  }
+
+  /** The changes that this term's syncs have found before any event. */
+  public UnreportedChanges unreported(Leadership leadership) {
+    return memory.of(leadership).unreported();
+  }
+
+  /** The syncs that verify store events. */
+  public SampleRuns samples() {
+    return new SampleRuns(queue);
   }
 
   /** The syncs that commands, schedules and tasks request. */

@@ -123,9 +123,9 @@ class EffectsTest {
 
   @Test
   void aDeleteWithoutTheStoreInvalidatesOnlyAnIncompleteFile() {
-    assertThat(describe(Effects.withoutStore(view, List.of(delete("open")))))
+    assertThat(describe(Effects.withoutStore(view, NamespacePath.ROOT, List.of(delete("open")))))
         .isEqualTo("delete open, ENTRY open");
-    assertThat(describe(Effects.withoutStore(view, List.of(delete("file")))))
+    assertThat(describe(Effects.withoutStore(view, NamespacePath.ROOT, List.of(delete("file")))))
         .isEqualTo("delete file");
   }
 

@@ -14,7 +14,12 @@ final class MountSchemas {
   private static final Schema EVENTS =
       Schema.object("MountEvents", "The state of a mount's event source.")
           .has("source", STRING, "The queue, name service or directory.")
+          .has(
+              "state",
+              STRING,
+              "`working`, `failing`, or `unproven` until the first event has arrived.")
           .time("read", "The time up to which events have been read.")
+          .time("delivered", "When the last event for a mount arrived; null if that is unknown.")
           .has("changes", INTEGER, "Changes that events have reported.")
           .has("missed", INTEGER, "Changes that a comparison found and that no event had reported.")
           .has("gaps", INTEGER, "How often events may have been lost.")

@@ -104,7 +104,7 @@ public final class DeleteOperation implements Operation {
     }
     boolean mounted = context.view().mounts().resolve(path).isPresent();
     return new Plan.Commit(
-        mounted ? Effects.withoutStore(context.view(), records) : records,
+        mounted ? Effects.withoutStore(context.view(), path, records) : records,
         Done.newBuilder().setInodeId(body.getId()).setChanged(true).build());
   }
 

@@ -139,7 +139,8 @@ public final class RestoreEntriesOperation implements Operation {
       batch.add(context.view(), request.getEntries(i), Optional.empty());
     }
     StoreChange.Effect effect = batch.finish();
-    return new Plan.Commit(Effects.withoutStore(context.view(), effect.records()), effect.done());
+    return new Plan.Commit(
+        Effects.withoutStore(context.view(), parent.path(), effect.records()), effect.done());
   }
 
   private RestoreBatch.Parent parent(PlanContext context, RestoreState state) {

@@ -5,8 +5,12 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.mount.NameState;
+import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.Coverage;
@@ -27,6 +31,8 @@ import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.spi.UfsListing;
+import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -116,7 +122,10 @@ public final class SyncRun {
     }
   }
 
-  /** For a read-ahead, whose directories may be much larger than estimated. The rest stays due. */
+  /**
+   * For a read-ahead or a sample, whose directories may be much larger than estimated. The rest
+   * stays due.
+   */
   public SyncRun limitedTo(int pages) {
     pagesLeft.set(pages);
     return this;
@@ -140,6 +149,52 @@ public final class SyncRun {
         });
     return context.progress().sum(Count.FILES)
         / Math.max(1, context.progress().sum(Count.DIRECTORIES));
+  }
+
+  /**
+   * Lists one page of the run's directory after a name, and compares the first entry that is not
+   * known.
+   */
+  public void findNewEntry(String after) throws InterruptedException {
+    run(
+        () -> {
+          List<UfsStatus> page;
+          context.progress().add(Count.LISTINGS);
+          try (UfsListing listing =
+              target.store().list(target.storePath(), after, context.storeDeadline())) {
+            page = listing.next(context.storeDeadline()).entries();
+          }
+          Optional<NamespacePath> unknown;
+          try (AppliedView view = context.leadership().view()) {
+            unknown =
+                context
+                    .directory(view, target.path())
+                    .flatMap(
+                        directory -> {
+                          NameStates.Directory names =
+                              context.namesIn(view, target, directory.id());
+                          return page.stream()
+                              .filter(
+                                  status ->
+                                      names
+                                              .entry(
+                                                  status.name(),
+                                                  status,
+                                                  view.get(
+                                                      Family.CHILDREN,
+                                                      KeyLayout.child(
+                                                          directory.id(), status.name())))
+                                              .state()
+                                          == NameState.NOT_LOADED)
+                              .findFirst()
+                              .map(status -> target.path().child(status.name()));
+                        });
+          }
+          if (unknown.isPresent()) {
+            own.lookups.run(target.at(unknown.get()));
+            ledger.finishDeletes(own.writer, false);
+          }
+        });
   }
 
   /**

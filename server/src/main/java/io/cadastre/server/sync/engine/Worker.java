@@ -118,6 +118,10 @@ final class Worker {
     writer.rest();
     if (!page.last() && !run.wantsMore()) {
       scan.abandon();
+      if (run.isRecursive()) { // The subtree must get no mark.
+        context.unsettled().add(scan.topId());
+      }
+
       return false;
     }
     return !page.last();

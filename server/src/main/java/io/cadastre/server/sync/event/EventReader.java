@@ -1,17 +1,17 @@
 package io.cadastre.server.sync.event;
 
 import com.codahale.metrics.Counter;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.StoreChanged;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.mount.WebhookSecrets;
@@ -20,9 +20,9 @@ import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
-import io.cadastre.ufs.spi.UfsException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +51,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private final List<MountPoint> mounts;
   private final long gapPauseMillis;
   private final EventAudit audit;
+  private final SourceMonitor monitor;
   private final Metrics metrics;
   private final Counter received;
   private final Counter gaps;
@@ -74,6 +75,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
       List<MountPoint> mounts,
       Duration gapPause,
       EventAudit audit,
+      SourceMonitor monitor,
       Metrics metrics) {
     this.stores = stores;
     this.source = events.name();
@@ -82,6 +84,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
     this.places = new MountedPlaces(stores, freshness, mounts);
     this.gapPauseMillis = gapPause.toMillis();
     this.audit = audit;
+    this.monitor = monitor;
     this.metrics = metrics;
     this.received = metrics.counter(MetricNames.EVENTS_CHANGES, source);
     this.gaps = metrics.counter(MetricNames.EVENTS_GAPS, source);
@@ -103,7 +106,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
       }
       long wait =
           Math.min(
-              Math.min(WAIT_MILLIS, audit.pauseMillis()),
+              Math.min(monitor.pauseMillis(), audit.pauseMillis()),
               known.getGapPending() ? gapPauseMillis : WAIT_MILLIS);
       StoreEvents.Batch batch = events.next(position, MAX_CHANGES, StoreDeadline.afterMillis(wait));
       events
@@ -118,9 +121,13 @@ final class EventReader implements LeaderTask, AutoCloseable {
       position = batch.position();
       failed = 0;
       return 0;
-    } catch (UfsException e) {
+    } catch (RuntimeException e) {
       if (Thread.interrupted() || leadership.isClosed()) {
         throw new InterruptedException();
+      }
+      if (e instanceof MetadataException refusal && refusal.code() == ErrorCode.NOT_LEADER) {
+        // The term continues if the transfer of leadership fails.
+        throw e;
       }
       return failed(leadership, e);
     }
@@ -137,33 +144,41 @@ final class EventReader implements LeaderTask, AutoCloseable {
     return events.push(notification);
   }
 
+  /** See {@link SourceMonitor#refused}. */
+  void refused(String reason, long nowMillis) {
+    monitor.refused(reason, nowMillis);
+  }
+
   /** The position up to which earlier leaders have read the events. */
   private PutEventSource stored(Leadership leadership) {
     try (AppliedView view = leadership.view()) {
-      byte[] row = view.get(Family.EVENTS, KeyLayout.eventSource(source));
-      return row == null
-          ? PutEventSource.newBuilder().setName(source).build()
-          : PutEventSource.parseFrom(row);
-    } catch (InvalidProtocolBufferException e) {
-      throw InvalidationWriter.corrupt(e);
+      return EventRows.find(view, source)
+          .orElse(PutEventSource.newBuilder().setName(source).build());
     }
   }
 
-  private long failed(Leadership leadership, UfsException failure) throws InterruptedException {
+  /**
+   * Records any failure to read or to journal a batch, and returns the pause before the next
+   * attempt.
+   */
+  private long failed(Leadership leadership, RuntimeException failure) throws InterruptedException {
     failures.inc();
     // The cause may have been fixed by the next attempt, for example a secret in a file.
     events.close();
     stores.openEvents(mounts.get(0)).ifPresent(this::use);
-    String problem = failure.getMessage();
-    if (known != null && !problem.equals(known.getProblem())) {
-      LOG.warn("Cannot read the event source {}: {}", source, problem);
+    if (known != null) {
+      String problem = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
       long now = leadership.clock().millis();
       PutEventSource.Builder next = named().setProblem(problem);
       if (known.getProblem().isEmpty()) {
         next.setProblemMillis(now);
       }
-      new InvalidationWriter(leadership).append(List.of(Records.of(next.build())));
-      known = next.build();
+      next.setInterrupted(monitor.isInterrupted(next, now));
+      if (!next.build().equals(known)) {
+        LOG.warn("Cannot read the event source {}: {}", source, problem);
+        new InvalidationWriter(leadership).append(List.of(Records.of(next.build())));
+        known = next.build();
+      }
     }
     return BACKOFF.millis(failed++);
   }
@@ -205,24 +220,35 @@ final class EventReader implements LeaderTask, AutoCloseable {
             .setWarning(events.warning().or(this::secretsProblem).orElse(""))
             .setClusterMillis(now);
     if (!untaken) {
-      next.clearProblem().clearProblemMillis();
+      next.clearProblem().clearProblemMillis().clearInterrupted();
+    }
+    if (!changes.isEmpty()) {
+      monitor.delivered(next, now);
     }
 
     next.setMountedChanges(known.getMountedChanges() + changes.size());
     Optional<MissedChanges.Result> missed = audit.missed(leadership, known.getComparedMillis());
     missed.ifPresent(
         found -> {
-          missedChanges.inc(found.changes().size());
           next.setMissed(known.getMissed() + found.changes().size());
+          if (found.isFailure()) {
+            monitor.fail(next, "the audit has found changes that no event reported", now);
+          }
           changes.addAll(found.everything() ? places.everything() : found.changes());
         });
     if (missed.isPresent() || known.getComparedMillis() == 0) {
       next.setComparedMillis(now);
     }
+    try (AppliedView view = leadership.view()) {
+      boolean isBehind =
+          batch.changes().size() >= MAX_CHANGES
+              || events.backlog().orElse(0) > batch.changes().size();
+      monitor.update(view, next, changes, isBehind, now);
+    }
     batch
         .gap()
         .ifPresent(why -> next.setGaps(known.getGaps() + 1).setGapReason(why).setGapPending(true));
-    if (next.getGapPending() && now - known.getGapMillis() >= gapPauseMillis) {
+    if (next.getGapPending() && now - next.getGapMillis() >= gapPauseMillis) {
       next.setGapPending(false).setGapMillis(now);
       changes.addAll(places.everything());
     }
@@ -231,6 +257,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
             || missed.isPresent()
             || batch.gap().isPresent()
             || !known.getProblem().equals(next.getProblem())
+            || known.getEvidenceMillis() != next.getEvidenceMillis()
             || !known.getWarning().equals(next.getWarning())
             || !known.getMountIdsList().equals(next.getMountIdsList());
     if (!news && now - known.getClusterMillis() < POSITION_MILLIS) {
@@ -240,6 +267,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
     boolean taken =
         new InvalidationWriter(leadership).journal(List.copyOf(changes), Records.of(row));
     if (taken) {
+      missedChanges.inc(row.getMissed() - known.getMissed());
+      gaps.inc(row.getGaps() - known.getGaps());
       known = row;
       count(batch);
     }
@@ -258,7 +287,6 @@ final class EventReader implements LeaderTask, AutoCloseable {
   private void count(StoreEvents.Batch batch) {
     received.inc(batch.changes().size());
     if (batch.gap().isPresent()) {
-      gaps.inc();
       LOG.info("Events from {} may be missing: {}", source, batch.gap().get());
     }
   }

@@ -5,13 +5,11 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutEventSource;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
-import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.sync.SyncService;
@@ -23,11 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,26 +44,19 @@ public final class EventSources implements LeaderTask {
   private final MountedFileSystems stores;
   private final SyncService sync;
   private final Webhooks webhooks;
-  private final Duration gapPause;
-  private final Duration auditInterval;
+  private final EventSettings settings;
   private final Metrics metrics;
 
-  /**
-   * @param gapPause the minimum time between two invalidations of everything, after gaps
-   * @param auditInterval how often to search for changes that no event has reported; 0 disables it
-   */
   public EventSources(
       MountedFileSystems stores,
       SyncService sync,
       Webhooks webhooks,
-      Duration gapPause,
-      Duration auditInterval,
+      EventSettings settings,
       Metrics metrics) {
     this.stores = stores;
     this.sync = sync;
     this.webhooks = webhooks;
-    this.gapPause = gapPause;
-    this.auditInterval = auditInterval;
+    this.settings = settings;
     this.metrics = metrics;
   }
 
@@ -117,7 +109,7 @@ public final class EventSources implements LeaderTask {
     Map<String, List<MountPoint>> wanted = new TreeMap<>();
     Map<String, List<MountPoint>> excess = new TreeMap<>();
     Map<String, StoreEvents> opened = new HashMap<>();
-    boolean all = true;
+    Map<MountPoint, String> unopened = new LinkedHashMap<>();
     // Oldest first, so that a new mount never displaces a source that is being read.
     for (MountPoint mount :
         mounts.all().stream().sorted(Comparator.comparingLong(MountPoint::mountId)).toList()) {
@@ -133,8 +125,7 @@ public final class EventSources implements LeaderTask {
           }
         }
       } catch (MetadataException e) {
-        all = false;
-        LOG.warn("Cannot read the events of {}: {}", mount.path(), e.getMessage());
+        unopened.put(mount, e.getMessage());
       }
     }
     // An existing reader continues, unless its mounts have changed.
@@ -157,55 +148,77 @@ public final class EventSources implements LeaderTask {
             readings.put(name, read(leadership, events, wanted.get(name)));
           }
         });
-    InvalidationWriter journal = new InvalidationWriter(leadership);
-    for (Map.Entry<String, List<MountPoint>> source : excess.entrySet()) {
-      journal.append(List.of(overLimit(source.getKey(), source.getValue())));
-    }
-    if (all) {
-      forget(leadership, name -> wanted.containsKey(name) || excess.containsKey(name));
-    }
-    return all;
+    List<PutEventSource> unread = new ArrayList<>();
+    excess.forEach(
+        (name, named) ->
+            unread.add(unread(name, named, EventSourceLimit.explained(stores.maxEventSources()))));
+    unopened.forEach(
+        (mount, problem) ->
+            unread.add(unread("of mount " + mount.mountId(), List.of(mount), problem)));
+    record(leadership, wanted.keySet(), unread, unopened.keySet());
+    return unopened.isEmpty();
   }
 
   /**
-   * The row of a source that is not read, as after the limit was lowered. It has no position, so a
-   * later reader has a gap.
+   * The row of a source that is not read. It has no position, so a later reader starts with a gap.
    */
-  private JournalRecord overLimit(String name, List<MountPoint> mounts) {
-    String problem = EventSourceLimit.explained(stores.maxEventSources());
-    LOG.warn("Not reading the event source {}: {}", name, problem);
-    return Records.of(
-        PutEventSource.newBuilder()
-            .setName(name)
-            .setProblem(problem)
-            .addAllMountIds(mounts.stream().map(MountPoint::mountId).toList())
-            .build());
+  private static PutEventSource unread(String name, List<MountPoint> mounts, String problem) {
+    LOG.warn("Not reading the events of {}: {}", mounts.get(0).path(), problem);
+    return PutEventSource.newBuilder()
+        .setName(name)
+        .setProblem(problem)
+        .setInterrupted(true)
+        .addAllMountIds(mounts.stream().map(MountPoint::mountId).toList())
+        .build();
   }
 
   private Reading read(Leadership leadership, StoreEvents events, List<MountPoint> mounts) {
-    EventAudit audit = new EventAudit(sync, auditInterval, mounts);
+    EventAudit audit = new EventAudit(sync, settings.auditInterval(), mounts);
+    SourceMonitor monitor =
+        new SourceMonitor(mounts, sync.unreported(leadership), settings.maxDelay());
     EventReader reader =
         new EventReader(
-            stores, sync.freshness(leadership), events, mounts, gapPause, audit, metrics);
+            stores,
+            sync.freshness(leadership),
+            events,
+            mounts,
+            settings.gapPause(),
+            audit,
+            monitor,
+            metrics);
     webhooks.add(mounts, reader);
     return new Reading(reader, new LeaderTasks(leadership, List.of(reader)), webhooks);
   }
 
-  /** Removes the positions of unused sources, so that a later reader starts with a gap. */
-  private static void forget(Leadership leadership, Predicate<String> wanted)
+  /**
+   * Journals the sources that are not read, and removes the positions of unused ones, so that a
+   * later reader starts with a gap.
+   *
+   * @param unopened the mounts whose sources have no known name now; they keep their positions
+   */
+  private void record(
+      Leadership leadership,
+      Set<String> read,
+      List<PutEventSource> unread,
+      Set<MountPoint> unopened)
       throws InterruptedException {
-    List<JournalRecord> gone = new ArrayList<>();
-    try (AppliedView view = leadership.view();
-        RowCursor rows = view.scan(Family.EVENTS, new byte[0], null)) {
-      for (; rows.valid(); rows.next()) {
-        String name = KeyLayout.text(rows.key());
-        if (!wanted.test(name)) {
-          gone.add(Records.removeEventSource(name));
+    List<JournalRecord> records = new ArrayList<>();
+    try (AppliedView view = leadership.view()) {
+      for (PutEventSource row : EventRows.all(view)) {
+        boolean isUsed =
+            read.contains(row.getName())
+                || (!row.getPosition().isEmpty()
+                    && unopened.stream()
+                        .anyMatch(mount -> row.getMountIdsList().contains(mount.mountId())));
+        if (!isUsed) {
+          records.add(Records.removeEventSource(row.getName()));
         }
       }
+      sync.unreported(leadership).retain(view.image(EventRows.TABLE).all());
     }
-    if (!gone.isEmpty()) {
-      new InvalidationWriter(leadership).append(gone);
+    unread.forEach(row -> records.add(Records.of(row)));
+    if (!records.isEmpty()) {
+      new InvalidationWriter(leadership).append(records);
     }
   }
 }

@@ -1,39 +1,59 @@
 package io.cadastre.server.sync.event;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.PutEventSource;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.RowCursor;
-import java.util.ArrayList;
 import java.util.List;
 
-/** How a source of events stands, as journaled: the same on every master. Immutable. */
+/** The journaled state of an event source, which is the same on every master. Immutable. */
 public record EventStanding(PutEventSource row) {
-  /** So many changes that lie on no mount are no accident. */
+  /** This many changes outside all mounts, and none inside, indicate a wrong source. */
   private static final int MANY_ELSEWHERE = 10;
 
-  /** Of all sources that are read. */
+  /**
+   * What is known about the delivery of events. The names in lower case are API. Later ones are
+   * worse.
+   */
+  public enum State {
+    WORKING,
+    /** It has never reported a change on a mount, and there is no evidence against it. */
+    UNPROVEN,
+    FAILING
+  }
+
   public static List<EventStanding> all(AppliedView view) {
-    List<EventStanding> all = new ArrayList<>();
-    try (RowCursor rows = view.scan(Family.EVENTS, new byte[0], null)) {
-      for (; rows.valid(); rows.next()) {
-        all.add(new EventStanding(PutEventSource.parseFrom(rows.value())));
-      }
-    } catch (InvalidProtocolBufferException e) {
-      throw new MetadataException(ErrorCode.CORRUPT, "A stored event source cannot be parsed", e);
-    }
-    return all;
+    return EventRows.all(view).stream().map(EventStanding::new).toList();
   }
 
   public boolean isNamedBy(long mountId) {
     return row.getMountIdsList().contains(mountId);
   }
 
-  /** What is wrong, in words; empty if nothing is. */
+  public State state() {
+    if (EventRows.isFailing(row)) {
+      return State.FAILING;
+    }
+    return row.getMountedChanges() == 0 ? State.UNPROVEN : State.WORKING;
+  }
+
+  /** The most serious problem, with its remedy; empty if there is none. */
   public String problem() {
+    if (state() != State.FAILING) {
+      return readProblem();
+    }
+    String failing = "the event source " + row.getName() + " is failing: ";
+    if (row.getInterrupted()) {
+      return failing + "it cannot be read: " + row.getProblem();
+    }
+    return failing
+        + row.getFailure()
+        + (row.getDeliveredMillis() > row.getEvidenceMillis()
+            ? ". Events have arrived since, so the warning ends unless more changes are missed"
+            : ". Check the store's notifications, and test them with `cadastre fs check-mount --test-writes`");
+  }
+
+  /** Why the source cannot be read, or may be incomplete; empty if there is no such reason. */
+  public String readProblem() {
     if (!row.getProblem().isEmpty()) {
       return "the event source " + row.getName() + " cannot be read: " + row.getProblem();
     }

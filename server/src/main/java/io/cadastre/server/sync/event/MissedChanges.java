@@ -39,13 +39,15 @@ final class MissedChanges implements DifferenceListener {
    *
    * @param changes those that were missed; only some of them if there are too many
    * @param everything whether the mounts must be invalidated as a whole instead
+   * @param isFailure whether every kind of source would have reported one of them
    */
-  record Result(List<StoreChanged> changes, boolean everything) {}
+  record Result(List<StoreChanged> changes, boolean everything, boolean isFailure) {}
 
   /**
    * @param lost whether the store no longer has what the namespace has at the path
    */
-  private record Candidate(NamespacePath path, StoreChanged change, boolean lost) {}
+  private record Candidate(
+      NamespacePath path, StoreChanged change, boolean lost, boolean needsEvent) {}
 
   private final Leadership leadership;
   private final Freshness freshness;
@@ -94,7 +96,13 @@ final class MissedChanges implements DifferenceListener {
     boolean below =
         kind != Difference.Kind.CHANGED && difference.getInStore() == InodeKind.DIRECTORY;
     boolean lost = kind == Difference.Kind.ONLY_IN_NAMESPACE || kind == Difference.Kind.OTHER_KIND;
-    return new Candidate(path, InvalidationWriter.changed(place, below), lost);
+    return new Candidate(
+        path,
+        InvalidationWriter.changed(place, below),
+        lost,
+        kind != Difference.Kind.CHANGED
+            || difference.getFieldsList().stream()
+                .anyMatch(field -> field.getName().equals("modified")));
   }
 
   private synchronized void add(AppliedView view, Candidate candidate) {
@@ -125,7 +133,8 @@ final class MissedChanges implements DifferenceListener {
           candidates.values().stream().filter(Candidate::lost).map(Candidate::path).toList();
       return new Result(
           candidates.values().stream().map(Candidate::change).toList(),
-          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost));
+          overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost),
+          candidates.values().stream().anyMatch(Candidate::needsEvent));
     }
   }
 

@@ -11,6 +11,7 @@ import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.WebhookSecrets;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
+import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,39 +41,57 @@ public final class Webhooks {
   public CompletableFuture<Void> receive(
       Leadership leadership, PushEvents request, long deadlineNanos) {
     NamespacePath path = NamespacePath.of(request.getPath());
+    String body = request.getBody().toStringUtf8();
     MountPoint mount;
     try (AppliedView view = leadership.view()) {
-      mount =
-          view.mounts()
-              .at(path)
-              .filter(found -> WebhookSecrets.read(found.options()).accepts(request.getSecret()))
-              .orElseThrow(
-                  () ->
-                      new MetadataException(
-                          ErrorCode.UNAUTHENTICATED,
-                          "The secret is wrong, or "
-                              + path
-                              + " is not a mount point with the option "
-                              + MountOption.WEBHOOK_SECRET));
+      mount = view.mounts().at(path).orElseThrow(() -> wrongSecret(path));
+    }
+    EventReader reader = readers.get(mount.mountId());
+    if (!WebhookSecrets.read(mount.options()).accepts(request.getSecret())) {
+      // A request that does not even name the bucket is not from its store.
+      if (reader != null
+          && mount.options().stream()
+              .anyMatch(option -> option.name().equals(MountOption.WEBHOOK_SECRET))
+          && body.contains('"' + UfsLocation.parse(mount.storeUri()).authority() + '"')) {
+        reader.refused("the store sends a wrong secret", leadership.clock().millis());
+      }
+      throw wrongSecret(path);
     }
     if (mount.inactive()) {
       throw InactiveMounts.refused(mount);
     }
-    EventReader reader = readers.get(mount.mountId());
     if (reader == null) {
       throw new MetadataException(
           ErrorCode.UNAVAILABLE,
           "The leader is not receiving this mount's events; see `cadastre fs mounts`");
     }
-    return reader
-        .push(request.getBody().toStringUtf8())
-        .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-        .exceptionally(
-            failure -> {
-              throw failure instanceof TimeoutException
-                  ? new MetadataException(
-                      ErrorCode.BUSY, "The changes were not journaled in time; send them again")
-                  : MetadataExceptions.unwrap(failure);
-            });
+    try {
+      return reader
+          .push(body)
+          .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+          .exceptionally(
+              failure -> {
+                throw failure instanceof TimeoutException
+                    ? new MetadataException(
+                        ErrorCode.BUSY, "The changes were not journaled in time; send them again")
+                    : MetadataExceptions.unwrap(failure);
+              });
+    } catch (MetadataException e) {
+      reader.refused(
+          e.code() == ErrorCode.INVALID_ARGUMENT
+              ? "they are not S3 event notifications"
+              : e.getMessage(),
+          leadership.clock().millis());
+      throw e;
+    }
+  }
+
+  private static MetadataException wrongSecret(NamespacePath path) {
+    return new MetadataException(
+        ErrorCode.UNAUTHENTICATED,
+        "The secret is wrong, or "
+            + path
+            + " is not a mount point with the option "
+            + MountOption.WEBHOOK_SECRET);
   }
 }

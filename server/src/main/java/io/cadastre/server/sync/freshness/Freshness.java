@@ -143,6 +143,7 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     if (read == null) {
       return Verdict.FRESH;
     }
+    rules.readPaths().add(view, read);
     SyncDepth depth = read.exists() && !read.isDirectory() ? SyncDepth.SELF : read.depth();
     Covering covering = covering(view, read, depth);
     Reason reason = reason(view, read, depth, covering, now);
@@ -378,6 +379,18 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     Covering covering = covering(view, read, SyncDepth.SELF);
     return (covering.uncovered() == Invalid.NOTHING && (read.exists() || covering.exists()))
         || absentMillis(view, read, covering) > 0;
+  }
+
+  /**
+   * Tests whether a valid listing still says that a directory lacks a name, given that it has no
+   * such entry.
+   */
+  public Predicate<String> listedAbsent(
+      AppliedView view, Resolution directory, NamespacePath mountPoint) {
+    Covering listing = marks.covering(view, directory, mountPoint, SyncDepth.CHILDREN);
+    StaleEntries invalid = marks.stale(view, directory.id());
+    return name ->
+        listing.exists() && listing.uncovered() != Invalid.ALL && invalid.sinceOrMerged(name) == 0;
   }
 
   private Optional<Read> atAnyAge(AppliedView view, NamespacePath path) {

@@ -13,6 +13,7 @@ import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,8 @@ public final class SyncRules {
   private final long defaultInterval;
   private final LoadType defaultLoadType;
   private final long silentInterval;
+  private final long fallbackInterval;
+  private final ReadPaths readPaths = new ReadPaths();
 
   public SyncRules(Configuration configuration, PathResolver resolver, StaleMounts staleMounts) {
     this.resolver = resolver;
@@ -51,6 +55,7 @@ public final class SyncRules {
     this.tables = new TableRule(resolver.facts());
     this.staleMounts = staleMounts;
     this.silentInterval = configuration.get(ConfigKeys.CLUSTERS_SILENT_SYNC_INTERVAL).toMillis();
+    this.fallbackInterval = configuration.get(ConfigKeys.EVENTS_FALLBACK_INTERVAL).toMillis();
     this.defaultInterval =
         configuration.get(ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL).toMillis();
     this.defaultLoadType =
@@ -196,17 +201,32 @@ public final class SyncRules {
 
   /**
    * Returns the first interval that is set by the call, the nearest path policy, the client or the
-   * master. If a configured interval is -1 and a peer cluster is unreachable, the fallback interval
-   * for that case applies.
+   * master. All but the call's own give way to a fallback interval while a peer cluster is
+   * unreachable or the mount's events are failing.
    */
   public long interval(AppliedView view, NamespacePath path, SyncOptions options) {
     if (options.hasIntervalMillis()) {
       return options.getIntervalMillis();
     }
     long configured = configuredInterval(view, path, options);
-    return configured < 0 && silentInterval >= 0 && isSilent(view, path)
-        ? silentInterval
-        : configured;
+    long interval =
+        configured < 0 && silentInterval >= 0 && isSilent(view, path) ? silentInterval : configured;
+    boolean isLonger = fallbackInterval >= 0 && (interval < 0 || interval > fallbackInterval);
+    return isLonger && hasFailingEvents(view, path) ? fallbackInterval : interval;
+  }
+
+  private static boolean hasFailingEvents(AppliedView view, NamespacePath path) {
+    Set<Long> failing = view.image(EventRows.TABLE).failing();
+    return !failing.isEmpty()
+        && view.mounts()
+            .resolve(path)
+            .filter(found -> failing.contains(found.mount().mountId()))
+            .isPresent();
+  }
+
+  /** The paths that callers have read on mounts with events. */
+  public ReadPaths readPaths() {
+    return readPaths;
   }
 
   private boolean isSilent(AppliedView view, NamespacePath path) {

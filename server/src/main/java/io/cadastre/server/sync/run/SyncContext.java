@@ -60,6 +60,7 @@ public record SyncContext(
     StoreRetries retries,
     Observations observations,
     SpanDigests digests,
+    UnreportedChanges unreported,
     RunState run,
     Failpoints failpoints) {
   /** A store that does not respond within less time is not at fault. */
@@ -88,7 +89,9 @@ public record SyncContext(
       SCHEDULE(RequestCause.SCHEDULE),
       INVALIDATION(RequestCause.EVENT),
       /** A dry run that stays out of the directories that only the store has. */
-      AUDIT(RequestCause.AUDIT);
+      AUDIT(RequestCause.AUDIT),
+      /** A small sync that verifies store events. */
+      SAMPLE(RequestCause.AUDIT);
 
       private final RequestCause cause;
 

@@ -88,6 +88,7 @@ final class DecisionRecords {
       }
       records.addAll(saved.get());
     }
+    new EventEvidence(context, view).note(pending, row);
     records.addAll(planned(view, pending, row));
     records.addAll(evidence.of(view, pending, row));
     return mended(records);
@@ -154,6 +155,7 @@ final class DecisionRecords {
       return List.of();
     }
     List<JournalRecord> records = new ArrayList<>();
+    new EventEvidence(context, view).noteCreates(creates);
     List<byte[]> names = new ArrayList<>(creates.size());
     List<byte[]> rows = new ArrayList<>(creates.size());
     for (Pending pending : creates) {

@@ -1,0 +1,109 @@
+package io.cadastre.journal.apply;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.journal.record.proto.JournalRecord;
+import io.cadastre.journal.record.proto.JournalRecord.KindCase;
+import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.RowReader;
+import io.cadastre.journal.store.StoreBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The family `events`: the position and the state of each event source, by its name. */
+public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
+  public static final EventRows TABLE = new EventRows();
+
+  /** The ids of the mounts that have an event source, and of those whose source is failing. */
+  public record Mounts(Set<Long> all, Set<Long> failing) {}
+
+  private EventRows() {
+    super(
+        FormatVersion.STORE_EVENTS,
+        Set.of(KindCase.PUT_EVENT_SOURCE, KindCase.REMOVE_EVENT_SOURCE),
+        Family.EVENTS,
+        PutEventSource.parser());
+  }
+
+  public static Optional<PutEventSource> find(RowReader rows, String name) {
+    return Optional.ofNullable(rows.get(Family.EVENTS, KeyLayout.eventSource(name)))
+        .map(EventRows::parse);
+  }
+
+  public static List<PutEventSource> all(RowReader rows) {
+    List<PutEventSource> all = new ArrayList<>();
+    try (RowCursor sources = rows.scan(Family.EVENTS, new byte[0], null)) {
+      for (; sources.valid(); sources.next()) {
+        all.add(parse(sources.value()));
+      }
+    }
+    return all;
+  }
+
+  /** Whether the mounts of a source must not rely on its events. */
+  public static boolean isFailing(PutEventSource source) {
+    return !source.getFailure().isEmpty() || source.getInterrupted();
+  }
+
+  private static PutEventSource parse(byte[] row) {
+    try {
+      return PutEventSource.parseFrom(row);
+    } catch (InvalidProtocolBufferException e) {
+      throw new MetadataException(ErrorCode.CORRUPT, "A stored event source cannot be parsed", e);
+    }
+  }
+
+  /** Every batch of events moves a position, which is not part of the image. */
+  @Override
+  boolean changesImage(JournalRecord record, StoreBatch batch) {
+    PutEventSource next = record.getPutEventSource();
+    byte[] row =
+        record.hasPutEventSource()
+            ? batch.get(Family.EVENTS, KeyLayout.eventSource(next.getName()))
+            : null;
+    if (row == null) {
+      return true;
+    }
+    PutEventSource known = parse(row);
+    return isFailing(known) != isFailing(next)
+        || !known.getMountIdsList().equals(next.getMountIdsList());
+  }
+
+  @Override
+  void apply(JournalRecord record, StoreBatch batch, ClusterState state) {
+    if (record.hasRemoveEventSource()) {
+      batch.delete(Family.EVENTS, KeyLayout.eventSource(record.getRemoveEventSource().getName()));
+      return;
+    }
+    PutEventSource source = record.getPutEventSource();
+    if (source.getName().isEmpty()) {
+      throw new ApplyException("PutEventSource without a name", state.stateIndex());
+    }
+    batch.put(
+        Family.EVENTS,
+        KeyLayout.eventSource(source.getName()),
+        source.toBuilder().setClusterMillis(state.clusterMillis).build().toByteArray());
+  }
+
+  @Override
+  Mounts load(RowReader store) {
+    List<PutEventSource> sources = all(store);
+    return new Mounts(
+        mountIds(sources.stream()), mountIds(sources.stream().filter(EventRows::isFailing)));
+  }
+
+  private static Set<Long> mountIds(Stream<PutEventSource> sources) {
+    return sources
+        .flatMap(source -> source.getMountIdsList().stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+}

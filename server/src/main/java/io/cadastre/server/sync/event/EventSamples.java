@@ -1,0 +1,99 @@
+package io.cadastre.server.sync.event;
+
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
+import io.cadastre.server.sync.SampleRuns.Sample;
+import io.cadastre.server.sync.SyncService;
+import io.cadastre.server.sync.freshness.ReadPaths;
+import io.cadastre.server.sync.run.Count;
+import io.cadastre.server.transaction.LeaderTask;
+import io.cadastre.server.transaction.Leadership;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Regularly syncs a few directories of each mount with events, those that callers read first. The
+ * syncs are ordinary ones, so they correct what they find, and {@link SourceMonitor} learns of it
+ * as from any other sync. A hung store holds up only its own mount.
+ */
+public final class EventSamples implements LeaderTask {
+  private static final Logger LOG = LoggerFactory.getLogger(EventSamples.class);
+
+  private final SyncService sync;
+  private final Duration interval;
+  private final int requests;
+
+  /**
+   * @param interval between rounds; 0 disables the task
+   * @param requests the budget of one round on a mount that is being read
+   */
+  public EventSamples(SyncService sync, Duration interval, int requests) {
+    this.sync = sync;
+    this.interval = interval;
+    this.requests = requests;
+  }
+
+  @Override
+  public String name() {
+    return "event-samples";
+  }
+
+  @Override
+  public long runOnce(Leadership leadership) throws InterruptedException {
+    Random random = new Random(leadership.clock().millis());
+    Map<Long, CompletableFuture<Void>> rounds = new HashMap<>();
+    while (!interval.isZero() && !leadership.isClosed()) {
+      Thread.sleep(interval.toMillis());
+      rounds.values().removeIf(CompletableFuture::isDone);
+      Map<Long, ReadPaths.Sample> read = sync.readPaths().take();
+      try (AppliedView view = leadership.view()) {
+        for (MountPoint mount : view.mounts().all()) {
+          long id = mount.mountId();
+          if (view.image(EventRows.TABLE).all().contains(id)
+              && !mount.inactive()
+              && !mount.guarded()
+              && !rounds.containsKey(id)) {
+            SamplePicker picker = new SamplePicker(view, sync.freshness(leadership), mount, random);
+            rounds.put(
+                id,
+                read.containsKey(id)
+                    ? run(leadership, mount, picker.of(read.get(id), requests).iterator(), requests)
+                    : run(leadership, mount, picker.any().stream().iterator(), 1));
+          }
+        }
+      }
+    }
+    return TimeUnit.DAYS.toMillis(1);
+  }
+
+  /** Runs one sample after the other, until the requests are spent or the store fails. */
+  private CompletableFuture<Void> run(
+      Leadership leadership, MountPoint mount, Iterator<Sample> samples, long left) {
+    if (left <= 0 || !samples.hasNext()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.completedFuture(samples.next())
+        .thenCompose(sample -> sync.samples().start(leadership, mount, sample, (int) left))
+        .thenCompose(
+            ended -> {
+              boolean storeFails =
+                  ended.isBlocked() && ended.blockedCode() != ErrorCode.STORE_REFUSED;
+              long spent = Math.max(1, ended.sum(Count.LISTINGS) + ended.sum(Count.LOOKUPS));
+              return run(leadership, mount, samples, storeFails ? 0 : left - spent);
+            })
+        .exceptionally(
+            failure -> {
+              LOG.debug("Cannot sample {}: {}", mount.path(), failure.getMessage());
+              return null;
+            });
+  }
+}

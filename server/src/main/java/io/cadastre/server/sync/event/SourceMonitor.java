@@ -1,0 +1,195 @@
+package io.cadastre.server.sync.event;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.config.DurationType;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutMount;
+import io.cadastre.journal.record.proto.StoreChanged;
+import io.cadastre.journal.store.Family;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.sync.run.UnreportedChanges;
+import io.cadastre.server.sync.run.UnreportedChanges.Change;
+import io.cadastre.ufs.spi.StorePlace;
+import io.cadastre.ufs.spi.UfsPath;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether one event source is failing, and when it has recovered. Silence is no evidence
+ * for either. Used by the thread of one reader, except for {@link #refused}.
+ *
+ * <p>A recovery invalidates the source's mounts, which costs a full listing. A source that omits
+ * only some events would repeat that forever, so each relapse doubles the time for which it must be
+ * without fault.
+ */
+final class SourceMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceMonitor.class);
+  private static final long RELAPSE_MILLIS = TimeUnit.DAYS.toMillis(1);
+  private static final int MAX_DOUBLINGS = 9;
+
+  /** The first notification that was refused after the last delivery. */
+  private record Refusal(String reason, long millis) {}
+
+  private final List<MountPoint> mounts;
+  private final UnreportedChanges unreported;
+  private final long delayMillis;
+  private final AtomicReference<Refusal> refusal = new AtomicReference<>();
+
+  SourceMonitor(List<MountPoint> mounts, UnreportedChanges unreported, Duration maxDelay) {
+    this.mounts = mounts;
+    this.unreported = unreported;
+    this.delayMillis = maxDelay.toMillis();
+  }
+
+  /** The longest allowed time between two calls of {@link #update}. */
+  long pauseMillis() {
+    return delayMillis / 4;
+  }
+
+  /** A notification was refused. Thread-safe. */
+  void refused(String reason, long nowMillis) {
+    refusal.compareAndSet(null, new Refusal(reason, nowMillis));
+  }
+
+  /** The source has reported a change on a mount. */
+  void delivered(PutEventSource.Builder row, long nowMillis) {
+    refusal.set(null);
+    row.setDeliveredMillis(nowMillis);
+  }
+
+  /** Whether a source that cannot be read has been so for too long. */
+  boolean isInterrupted(PutEventSource.Builder row, long nowMillis) {
+    return nowMillis - row.getProblemMillis() >= delayMillis;
+  }
+
+  /**
+   * Judges the source after a read.
+   *
+   * @param batch the changes that it has just reported, which are not journaled yet
+   * @param isBehind whether more events are waiting, which may report what syncs have found
+   */
+  void update(
+      AppliedView view,
+      PutEventSource.Builder row,
+      Set<StoreChanged> batch,
+      boolean isBehind,
+      long nowMillis) {
+    // A sender retries within seconds, and a stray one is followed by a real delivery.
+    Refusal refused = refusal.get();
+    if (refused != null && nowMillis - refused.millis() >= delayMillis / 4) {
+      refusal.compareAndSet(refused, null);
+      fail(row, "its notifications are refused: " + refused.reason(), nowMillis);
+    }
+    int missed =
+        isBehind
+            ? 0
+            : mounts.stream().mapToInt(mount -> takeOverdue(view, mount, batch, nowMillis)).sum();
+    if (missed > 0) {
+      row.setMissed(row.getMissed() + missed);
+      fail(
+          row,
+          "a sync has found a change that no event reported within "
+              + DurationType.text(delayMillis),
+          nowMillis);
+    }
+    long probation = delayMillis << Math.min(row.getRelapses(), MAX_DOUBLINGS);
+    if (!row.getFailure().isEmpty()
+        && row.getDeliveredMillis() > row.getFailureMillis()
+        && nowMillis - row.getEvidenceMillis() >= probation
+        && !row.getGapPending()) {
+      LOG.info("The event source {} has recovered", row.getName());
+      row.clearFailure()
+          .setGaps(row.getGaps() + 1)
+          .setGapReason("the source was failing")
+          .setGapPending(true)
+          .setGapMillis(0);
+    }
+  }
+
+  /** Records evidence that the source loses changes. */
+  void fail(PutEventSource.Builder row, String reason, long nowMillis) {
+    if (row.getFailure().isEmpty()) {
+      LOG.warn("The event source {} is failing: {}", row.getName(), reason);
+      boolean again =
+          row.getEvidenceMillis() > 0 && nowMillis - row.getEvidenceMillis() < RELAPSE_MILLIS;
+      row.setFailureMillis(nowMillis).setRelapses(again ? row.getRelapses() + 1 : 0);
+    }
+    row.setFailure(reason).setEvidenceMillis(nowMillis);
+  }
+
+  /**
+   * Drops the changes of a mount that were reported after all, and counts those that are overdue.
+   */
+  private int takeOverdue(
+      AppliedView view, MountPoint mount, Set<StoreChanged> batch, long nowMillis) {
+    long overdueMillis = nowMillis - delayMillis;
+    if (!unreported.hasAny(mount.mountId(), overdueMillis)
+        || view.mounts().byId(mount.mountId()).isEmpty()) {
+      return 0;
+    }
+    List<Change> found = unreported.of(mount.mountId());
+    Set<Change> open = withoutEvents(view, mount, found, batch);
+    List<Change> missed = open.stream().filter(change -> change.millis() <= overdueMillis).toList();
+    missed.stream()
+        .findFirst()
+        .ifPresent(change -> LOG.info("No event has reported the change of {}", change.path()));
+    unreported.remove(
+        mount.mountId(),
+        found.stream()
+            .filter(change -> change.millis() <= overdueMillis || !open.contains(change))
+            .toList());
+    return missed.size();
+  }
+
+  /** Any later report of the path, or of a path above or below it, explains a change. */
+  private static Set<Change> withoutEvents(
+      AppliedView view, MountPoint mount, List<Change> found, Set<StoreChanged> batch) {
+    PutMount stored = view.storedMount(mount.mountId());
+    StorePlace root = new StorePlace(stored.getPlaceRealm(), stored.getPlacePath());
+    NavigableMap<String, Change> open = new TreeMap<>();
+    // Without its part of the log, a change proves nothing.
+    found.stream()
+        .filter(change -> change.stateIndex() >= view.changesFrom() - 1)
+        .forEach(
+            change ->
+                open.put(root.resolve(change.path().relativeTo(mount.path())).path(), change));
+    long from =
+        open.values().stream().mapToLong(Change::stateIndex).min().orElse(view.stateIndex());
+    try (RowCursor rows = view.scan(Family.CHANGES, KeyLayout.change(from + 1, 0), null)) {
+      for (; rows.valid() && !open.isEmpty(); rows.next()) {
+        explain(open, root, StoreChanged.parseFrom(rows.value()), KeyLayout.idOf(rows.key()));
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw InvalidationWriter.corrupt(e);
+    }
+    batch.forEach(report -> explain(open, root, report, Long.MAX_VALUE));
+    return new LinkedHashSet<>(open.values());
+  }
+
+  /** Removes the changes that a report at this state index explains. */
+  private static void explain(
+      NavigableMap<String, Change> open, StorePlace root, StoreChanged report, long index) {
+    if (report.getRealm().equals(root.realm())) {
+      Predicate<Change> isEarlier = change -> change.stateIndex() < index;
+      String path = report.getPath();
+      (path.isEmpty() ? open : open.subMap(path + '/', path + (char) ('/' + 1)))
+          .values()
+          .removeIf(isEarlier);
+      for (String above = path; !above.isEmpty(); above = UfsPath.parent(above)) {
+        open.computeIfPresent(above, (key, change) -> isEarlier.test(change) ? null : change);
+      }
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.cadastre.server.sync.freshness;
+
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
+import io.cadastre.server.cache.DirectoryEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
+
+/**
+ * A bounded sample of the paths that callers read on each mount with events. A path keeps its slot
+ * until the sample is taken, so frequent paths are the most likely ones, and a read rarely writes.
+ * Thread-safe.
+ */
+public final class ReadPaths {
+  private static final int SLOTS = 32;
+
+  /** The paths of recursive reads and watchers, and those of all other reads. */
+  public record Sample(List<NamespacePath> subtrees, List<NamespacePath> others) {}
+
+  /** By mount id. The first half of the slots is for subtrees. */
+  private final Map<Long, AtomicReferenceArray<NamespacePath>> mounts = new ConcurrentHashMap<>();
+
+  /** Entries of one directory share a slot, because one listing verifies them all. */
+  void add(AppliedView view, Read read) {
+    long mountId = read.mount().mount().mountId();
+    if (view.image(EventRows.TABLE).all().contains(mountId) && read.target() != null) {
+      List<DirectoryEntry> way = read.target().directories();
+      boolean listed = read.isDirectory() && read.depth() != SyncDepth.SELF;
+      long id = listed || way.isEmpty() ? read.target().id() : way.get(way.size() - 1).id();
+      add(mountId, read.path(), listed && read.depth() == SyncDepth.ALL, Long.hashCode(id));
+    }
+  }
+
+  /** Adds a path that another master has read. */
+  public void add(AppliedView view, NamespacePath path, boolean subtree) {
+    view.mounts()
+        .resolve(path)
+        .map(found -> found.mount().mountId())
+        .filter(view.image(EventRows.TABLE).all()::contains)
+        .ifPresent(mountId -> add(mountId, path, subtree, path.hashCode()));
+  }
+
+  private void add(long mountId, NamespacePath path, boolean subtree, int hash) {
+    AtomicReferenceArray<NamespacePath> slots = mounts.get(mountId);
+    if (slots == null) {
+      slots = mounts.computeIfAbsent(mountId, id -> new AtomicReferenceArray<>(2 * SLOTS));
+    }
+    int slot = (subtree ? 0 : SLOTS) + ((hash * 0x9E3779B9) >>> Short.SIZE) % SLOTS;
+    if (slots.get(slot) == null) {
+      slots.set(slot, path);
+    }
+  }
+
+  /** Returns the samples by mount id, and starts new ones. */
+  public Map<Long, Sample> take() {
+    Map<Long, Sample> samples = new TreeMap<>();
+    for (long mountId : mounts.keySet()) {
+      AtomicReferenceArray<NamespacePath> slots = mounts.remove(mountId);
+      if (slots != null) {
+        samples.put(mountId, new Sample(paths(slots, 0), paths(slots, SLOTS)));
+      }
+    }
+    return samples;
+  }
+
+  private static List<NamespacePath> paths(AtomicReferenceArray<NamespacePath> slots, int from) {
+    return IntStream.range(from, from + SLOTS)
+        .mapToObj(slots::get)
+        .filter(Objects::nonNull)
+        .distinct()
+        .toList();
+  }
+}

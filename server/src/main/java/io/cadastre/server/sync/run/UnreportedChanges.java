@@ -1,0 +1,61 @@
+package io.cadastre.server.sync.run;
+
+import io.cadastre.core.path.NamespacePath;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The changes that syncs have found on mounts with events, although no event had reported them.
+ * They wait here until their events are overdue. Thread-safe; belongs to one leadership.
+ */
+public final class UnreportedChanges {
+  /** One change proves a failure, so the others only make the count more exact. */
+  private static final int MAX_PER_MOUNT = 1_000;
+
+  /** A change of a path, with the state index and cluster time at which a sync has found it. */
+  public record Change(NamespacePath path, long stateIndex, long millis) {}
+
+  // By mount id, oldest first. Guarded by this.
+  private final Map<Long, Map<NamespacePath, Change>> mounts = new HashMap<>();
+
+  public synchronized boolean hasRoom(long mountId) {
+    return mounts.getOrDefault(mountId, Map.of()).size() < MAX_PER_MOUNT;
+  }
+
+  public synchronized void add(long mountId, Change change) {
+    if (hasRoom(mountId)) {
+      mounts
+          .computeIfAbsent(mountId, id -> new LinkedHashMap<>())
+          .putIfAbsent(change.path(), change);
+    }
+  }
+
+  /** Whether a change of this mount was found at or before this time. */
+  public synchronized boolean hasAny(long mountId, long millis) {
+    return mounts.getOrDefault(mountId, Map.of()).values().stream()
+        .limit(1)
+        .anyMatch(oldest -> oldest.millis() <= millis);
+  }
+
+  public synchronized List<Change> of(long mountId) {
+    return List.copyOf(mounts.getOrDefault(mountId, Map.of()).values());
+  }
+
+  public synchronized void remove(long mountId, Collection<Change> settled) {
+    mounts.computeIfPresent(
+        mountId,
+        (id, changes) -> {
+          settled.forEach(change -> changes.remove(change.path(), change));
+          return changes.isEmpty() ? null : changes;
+        });
+  }
+
+  /** Forgets the changes of all other mounts. */
+  public synchronized void retain(Set<Long> mountIds) {
+    mounts.keySet().retainAll(mountIds);
+  }
+}

@@ -1,0 +1,113 @@
+package io.cadastre.server.sync.write;
+
+import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeBody;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
+import io.cadastre.journal.store.KeyLayout;
+import io.cadastre.journal.store.RowCursor;
+import io.cadastre.server.effects.WriteLeases;
+import io.cadastre.server.mount.NameStates;
+import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncTarget;
+import io.cadastre.server.sync.run.UnreportedChanges;
+import io.cadastre.ufs.spi.UfsStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether a sync's decision is a change that an event must report: a read would have shown
+ * the old state, and every kind of source reports such a change. Permissions, directory times and
+ * the length of an open file do not count.
+ */
+record EventEvidence(SyncContext context, AppliedView view) {
+  private boolean applies(Pending pending) {
+    long mountId = pending.directory().mount().mountId();
+    return pending.source() != Pending.Source.EXPECTED_LOOKUP
+        && view.image(EventRows.TABLE).all().contains(mountId)
+        && context.unreported().hasRoom(mountId);
+  }
+
+  /** Notes creates in one directory. */
+  void noteCreates(List<Pending> creates) {
+    Pending first = creates.get(0);
+    if (!applies(first) || !context.marks().isListed(view, first.directoryId())) {
+      return;
+    }
+    SyncTarget directory = first.directory();
+    context
+        .directory(view, directory.path())
+        .ifPresent(
+            found -> {
+              Predicate<String> wasAbsent =
+                  context.freshness().listedAbsent(view, found, directory.mount().path());
+              creates.stream()
+                  .filter(create -> wasAbsent.test(create.decision().name()))
+                  .forEach(create -> add(create, create.path()));
+            });
+  }
+
+  /** Notes any decision; the row is null for a create. */
+  void note(Pending pending, byte[] row) {
+    if (row == null) {
+      noteCreates(List.of(pending));
+    } else if (applies(pending)) {
+      changedPath(pending, row)
+          .filter(path -> context.freshness().isAnswered(view, path))
+          .ifPresent(path -> add(pending, path));
+    }
+  }
+
+  private Optional<NamespacePath> changedPath(Pending pending, byte[] row) {
+    if (pending.decision() instanceof SyncDecision.Update update) {
+      return Optional.of(pending.path())
+          .filter(path -> isRewritten(pending.directory(), row, update.status()));
+    }
+    // The prefixes of a bucket have no events of their own.
+    return InodeRow.isDirectory(row) && pending.directory().mount().isBucket()
+        ? firstFile(pending.path(), InodeRow.id(row))
+        : Optional.of(pending.path());
+  }
+
+  private static boolean isRewritten(SyncTarget directory, byte[] row, UfsStatus status) {
+    InodeBody known = InodeRow.body(row);
+    if (status.isDirectory() || known.getIncomplete() || known.getFingerprint().isEmpty()) {
+      return false;
+    }
+    return directory.mount().isBucket()
+        ? known.getSize() != status.size()
+            || !directory.store().isSameContent(known.getFingerprint(), status.fingerprint())
+        : InodeRow.mtimeMillis(row) != status.mtimeMillis();
+  }
+
+  private Optional<NamespacePath> firstFile(NamespacePath top, long topId) {
+    NamespacePath path = top;
+    long id = topId;
+    while (true) {
+      try (RowCursor rows = view.children(id)) {
+        if (!rows.valid() || !NameStates.fits(path, KeyLayout.nameOf(rows.key()))) {
+          return Optional.empty();
+        }
+        path = path.child(KeyLayout.nameOf(rows.key()));
+        if (!InodeRow.isDirectory(rows.value())) {
+          return InodeRow.body(rows.value()).getIncomplete() ? Optional.empty() : Optional.of(path);
+        }
+        id = InodeRow.id(rows.value());
+      }
+    }
+  }
+
+  private void add(Pending pending, NamespacePath path) {
+    if (!WriteLeases.isHeld(view, path)) {
+      context
+          .unreported()
+          .add(
+              pending.directory().mount().mountId(),
+              new UnreportedChanges.Change(
+                  path, view.stateIndex(), context.leadership().clock().millis()));
+    }
+  }
+}

@@ -98,6 +98,8 @@ class Transfers:
 
     def _each(self, pairs: Pairs, transfer: Transfer, workers: int) -> None:
         def run(pair: tuple[str, str]) -> None:
+            if is_job_marker(pair[1]) and self._excluded.has_any_below(posixpath.dirname(pair[0])):
+                return
             with self._excluded.collect(pair[0]):
                 self._progress.run(transfer, *pair)
 

@@ -48,6 +48,6 @@ class ExcludedTargets:
             first = self._refused[sources[0]]
             more = len(sources) - _MAX_NAMED
             named = ", ".join(sources[:_MAX_NAMED]) + (f" and {more} more" if more > 0 else "")
-            text = (f"The target's mount option 'exclude' ({_exclusions(first)}) refuses the names of {named}. They stay at the "
-                    "source, and everything else was transferred")
+            text = (f"The target's mount option 'exclude' ({_exclusions(first)}) refuses the names of {named}. They were not "
+                    "written, and neither was a `_SUCCESS` above them")
             raise Refusal("PERMISSION_DENIED", text, "never", "failed", excluded=_exclusions(first)).exception() from first

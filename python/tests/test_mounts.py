@@ -368,6 +368,16 @@ def test_a_move_leaves_only_excluded_names(fs: CadastreFileSystem, mount: Mount,
     assert f"{source}/t/d1 stays" in caplog.text
 
 
+def test_a_copy_with_an_excluded_target_writes_no_marker(fs: CadastreFileSystem, mount: Mount, tmp_path: Path) -> None:
+    hot = write_tree(tmp_path / "hot", "t/_SUCCESS", "t/a.csv", "t/b.tmp")
+    cold = write_tree(tmp_path / "cold", "kept")
+
+    with pytest.raises(PermissionError, match="b.tmp"):
+        fs.cp(f"{mount(hot)}/t", f"{mount(cold, exclude='*.tmp')}/t", recursive=True)
+
+    assert names_below(cold) == ["kept", "t/a.csv"]
+
+
 @pytest.mark.parametrize("call", ["mv", "cp", "put", "pipe"])
 def test_an_excluded_target_stops_no_other_file(fs: CadastreFileSystem, mount: Mount, tmp_path: Path, call: str) -> None:
     names = ["t/a/.DS_Store", "t/a/f", "t/b/g"]

@@ -1,6 +1,7 @@
 package io.cadastre.journal.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.api.proto.RestoredHidden;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
@@ -11,11 +12,13 @@ import io.cadastre.journal.record.proto.PutHidden;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
+import io.cadastre.journal.store.RowReader;
 import io.cadastre.journal.store.StoreBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The family `hidden`: the permissions of excluded entries whose store cannot hold them. Its keys
@@ -86,6 +89,30 @@ public final class HiddenRows implements TreeObserver {
         });
   }
 
+  /**
+   * Visits the hidden entries of a directory in any store, such as that of a backup, depth first.
+   * Depth 0 is directly in it.
+   */
+  public static void walk(
+      RowReader store, long parentId, int depth, Consumer<RestoredHidden> visitor) {
+    try (RowCursor rows =
+        store.scan(
+            Family.HIDDEN, KeyLayout.firstChild(parentId), KeyLayout.afterChildren(parentId))) {
+      for (; rows.valid(); rows.next()) {
+        InodeBody body = parse(rows.value());
+        visitor.accept(
+            RestoredHidden.newBuilder()
+                .setDepth(depth)
+                .setName(KeyLayout.nameOf(rows.key()))
+                .setBody(body)
+                .build());
+        if (body.getKind() == InodeKind.DIRECTORY) {
+          walk(store, body.getId(), depth + 1, visitor);
+        }
+      }
+    }
+  }
+
   private static InodeBody parse(byte[] row) {
     try {
       return InodeBody.parseFrom(row);
@@ -99,9 +126,10 @@ public final class HiddenRows implements TreeObserver {
       throw new ApplyException("PutHidden is too new", state.stateIndex());
     }
     byte[] key = KeyLayout.child(entry.getParentId(), entry.getName().toByteArray());
-    remove(key, 0);
-    if (!entry.getBody().isEmpty()) {
-      byte[] row = entry.getBody().toByteArray();
+    byte[] row = entry.getBody().toByteArray();
+    // A directory that only gets other permissions keeps its entries.
+    remove(key, parse(row).getId());
+    if (row.length > 0) {
       batch.put(Family.HIDDEN, key, row);
       state.hiddenRows++;
       state.nextInodeId = Math.max(state.nextInodeId, parse(row).getId() + 1);

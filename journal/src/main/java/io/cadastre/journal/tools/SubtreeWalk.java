@@ -4,11 +4,13 @@ import io.cadastre.core.api.proto.MountOption;
 import io.cadastre.core.api.proto.PathPolicy;
 import io.cadastre.core.api.proto.RestoredEntry;
 import io.cadastre.core.api.proto.RestoredMount;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.apply.Tables;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
@@ -29,6 +31,9 @@ import java.util.Optional;
  * one cursor, and memory in proportion to the depth. For one thread.
  */
 public final class SubtreeWalk implements AutoCloseable {
+  /** About 5,000 entries. They are restored in one operation with their directory. */
+  private static final int MAX_HIDDEN_BYTES = 256 << 10;
+
   /**
    * @param path relative to the top: empty for the top, else with a leading slash. It is text
    *     because renames can make a path longer than a {@link NamespacePath} may be.
@@ -54,6 +59,7 @@ public final class SubtreeWalk implements AutoCloseable {
   private final Map<String, List<PathPolicy>> policies = new HashMap<>();
   private final Deque<Level> levels = new ArrayDeque<>();
   private final RowCursor cursor;
+  private final boolean hasHidden;
   private boolean inMount;
   private byte[] topRow;
 
@@ -71,6 +77,9 @@ public final class SubtreeWalk implements AutoCloseable {
       throw MetadataException.notFound(top);
     }
     topRow = rows.get(top.depth());
+    try (RowCursor hidden = store.scan(Family.HIDDEN, new byte[0], null)) {
+      hasHidden = hidden.valid();
+    }
     readMounts();
     Tables.policies(store).under(top).forEach(this::addPolicy);
     cursor = store.scan(Family.CHILDREN, new byte[0], null);
@@ -184,8 +193,31 @@ public final class SubtreeWalk implements AutoCloseable {
     if (InodeRow.isDirectory(row)) {
       Optional.ofNullable(mounts.get(path)).ifPresent(entry::setMount);
       levels.push(new Level(InodeRow.id(row), path));
+      if (hasHidden) {
+        addHidden(entry, InodeRow.id(row), path);
+      }
     }
     return new Entry(path, row, entry.build());
+  }
+
+  private void addHidden(RestoredEntry.Builder directory, long id, String path) {
+    int[] bytes = {0};
+    HiddenRows.walk(
+        store,
+        id,
+        0,
+        hidden -> {
+          bytes[0] += hidden.getSerializedSize();
+          if (bytes[0] > MAX_HIDDEN_BYTES) {
+            throw new MetadataException(
+                ErrorCode.TOO_LARGE,
+                "Too many excluded entries in "
+                    + top
+                    + path
+                    + " have permissions of their own; restore a state from before their exclusion, or the whole journal");
+          }
+          directory.addHidden(hidden);
+        });
   }
 
   @Override

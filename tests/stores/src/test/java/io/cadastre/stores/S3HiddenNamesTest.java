@@ -11,19 +11,24 @@ import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountChanges;
+import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
+import io.cadastre.client.TreeChanges;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.FormatVersion;
+import io.cadastre.server.badinput.Shell;
 import io.cadastre.ufs.s3.BucketOperation;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What the table and the simulation of names leave out: sizes, upgrades, and other users' changes.
@@ -83,10 +88,87 @@ class S3HiddenNamesTest extends AbstractKeysTest {
   }
 
   @Test
-  void publicEntriesLeaveNoRow() {
-    startForBob("top", "t/_temporary/0/part");
-    exclude("_temporary");
-    assertThat(hasHidden()).isFalse();
+  void openingItsParentDoesNotOpenAnExcludedDirectory() {
+    options.put("permissions.inherit", "true");
+    startForBob("top", "app/f", "app/conf/f");
+    exclude("conf");
+    client.setAttributes("/m/app", AttributeChanges.NONE.owner("bob").mode(0777));
+
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").beginDelete(List.of("app/conf/f")));
+    includeAll();
+    assertThat(client.getStatus("/m/app/conf/f").value().getMode()).isEqualTo(0644);
+  }
+
+  @Test
+  void aRecursiveChangeReachesExcludedEntries() {
+    startForBob("top", "t/a.csv", "t/k.pem", "t/sec.pem/f");
+    List<String> hidden = List.of("/m/t/k.pem", "/m/t/sec.pem", "/m/t/sec.pem/f");
+    hidden.forEach(path -> makePrivate(path, 0700));
+    exclude("*.pem");
+
+    client.changeTree("/m/t", TreeChanges.NONE.withOwner("carol"), progress -> {});
+
+    includeAll();
+    assertThat(hidden).allMatch(path -> client.getStatus(path).value().getOwner().equals("carol"));
+  }
+
+  @Test
+  void aMountCannotCoverAnExcludedDirectory(@TempDir Path disk) {
+    startForBob("top", "a/f", "a/sec/k");
+    makePrivate("/m/a/sec", 0700);
+    exclude("sec");
+
+    assertThat(
+            failure(() -> client.mount("/m/a/sec", disk.toUri().toString(), MountOptions.DEFAULT))
+                .code())
+        .isEqualTo(ErrorCode.NOT_EMPTY);
+  }
+
+  @Test
+  void aListingForgetsAnExcludedFileThatIsGone() {
+    startForBob("top", "gone.pem", "key.pem");
+    makePrivate("/m/gone.pem", 0666);
+    makePrivate("/m/key.pem", 0600);
+    exclude("*.pem");
+    bucket.remove(ROOT + "gone.pem");
+    load("/m", ALL.withForce(true));
+    put("gone.pem");
+
+    includeAll();
+    assertThat(client.getStatus("/m/gone.pem").value().getMode()).isEqualTo(0644);
+    assertThat(client.getStatus("/m/key.pem").value().getMode()).isEqualTo(0600);
+  }
+
+  @Test
+  void aSubtreeRestoreBringsBackThePermissionsOfExcludedEntries(@TempDir Path scratch) {
+    startForBob("top", "k.pem", "sec.pem/f");
+    makePrivate("/m/k.pem", 0600);
+    makePrivate("/m/sec.pem/f", 0600);
+    exclude("*.pem");
+    Shell shell = new Shell(scratch, master.address());
+    String backups = scratch.resolve("backups").toString();
+    shell.run("journal", "backup", backups).succeeds();
+    client.unmount("/m");
+
+    shell
+        .run(
+            "journal",
+            "restore",
+            "--from",
+            backups,
+            "--work-dir",
+            scratch.toString(),
+            "--path",
+            "/m",
+            "--into",
+            "/m",
+            "--yes",
+            "--skip-store-check")
+        .succeeds();
+    client.updateMount("/m", MountChanges.NONE.withActivate(true).withRemove(List.of("exclude")));
+
+    assertThat(List.of("/m/k.pem", "/m/sec.pem/f"))
+        .allMatch(path -> client.getStatus(path).value().getMode() == 0600);
   }
 
   @Test

@@ -46,10 +46,10 @@ public final class ChangeEntryOperation implements Operation {
     if (!entry.exists() || entry.body().getKind() == InodeKind.SYMLINK) {
       return new Plan.Nothing(Done.getDefaultInstance());
     }
-    return new SetAttributesOperation(request(entry.body()), stores).plan(context);
+    return new SetAttributesOperation(request(path, change, entry.body()), stores).plan(context);
   }
 
-  private SetAttributes request(InodeBody body) {
+  static SetAttributes request(NamespacePath path, TreeChange change, InodeBody body) {
     SetAttributes.Builder request = SetAttributes.newBuilder().setPath(path.toString());
     if (!change.getOwner().isEmpty()) {
       request.setOwner(change.getOwner());

@@ -10,11 +10,13 @@ import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreOption;
+import io.cadastre.server.access.HiddenEntries;
 import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.lock.LockRequest;
@@ -102,6 +104,14 @@ public final class MountOperation implements Operation {
         && !(target.isDirectory() && DeleteOperation.isEmpty(context.view(), target.id()))) {
       throw new MetadataException(
           ErrorCode.NOT_EMPTY, "The mount point must be a new path or an empty directory: " + path);
+    }
+    if (HiddenEntries.first(context.view(), target).isPresent()
+        || (target.exists() && HiddenRows.areIn(context.view(), target.id()))) {
+      throw new MetadataException(
+          ErrorCode.NOT_EMPTY,
+          "The outer mount has excluded entries at "
+              + path
+              + ", which would lose their permissions; choose another path, or remove the exclusion and those entries");
     }
     return new Plan.ThroughStore(new RootRead(context, target, mounts));
   }

@@ -56,6 +56,8 @@ final class MountRules {
       throw new MetadataException(
               ErrorCode.PERMISSION_DENIED,
               "The path "
+                  + path
+                  + " "
                   + Exclusions.REASON
                   + "; use another name, or write it directly to the store")
           .with("path", path)

@@ -7,7 +7,9 @@ import io.cadastre.core.api.proto.RestoreOutcome;
 import io.cadastre.core.api.proto.RestoreSource;
 import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.RestoredEntry;
+import io.cadastre.core.api.proto.RestoredHidden;
 import io.cadastre.core.api.proto.RestoredMount;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.InodeRow;
@@ -16,6 +18,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -119,6 +122,9 @@ final class RestoreBatch {
       Parent own = parentsByDepth.computeIfAbsent(entry.getDepth(), key -> Parent.skipped(outcome));
       level.setDirectoryId(own.id()).setSkippedValue(own.isSkipped() ? outcome.getNumber() : 0);
       counts.setDirectories(counts.getDirectories() + 1);
+      if (!own.isSkipped()) {
+        restoreHidden(view, own, entry);
+      }
     } else {
       counts.setFiles(counts.getFiles() + 1);
     }
@@ -234,6 +240,41 @@ final class RestoreBatch {
     restorePolicies(view, path, entry);
   }
 
+  /**
+   * Restores the permissions of excluded entries, except for names that the directory has by now.
+   */
+  private void restoreHidden(AppliedView view, Parent directory, RestoredEntry entry) {
+    if (entry.getHiddenCount() > 0 && view.formatLevel() < FormatVersion.HIDDEN_ENTRIES) {
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED,
+          "The permissions of the excluded entries in "
+              + directory.path()
+              + " need format level "
+              + FormatVersion.HIDDEN_ENTRIES
+              + "; upgrade all masters first");
+    }
+    List<Long> parents = new ArrayList<>(List.of(directory.id()));
+    boolean isTaken = false;
+    for (RestoredHidden hidden : entry.getHiddenList()) {
+      if (hidden.getDepth() == 0) {
+        isTaken =
+            view.get(Family.CHILDREN, KeyLayout.child(directory.id(), hidden.getName())) != null
+                || HiddenRows.find(view, directory.id(), hidden.getName()).isPresent();
+      }
+      if (!isTaken) {
+        InodeBody saved = hidden.getBody();
+        long id = saved.getKind() == InodeKind.DIRECTORY ? ids.next() : 0;
+        parents.subList(hidden.getDepth() + 1, parents.size()).clear();
+        records.add(
+            Records.hide(
+                parents.get(hidden.getDepth()),
+                hidden.getName(),
+                saved.toBuilder().setId(id).build()));
+        parents.add(id);
+      }
+    }
+  }
+
   private void restorePolicies(AppliedView view, NamespacePath path, RestoredEntry entry) {
     for (PathPolicy policy : entry.getPoliciesList()) {
       NamespacePath at = NamespacePath.of(policy.getPath()).moved(NamespacePath.ROOT, path);
@@ -250,7 +291,8 @@ final class RestoreBatch {
         || (!path.isRoot()
             && !view.mounts().isMountPoint(path)
             && InodeRow.isDirectory(existing)
-            && DeleteOperation.isEmpty(view, InodeRow.id(existing)));
+            && DeleteOperation.isEmpty(view, InodeRow.id(existing))
+            && !HiddenRows.areIn(view, InodeRow.id(existing)));
   }
 
   private void mount(

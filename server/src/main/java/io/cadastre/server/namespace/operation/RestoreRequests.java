@@ -4,6 +4,7 @@ import io.cadastre.core.api.FrameLimits;
 import io.cadastre.core.api.proto.RestoreEntries;
 import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.RestoredEntry;
+import io.cadastre.core.api.proto.RestoredHidden;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeAcls;
 import io.cadastre.core.inode.proto.InodeKind;
@@ -42,6 +43,7 @@ final class RestoreRequests {
       require(
           entry.getBody().getAcl().getSerializedSize() <= InodeAcls.MAX_BYTES,
           "an ACL is too large");
+      checkHidden(entry);
       if (entry.hasMount()) {
         require(
             count == 1 && kind == InodeKind.DIRECTORY,
@@ -52,6 +54,23 @@ final class RestoreRequests {
             .getOptionsList()
             .forEach(option -> SecretOptions.check(option.getName(), option.getValue()));
       }
+    }
+  }
+
+  private static void checkHidden(RestoredEntry entry) {
+    int deepest = 0;
+    for (RestoredHidden hidden : entry.getHiddenList()) {
+      require(
+          hidden.getDepth() >= 0 && hidden.getDepth() <= deepest,
+          "an excluded entry must follow its directory");
+      require(
+          NamespacePath.isValidComponent(hidden.getName()), "a name is not a valid path component");
+      InodeKind kind = hidden.getBody().getKind();
+      require(
+          kind == InodeKind.FILE || kind == InodeKind.DIRECTORY,
+          "an excluded entry must be a file or a directory");
+      NewInode.checkMode(hidden.getBody().getMode());
+      deepest = hidden.getDepth() + (kind == InodeKind.DIRECTORY ? 1 : 0);
     }
   }
 

@@ -199,6 +199,13 @@ public final class SetAttributesOperation implements Operation {
    * is still written, here and in the store. As in POSIX, an owner may set both to their current
    * values.
    */
+  /** The saved permissions of an excluded entry after this change. */
+  InodeBody ofHidden(PlanContext context, InodeBody saved) {
+    checkAllowed(context.caller(), saved);
+    return KeptDirectories.chosen(
+        context.view(), context.view().mounts().resolve(path), changed(saved, true));
+  }
+
   private void checkAllowed(Caller caller, InodeBody body) {
     InodeAccess access = InodeAccess.of(body);
     if (request.hasOwner()) {

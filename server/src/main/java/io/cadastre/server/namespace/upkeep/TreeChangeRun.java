@@ -10,6 +10,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.HiddenRows;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.record.proto.TaskFailure;
@@ -17,6 +18,7 @@ import io.cadastre.journal.record.proto.TreeChange;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.namespace.operation.ChangeEntryOperation;
+import io.cadastre.server.namespace.operation.ChangeHiddenOperation;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.task.SyncTasks;
@@ -82,10 +84,15 @@ final class TreeChangeRun {
   /**
    * An entry that is being changed.
    *
+   * @param hidden whether the change is of its excluded entries
    * @param sequence of its operation id, which all tries share
    */
   private record Attempt(
-      NamespacePath path, long sequence, int tries, CompletableFuture<Applied> done) {}
+      NamespacePath path,
+      boolean hidden,
+      long sequence,
+      int tries,
+      CompletableFuture<Applied> done) {}
 
   TreeChangeRun(Leadership leadership, TreeChanger.Parts parts, PutTask task) {
     this.leadership = leadership;
@@ -187,13 +194,40 @@ final class TreeChangeRun {
     batch.clear();
     for (Attempt attempt : ended) {
       try {
-        if (attempt.done().join().done().getChanged()) {
-          counts.setUpdated(counts.getUpdated() + 1);
-        } else {
-          counts.setUnchanged(counts.getUnchanged() + 1);
+        boolean changed = attempt.done().join().done().getChanged();
+        if (!attempt.hidden()) {
+          count(attempt.path(), changed);
         }
       } catch (CompletionException e) {
         failed(attempt, MetadataExceptions.unwrap(e));
+      }
+    }
+  }
+
+  /**
+   * The excluded entries of a directory follow it, because its new mode may give access to them.
+   */
+  private void count(NamespacePath path, boolean changed) {
+    if (changed) {
+      counts.setUpdated(counts.getUpdated() + 1);
+    } else {
+      counts.setUnchanged(counts.getUnchanged() + 1);
+    }
+    changeHidden(path);
+  }
+
+  private void changeHidden(NamespacePath path) {
+    try (AppliedView view = leadership.view()) {
+      if (view.hasHidden()
+          && !cancelled
+          && parts
+              .sync()
+              .freshness(leadership)
+              .rules()
+              .directory(view, path)
+              .filter(found -> HiddenRows.areIn(view, found.id()))
+              .isPresent()) {
+        batch.add(first(path, true));
       }
     }
   }
@@ -210,6 +244,9 @@ final class TreeChangeRun {
       counts.setUnchanged(counts.getUnchanged() + 1);
     } else {
       fail(attempt.path(), e);
+      if (!attempt.hidden()) {
+        changeHidden(attempt.path());
+      }
     }
   }
 
@@ -228,18 +265,20 @@ final class TreeChangeRun {
   private Attempt again(Attempt last, int tries) {
     return new Attempt(
         last.path(),
+        last.hidden(),
         last.sequence(),
         tries,
         CompletableFuture.runAsync(() -> {}, LATER)
-            .thenCompose(unused -> changed(last.path(), last.sequence())));
+            .thenCompose(unused -> changed(last.path(), last.hidden(), last.sequence())));
   }
 
-  private Attempt first(NamespacePath path) {
+  private Attempt first(NamespacePath path, boolean hidden) {
     sequence++;
-    return new Attempt(path, sequence, 1, changed(path, sequence));
+    return new Attempt(path, hidden, sequence, 1, changed(path, hidden, sequence));
   }
 
-  private CompletableFuture<Applied> changed(NamespacePath path, long sequenceOfPath) {
+  private CompletableFuture<Applied> changed(
+      NamespacePath path, boolean hidden, long sequenceOfPath) {
     OperationId id =
         OperationId.newBuilder()
             .setMintedMillis(leadership.clock().millis())
@@ -256,7 +295,9 @@ final class TreeChangeRun {
         .run(
             leadership,
             new CallContext(caller, id, RequestDigest.of(request), until),
-            new ChangeEntryOperation(path, change.build(), parts.stores()));
+            hidden
+                ? new ChangeHiddenOperation(path, change.build(), parts.stores())
+                : new ChangeEntryOperation(path, change.build(), parts.stores()));
   }
 
   /** Begins the next batch; false if there is none. */
@@ -269,7 +310,7 @@ final class TreeChangeRun {
     NextEntries next = new NextEntries(leadership, parts.resolver(), caller);
     next.look(NamespacePath.of(task.getPath()), change);
     next.closed().ifPresent(closed -> fail(closed.path(), closed.refusal()));
-    next.paths().forEach(path -> batch.add(first(path)));
+    next.paths().forEach(path -> batch.add(first(path, false)));
     next.after().ifPresent(change::setAfter);
     return !batch.isEmpty();
   }

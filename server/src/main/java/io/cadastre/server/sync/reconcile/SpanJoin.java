@@ -2,6 +2,7 @@ package io.cadastre.server.sync.reconcile;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -134,7 +135,10 @@ final class SpanJoin {
     }
   }
 
-  /** Entries that are no longer excluded return when they are listed. This settles the others. */
+  /**
+   * Entries that are no longer excluded return when they are listed. This settles the others, and
+   * forgets deleted files.
+   */
   private void returnUnlisted(AppliedView view) throws InterruptedException {
     if (!view.hasHidden()) {
       return;
@@ -148,7 +152,14 @@ final class SpanJoin {
         (name, saved) -> {
           boolean inSpan =
               span.upTo() == null || NamespacePath.compareNames(name, span.upTo()) <= 0;
-          if (inSpan && !names.excludes(name) && !shown.contains(name)) {
+          // No lookup can confirm that an excluded file is gone, so the page must prove it.
+          boolean canSettle =
+              !names.excludes(name)
+                  || (saved.getKind() == InodeKind.FILE
+                      && context.mode().compares()
+                      && !shown.isEmpty()
+                      && !span.isEdge(name));
+          if (inSpan && canSettle && !shown.contains(name)) {
             unlisted.add(name);
           }
           return inSpan;

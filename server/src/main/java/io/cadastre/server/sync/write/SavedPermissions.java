@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionException;
  * removes their rows. The objects still exist, and their store has no other record of who may read
  * them.
  *
- * <p>A public entry with the permissions that a sync would give it again needs no row. Used once,
- * under the entry's lock.
+ * <p>Below the excluded entry, a public one needs no row if it would inherit the same permissions
+ * again. Used once, under the entry's lock.
  */
 final class SavedPermissions {
   private static final int MAX_APPEND_BYTES = JournalWriter.MAX_OPERATION_BYTES / 4;
@@ -126,7 +126,11 @@ final class SavedPermissions {
   }
 
   private void visit(Level entry) {
-    if (!isLoadedAgain(entry.body, InodeAccess.of(entry.parent.body))) {
+    // The directory that it would inherit from can get other permissions while it is hidden.
+    boolean mayChange =
+        (entry.parent.parent == null || !inherits)
+            && view.formatLevel() >= FormatVersion.HIDDEN_ENTRIES;
+    if (mayChange || !isLoadedAgain(entry.body, InodeAccess.of(entry.parent.body))) {
       entry.save();
     }
     if (entry.body.getKind() == InodeKind.DIRECTORY) {

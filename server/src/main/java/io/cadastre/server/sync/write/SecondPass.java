@@ -4,6 +4,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
@@ -230,6 +231,9 @@ final class SecondPass {
                 saved ->
                     made.addAll(
                         decisions.ofUnlisted(view, pending, row == null && names.keeps(saved))));
+        if (pending.decision() instanceof SyncDecision.Return && names.excludes(path.name())) {
+          made.add(Records.dropHidden(pending.directoryId(), path.name()));
+        }
       }
       if (hasReturned(pending, row, lookup)) {
         made.addAll(evidence.ofReturned(view, path, InodeRow.id(row)));

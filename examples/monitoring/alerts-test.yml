@@ -255,6 +255,7 @@ tests:
       - *leader
       - {series: 'cadastre_sync_guarded_mounts{job="cadastre",instance="a"}', values: 1x20}
       - {series: 'cadastre_sync_guarded_mounts{job="cadastre",instance="b"}', values: 1x20}
+      - {series: 'cadastre_events_failing{job="cadastre",instance="a"}', values: 1x20}
       - {series: 'cadastre_sync_schedule_late_seconds{job="cadastre",instance="a"}', values: 0+60x20}
       - {series: 'cadastre_intents_unsettled{job="cadastre",instance="a"}', values: 1x20}
       - {series: 'cadastre_ufs_breaker_open{job="cadastre",instance="a",mount="/lake"}', values: 1x20}
@@ -266,6 +267,7 @@ tests:
         eval_time: 20m
         exp_samples:
           - {value: 1, labels: '{alertname="CadastreDeletesHeldBack",job="cadastre"}'}
+          - {value: 1, labels: '{alertname="CadastreEventsFailing",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreScheduleLate",job="cadastre"}'}
           - {value: 1, labels: '{alertname="CadastreStoreDown",job="cadastre",mount="/lake"}'}
           - {value: 1, labels: '{alertname="CadastreUnsettledChange",job="cadastre"}'}

@@ -15,17 +15,33 @@ public final class AppliedChanges {
   public record Edge(long parentId, byte[] name) {}
 
   private final List<Edge> directoryEdges = new ArrayList<>();
+  private final List<Edge> invalidBelow = new ArrayList<>();
+  private final List<Edge> arrivedBelow = new ArrayList<>();
   private final Set<Long> directories = new HashSet<>();
   private final Set<Long> markedParents = new HashSet<>();
   private boolean mountsChanged;
   private boolean policiesChanged;
   private boolean tasksChanged;
   private boolean storeChanged;
+
+  private long beginIndex;
   private long checkStateIndex = -1;
   private StateVerdict verdict;
 
+  void beginsAfter(long stateIndex) {
+    beginIndex = stateIndex;
+  }
+
   void directoryEdge(long parentId, byte[] name) {
     directoryEdges.add(new Edge(parentId, name));
+  }
+
+  void invalidBelow(long parentId, byte[] name) {
+    invalidBelow.add(new Edge(parentId, name));
+  }
+
+  void arrivedBelow(long parentId, byte[] name) {
+    arrivedBelow.add(new Edge(parentId, name));
   }
 
   void directory(long id) {
@@ -61,9 +77,27 @@ public final class AppliedChanges {
     verdict = found;
   }
 
+  /** The state index before the batch. */
+  public long beginIndex() {
+    return beginIndex;
+  }
+
   /** Edges of directories that were removed or renamed, or whose attributes changed. */
   public List<Edge> directoryEdges() {
     return directoryEdges;
+  }
+
+  /** Edges of the directories in or below which something has become invalid or outdated. */
+  public List<Edge> invalidBelow() {
+    return invalidBelow;
+  }
+
+  /**
+   * Edges of the directories that have arrived, or in or below which a subtree has arrived or
+   * become outdated.
+   */
+  public List<Edge> arrivedBelow() {
+    return arrivedBelow;
   }
 
   /**

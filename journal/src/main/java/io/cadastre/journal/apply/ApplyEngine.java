@@ -361,6 +361,7 @@ public final class ApplyEngine implements AutoCloseable {
       policies = Tables.policies(store);
     }
     images = tables.images(store);
+    changes.beginsAfter(current.stateIndex());
     for (AppliedListener listener : listeners) {
       listener.applied(changes, state.stateIndex());
     }

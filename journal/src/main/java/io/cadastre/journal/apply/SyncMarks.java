@@ -63,6 +63,7 @@ final class SyncMarks {
       case INHERIT -> inherit(mark);
       case ARRIVED -> {
         inherit(mark);
+        changes.get().arrivedBelow(mark.getParentId(), mark.getName().toByteArray());
         raise(mark.getParentId(), new Evidence(0, 0, 0, state.stateIndex(), 0));
       }
       case OUTDATED_LISTING, OUTDATED_SUBTREE -> outdated(mark);
@@ -261,13 +262,24 @@ final class SyncMarks {
       }
       // Not reported as a change: no cache holds these fields.
       batch.put(Family.SYNC, KeyLayout.id(id), updated.encode());
-      id = DirectoryRow.decode(directory).parentId();
+      DirectoryRow place = DirectoryRow.decode(directory);
+      if (updated.belowIndex() > row.belowIndex()
+          || updated.evidence().belowIndex() > row.evidence().belowIndex()) {
+        changes.get().invalidBelow(place.parentId(), place.name());
+      }
+      if (updated.evidence().arrivalIndex() > row.evidence().arrivalIndex()) {
+        changes.get().arrivedBelow(place.parentId(), place.name());
+      }
+      id = place.parentId();
     }
   }
 
   /** A directory has a new parent, which takes over what is invalid or outdated below it. */
-  void moved(long id, long parentId) {
+  void moved(long id, long parentId, byte[] name) {
     SyncRow row = row(id);
+    if (row.belowIndex() > 0 || row.evidence().belowIndex() > 0) {
+      changes.get().invalidBelow(parentId, name);
+    }
     if (row.belowIndex() > 0) {
       noteAbove(parentId, row.belowIndex());
     }

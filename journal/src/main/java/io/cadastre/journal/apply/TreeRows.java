@@ -194,7 +194,7 @@ final class TreeRows {
           new DirectoryRow(old.removalIndex(), state.stateIndex(), rename.getToParentId(), toName)
               .encode());
       changes.get().directory(rename.getId());
-      marks.moved(rename.getId(), rename.getToParentId());
+      marks.moved(rename.getId(), rename.getToParentId(), rename.getToName().toByteArray());
       changes.get().directoryEdge(rename.getFromParentId(), fromName);
     }
     for (PolicyMove move : rename.getPoliciesList()) {

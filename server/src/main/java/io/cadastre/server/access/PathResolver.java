@@ -108,6 +108,33 @@ public final class PathResolver {
   }
 
   /**
+   * The directories from the root down to a path, without permission checks; empty unless the path
+   * is a directory. Unlike a resolution, this needs no read of the inode store once they are
+   * cached.
+   */
+  public List<DirectoryEntry> directoriesTo(AppliedView view, NamespacePath path) {
+    List<DirectoryEntry> way = new ArrayList<>(path.depth() + 1);
+    try {
+      for (int depth = 0; depth <= path.depth(); depth++) {
+        DirectoryEntry next =
+            depth == 0
+                ? directory(view, InodeRow.ROOT_PARENT_ID, "", path, 0)
+                : directory(view, way.get(depth - 1).id(), path.component(depth - 1), path, depth);
+        if (next == null) {
+          return List.of();
+        }
+        way.add(next);
+      }
+      return way;
+    } catch (MetadataException e) {
+      if (e.code() != ErrorCode.NOT_A_DIRECTORY) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  /**
    * Makes the permission checks of {@link #resolve} on a path that was resolved for another caller.
    *
    * @throws MetadataException PERMISSION_DENIED if the caller may not traverse a directory

@@ -24,6 +24,9 @@ public final class DirectoryFacts {
   /** The table is allocated immediately, at 4 bytes a slot. */
   private static final int MAX_SLOTS = 1 << 24;
 
+  /** The entries of each {@link SubdirectoryIndex}: about 10 MB of heap. */
+  private static final int MAX_INDEXED = 50_000;
+
   /**
    * Reads a fact from a view. The result must depend only on the directory's {@link DirectoryState}
    * and on the names, kinds and ids of its entries, and must not be null.
@@ -49,6 +52,8 @@ public final class DirectoryFacts {
 
   private final AtomicReferenceArray<Entry> slots;
   private final InvalidationTable invalidations;
+  private final SubdirectoryIndex invalidBelow;
+  private final SubdirectoryIndex arrivedBelow;
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -62,6 +67,8 @@ public final class DirectoryFacts {
   DirectoryFacts(int maxEntries, InvalidationTable invalidations) {
     this.slots = new AtomicReferenceArray<>(Math.min(maxEntries, MAX_SLOTS));
     this.invalidations = invalidations;
+    this.invalidBelow = new SubdirectoryIndex(Math.min(maxEntries, MAX_INDEXED));
+    this.arrivedBelow = new SubdirectoryIndex(Math.min(maxEntries, MAX_INDEXED));
   }
 
   /** The state of a directory that exists in this view. */
@@ -133,6 +140,16 @@ public final class DirectoryFacts {
   /** Fibonacci hashing: directory ids often have a regular stride. */
   private int slot(long id) {
     return (int) ((((id * 0x9E3779B97F4A7C15L) >>> 32) * slots.length()) >>> 32);
+  }
+
+  /** See {@link AppliedChanges#invalidBelow()}. */
+  public SubdirectoryIndex invalidBelow() {
+    return invalidBelow;
+  }
+
+  /** See {@link AppliedChanges#arrivedBelow()}. */
+  public SubdirectoryIndex arrivedBelow() {
+    return arrivedBelow;
   }
 
   /** Facts that were found in memory. */

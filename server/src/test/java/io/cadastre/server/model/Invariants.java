@@ -39,6 +39,8 @@ final class Invariants {
     INVALIDATIONS(
         "Only a directory of a change that was given up is said to differ from its store, and it is"
             + " compared before it is shown."),
+    EVENTS(
+        "A source that stops is noticed within five minutes, and a healthy one raises no alarm."),
     CONVERGENCE(
         "Without any access, the namespace catches up with the changes that events report."),
     LARGE_CHANGES(

@@ -87,6 +87,12 @@ public final class Simulate implements Callable<Integer> {
           "Exclude, keep, write and skip the names of a bucket, and check reads and permissions.")
   private boolean names;
 
+  @Option(
+      names = "--events",
+      description =
+          "Check that late events raise no alarm, and that missing ones do. An operation is a second.")
+  private boolean events;
+
   @Option(names = "--log", description = "Print the logs of the masters and clients.")
   private boolean log;
 
@@ -138,6 +144,9 @@ public final class Simulate implements Callable<Integer> {
   }
 
   private Kind kind() {
+    if (events) {
+      return Kind.EVENTS;
+    }
     if (feed || names) {
       return feed ? Kind.FEED : Kind.NAMES;
     }
@@ -152,11 +161,12 @@ public final class Simulate implements Callable<Integer> {
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
     require(
-        Stream.of(conservation, freshness, feed, names).filter(chosen -> chosen).count() <= 1,
-        "Use only one of --conservation, --freshness, --feed and --names");
+        Stream.of(conservation, freshness, feed, names, events).filter(chosen -> chosen).count()
+            <= 1,
+        "Use only one of --conservation, --freshness, --feed, --names and --events");
     require(
-        !(conservation || names) || bug == PlantedBug.NONE,
-        "These runs find no planted bugs; use --plant without --conservation and --names");
+        !(conservation || names || events) || bug == PlantedBug.NONE,
+        "These runs find no planted bugs; use --plant without --conservation, --names and --events");
     require(seeds == null || seeds > 0, "--seeds must be at least 1");
     require(minutes == null || minutes > 0, "--minutes must be greater than 0");
     require(

@@ -43,7 +43,8 @@ final class SimulationProcess implements AutoCloseable {
     CONSERVATION,
     FRESHNESS,
     FEED,
-    NAMES;
+    NAMES,
+    EVENTS;
 
     String label() {
       return name().toLowerCase(Locale.ROOT);

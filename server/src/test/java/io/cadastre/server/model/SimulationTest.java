@@ -93,7 +93,7 @@ class SimulationTest {
                 .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
                 .filter(invariant -> !Invariants.OF_FRESHNESS.contains(invariant))
                 .filter(invariant -> !Invariants.OF_NAMES.contains(invariant))
-                .filter(invariant -> invariant != Invariant.FEED)
+                .filter(invariant -> invariant != Invariant.FEED && invariant != Invariant.EVENTS)
                 .map(Enum::name)
                 .toList())
         .containsAll(faults);
@@ -113,6 +113,11 @@ class SimulationTest {
   @SeededTest
   void theConsumersOfFeedsEqualTheNamespace(long seed) throws IOException {
     assertPasses(seed, Kind.FEED);
+  }
+
+  @SeededTest({1})
+  void eventsThatStopAreNoticedAndLateOnesAreNot(long seed) throws IOException {
+    assertPasses(seed, Kind.EVENTS);
   }
 
   private static void assertPasses(long seed, Kind kind) throws IOException {

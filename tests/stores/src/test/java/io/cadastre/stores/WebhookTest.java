@@ -2,6 +2,7 @@ package io.cadastre.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
@@ -226,6 +227,31 @@ class WebhookTest {
     Files.writeString(secrets, "# replaced in March\n" + NEXT + "\n");
     assertThat(post("/events/m", NEXT, event).statusCode()).isEqualTo(200);
     assertThat(master.http("/health")).doesNotContain("STORE_EVENTS_INCOMPLETE");
+  }
+
+  @Test
+  void refusedNotificationsMakeTheSourceFailUntilOneIsAccepted() throws Exception {
+    master
+        .with("cadastre.master.ufs.events.max.delay", "200ms")
+        .with("cadastre.master.ufs.events.fallback.interval", "0")
+        .restart();
+    client = master.client();
+    bucket.write("d/new", 1);
+    String event = event("minio:s3", "some/root/d/new");
+
+    await()
+        .until(
+            () ->
+                post("/events/m", NEXT, event).statusCode() == 401
+                    && master.http("/health").contains("STORE_EVENTS_FAILING"));
+    assertThat(master.http("/health")).contains("the store sends a wrong secret");
+    assertThat(names("/m/d")).contains("new");
+
+    await()
+        .until(
+            () ->
+                post("/events/m", SECRET, event).statusCode() == 200
+                    && !master.http("/health").contains("STORE_EVENTS_FAILING"));
   }
 
   @Test

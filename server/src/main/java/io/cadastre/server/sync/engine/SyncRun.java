@@ -19,6 +19,7 @@ import io.cadastre.server.sync.freshness.Gaps;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.plan.Planner;
+import io.cadastre.server.sync.reconcile.InvalidEntries;
 import io.cadastre.server.sync.reconcile.PathSync;
 import io.cadastre.server.sync.reconcile.PermissionSync;
 import io.cadastre.server.sync.run.Count;
@@ -149,6 +150,23 @@ public final class SyncRun {
         });
     return context.progress().sum(Count.FILES)
         / Math.max(1, context.progress().sum(Count.DIRECTORIES));
+  }
+
+  /** Looks up invalid entries below the run's path, with at most this many requests at a time. */
+  public void compareEntries(List<NamespacePath> invalid, int concurrency)
+      throws InterruptedException {
+    run(
+        () -> {
+          InvalidEntries entries = new InvalidEntries(own.lookups);
+          try {
+            entries.compare(target, invalid, concurrency);
+            // Each removal has its own response, so the failure of another lookup does not put it
+            // in doubt.
+            ledger.finishDeletes(own.writer, false);
+          } finally {
+            entries.reportFailures();
+          }
+        });
   }
 
   /**

@@ -5,10 +5,10 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.ledger.Scan;
 import io.cadastre.server.sync.pool.SyncPace;
+import io.cadastre.server.sync.reconcile.InvalidEntries;
 import io.cadastre.server.sync.reconcile.PathSync;
 import io.cadastre.server.sync.reconcile.Reconciler;
 import io.cadastre.server.sync.run.SyncContext;
-import io.cadastre.server.sync.run.SyncTarget;
 import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.write.Decisions;
@@ -69,18 +69,10 @@ final class Worker {
 
   private void plan(NamespacePath directory) throws InterruptedException {
     List<String> invalid = run.planner.plan(directory);
-    for (String name : invalid) {
-      SyncTarget entry = run.target.at(directory.child(name));
-      if (context.isOnMount(entry)) {
-        lookups.runInvalid(entry);
-      } else {
-        // A mount hides this store's entry of that name.
-        context
-            .directoryId(directory)
-            .ifPresent(id -> ledger.markEntry(entry.path(), id, context.run().beginIndex(), false));
-      }
-    }
     if (!invalid.isEmpty()) {
+      InvalidEntries entries = new InvalidEntries(lookups);
+      entries.compare(run.target, invalid.stream().map(directory::child).toList(), 1);
+      entries.reportFailures();
       run.lookedUp(directory);
     }
   }

@@ -9,7 +9,6 @@ import io.cadastre.core.time.Backoff;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.store.SyncRow;
-import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.InvalidationRuns;
 import io.cadastre.server.sync.freshness.Backlog;
 import io.cadastre.server.sync.pool.RequestBudget;
@@ -17,7 +16,9 @@ import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -28,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The background comparison of one mount in one term: passes of an {@link InvalidationWalk}, with
- * concurrent runs for its findings, and a growing pause after each failure. Used by one thread.
+ * The background comparison of one mount in one term: one {@link InvalidationPass} after the other,
+ * with concurrent runs for its findings, and a growing pause after each failure. Used by one
+ * thread.
  */
 final class InvalidatedMount {
   private static final Logger LOG = LoggerFactory.getLogger(InvalidatedMount.class);
@@ -43,7 +45,12 @@ final class InvalidatedMount {
   /** A run over a subtree can hold many pages and deletes in memory. */
   private static final int MAX_SUBTREE_RUNS = 8;
 
-  private record Started(Backlog.Finding finding, InvalidationRuns.Run run) {}
+  /** A run for lookups takes directories until it has this many entries. */
+  private static final int BATCH_ENTRIES = 256;
+
+  /** A run, and the number of requests that it may have in flight. */
+  private record Started(
+      List<Backlog.Finding> findings, int concurrency, InvalidationRuns.Run run) {}
 
   private final Leadership leadership;
   private final InvalidationRuns runs;
@@ -63,13 +70,16 @@ final class InvalidatedMount {
   private int failures;
   private boolean probing;
 
-  // The current pass; walk is null between passes.
-  private InvalidationWalk walk;
+  // The current pass; null between passes.
+  private InvalidationPass pass;
   private long passIndex;
   private long passNanos;
   private boolean passFailed;
-  private long walkNanos;
+  private long searchNanos;
   private int subtreeRuns;
+  private int requestsInUse;
+  private final List<Backlog.Finding> batch = new ArrayList<>();
+  private int batchEntries;
   private final Set<Started> running = new HashSet<>();
   private final Queue<Started> ended = new ConcurrentLinkedQueue<>();
 
@@ -100,29 +110,45 @@ final class InvalidatedMount {
    *
    * @return whether another step is possible immediately
    */
-  boolean step(MountPoint mount, int maxRuns) throws InterruptedException {
+  boolean step(MountPoint mount, int maxRequests) throws InterruptedException {
     for (Started next = ended.poll(); next != null; next = ended.poll()) {
       endRun(mount, next);
     }
-    // After a failure, one run at a time probes the store.
-    if (running.size() >= (probing ? 1 : Math.max(1, maxRuns)) || subtreeRuns == MAX_SUBTREE_RUNS) {
+    // After a failure, one request at a time probes the store.
+    int free = (probing ? 1 : Math.max(1, maxRequests)) - requestsInUse;
+    if (free <= 0 || subtreeRuns == MAX_SUBTREE_RUNS) {
       return false;
     }
-    if (System.nanoTime() - resumeNanos < 0 || (walk == null && !beginPass(mount))) {
+    if (System.nanoTime() - resumeNanos < 0 || (pass == null && !beginPass(mount))) {
       return false;
     }
-    if (walk.isDone()) {
+    // A configured rate is paid run by run, so its runs must be small.
+    if (batchEntries >= (probing || rate.configured() ? 1 : BATCH_ENTRIES)
+        || (pass.isDone() && !batch.isEmpty())) {
+      // Two batches overlap, so that the store is not idle while one of them is journaled.
+      int share = pass.isDone() ? free : Math.min(free, (maxRequests + 1) / 2);
+      startRun(mount, List.copyOf(batch), Math.max(1, Math.min(share, batchEntries)));
+      batch.clear();
+      batchEntries = 0;
+      return true;
+    }
+    if (pass.isDone()) {
       if (running.isEmpty()) {
         endPass();
       }
       return false;
     }
     // Before the inspection, so that a run starts from a current finding.
-    budget.pay(rate.configured() ? walk.takeCost() : 0);
+    budget.pay(rate.configured() ? pass.takeCost() : 0);
     long begin = System.nanoTime();
-    Optional<Backlog.Finding> due = walk.step();
-    walkNanos += System.nanoTime() - begin;
-    due.ifPresent(finding -> startRun(mount, finding));
+    Optional<Backlog.Finding> due = pass.step();
+    searchNanos += System.nanoTime() - begin;
+    if (due.isPresent() && due.get().need() == Backlog.Need.LOOKUPS) {
+      batch.add(due.get());
+      batchEntries += due.get().names().size();
+    } else {
+      due.ifPresent(finding -> startRun(mount, List.of(finding), 1));
+    }
     return true;
   }
 
@@ -132,7 +158,7 @@ final class InvalidatedMount {
     long belowIndex;
     try (AppliedView view = leadership.view()) {
       Backlog backlog = runs.backlog(leadership);
-      long root = backlog.rules().directory(view, mount.path()).map(Resolution::id).orElse(0L);
+      long root = backlog.rules().directoryId(view, mount.path()).orElse(0L);
       belowIndex = SyncRow.of(view, root).belowIndex();
       passIndex = view.stateIndex();
       if (!loaded && backlog.marks().has(view, root, PutSyncMark.Depth.ALL)) {
@@ -147,15 +173,15 @@ final class InvalidatedMount {
     }
     resumeNanos = passNanos;
     passFailed = false;
-    walkNanos = 0;
-    walk = new InvalidationWalk(leadership, runs, mount, handledIndex);
+    searchNanos = 0;
+    pass = new InvalidationPass(leadership, runs.backlog(leadership), mount, handledIndex);
     return true;
   }
 
   private void endPass() {
-    walk = null;
-    // Walks take at most half of one core.
-    resumeNanos = System.nanoTime() + Math.max(PASS_PAUSE_NANOS, walkNanos);
+    pass = null;
+    // The searches take at most half of one core.
+    resumeNanos = System.nanoTime() + Math.max(PASS_PAUSE_NANOS, searchNanos);
     if (!passFailed) {
       handledIndex = passIndex;
       handledNanos = passNanos;
@@ -163,12 +189,16 @@ final class InvalidatedMount {
     }
   }
 
-  private void startRun(MountPoint mount, Backlog.Finding due) {
+  private void startRun(MountPoint mount, List<Backlog.Finding> due, int concurrency) {
     try {
       Started started =
-          new Started(due, runs.start(leadership, mount, due, budget, rate.freeRequests()));
+          new Started(
+              due,
+              concurrency,
+              runs.start(leadership, mount, due, concurrency, budget, rate.freeRequests()));
       running.add(started);
-      subtreeRuns += due.need() == Backlog.Need.SUBTREE ? 1 : 0;
+      requestsInUse += concurrency;
+      subtreeRuns += due.get(0).need() == Backlog.Need.SUBTREE ? 1 : 0;
       var unused =
           started
               .run()
@@ -185,10 +215,11 @@ final class InvalidatedMount {
 
   private void endRun(MountPoint mount, Started started) throws InterruptedException {
     running.remove(started);
-    if (started.finding().need() == Backlog.Need.SUBTREE) {
+    requestsInUse -= started.concurrency();
+    if (started.findings().get(0).need() == Backlog.Need.SUBTREE) {
       subtreeRuns--;
     } else {
-      walk.descend(started.finding());
+      started.findings().forEach(pass::descend);
     }
     Optional<String> failure = failureOf(started.run());
     metrics.counter(MetricNames.SYNC_INVALIDATED_RUNS, failure.isEmpty() ? "ok" : "failed").inc();

@@ -20,8 +20,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * Compares invalidated paths in the background, so that their first reader does not have to. Each
- * mount runs as many syncs as its backlog needs, up to half of its concurrent requests. A hung
- * store holds up only its own mount.
+ * mount sends as many requests at a time as its backlog needs, up to half of its concurrent
+ * requests. A hung store holds up only its own mount.
  *
  * <p>Nothing depends on this task: a path stays invalid until some sync has compared it. The task
  * therefore journals no position. A new leader finds what is left in the invalidations themselves.

@@ -29,65 +29,112 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
   }
 
   /**
-   * A directory in or below which something is invalid.
+   * A directory in or below which something may be invalid.
    *
-   * @param complete whether everything below it was loaded once
+   * @param names the entries to look up, for {@link Need#LOOKUPS}
    */
-  public record Finding(NamespacePath path, long id, boolean complete, Need need) {}
+  public record Finding(NamespacePath path, long id, Need need, List<String> names) {}
 
   /**
-   * Inspects a directory.
+   * Inspects a directory. One that was never listed is new if its parent was loaded completely, and
+   * is then loaded with all its contents.
    *
    * @param handledIndex invalidations of whole directories up to this state index are ignored
-   * @param parentComplete whether everything below its parent was loaded once. A directory that was
-   *     never listed is new then, and is loaded with all its contents.
    * @return empty if nothing in or below it needs a comparison, or it has left this mount
    */
   public Optional<Finding> inspect(
-      AppliedView view,
-      MountPoint mount,
-      NamespacePath path,
-      long handledIndex,
-      boolean parentComplete) {
-    Resolution target = rules.directory(view, path).orElse(null);
-    if (target == null
-        || view.mounts()
-            .resolve(path)
-            .filter(on -> on.mount().mountId() == mount.mountId())
-            .isEmpty()) {
+      AppliedView view, MountPoint mount, NamespacePath path, long handledIndex) {
+    if (view.mounts()
+        .resolve(path)
+        .filter(on -> on.mount().mountId() == mount.mountId())
+        .isEmpty()) {
       return Optional.empty();
     }
+    long id = rules.directoryId(view, path).orElse(0L);
+    if (id == 0) {
+      return Optional.empty();
+    }
+    DirectoryState state = marks.facts().state(view, id);
+    boolean isWholeInvalid = Overrides.ofSubtree(state).invalidated() > handledIndex;
+    boolean hasInvalidEntries = state.staleNames() > 0 || Overrides.ofEntries(state) > handledIndex;
+    if (Marks.isListed(state) && !isWholeInvalid && !hasInvalidEntries) {
+      return Optional.of(new Finding(path, id, Need.NOTHING, List.of()));
+    }
+    Resolution target = rules.require(view, path);
     boolean listed = marks.wasLoaded(view, target, mount.path(), SyncDepth.CHILDREN);
-    boolean complete = marks.wasLoaded(view, target, mount.path(), SyncDepth.ALL);
-    Marks.Covering all = marks.covering(view, target, mount.path(), SyncDepth.ALL);
-    Marks.Covering entries = marks.covering(view, target, mount.path(), SyncDepth.CHILDREN);
-    DirectoryState state = marks.facts().state(view, target.id());
-    Need need = Need.NOTHING;
-    if (!listed && parentComplete) {
-      need = Need.SUBTREE;
-    } else if (!all.invalidated()) {
-      return Optional.empty();
-    } else if (complete
-        && all.invalid() == Marks.Invalid.ALL
-        && Overrides.ofSubtree(state).invalidated() > handledIndex) {
-      need = Need.SUBTREE;
-    } else if (listed
-        && entries.invalidated()
-        && (state.staleNames() > 0 || Overrides.ofEntries(state) > handledIndex)) {
-      List<String> names = marks.stale(view, target.id()).names();
-      if (entries.invalid() == Marks.Invalid.ALL) {
-        need = Need.LISTING;
-      } else if (!areLeftToReaders(mount, path, names)) {
-        need = StaleEntries.areMany(names.size(), target) ? Need.LISTING : Need.LOOKUPS;
-      }
+    boolean isNew = !listed && !path.equals(mount.path()) && isComplete(view, mount, path.parent());
+    if (isNew
+        || (isWholeInvalid
+            && marks.wasLoaded(view, target, mount.path(), SyncDepth.ALL)
+            && marks.covering(view, target, mount.path(), SyncDepth.ALL).invalid()
+                == Marks.Invalid.ALL)) {
+      return Optional.of(new Finding(path, id, Need.SUBTREE, List.of()));
     }
-    return Optional.of(new Finding(path, target.id(), complete, need));
+    return Optional.of(
+        listed && hasInvalidEntries
+            ? ofEntries(view, mount, target)
+            : new Finding(path, id, Need.NOTHING, List.of()));
+  }
+
+  private Finding ofEntries(AppliedView view, MountPoint mount, Resolution directory) {
+    NamespacePath path = directory.path();
+    Marks.Covering entries = marks.covering(view, directory, mount.path(), SyncDepth.CHILDREN);
+    if (entries.invalid() == Marks.Invalid.ALL) {
+      return new Finding(path, directory.id(), Need.LISTING, List.of());
+    }
+    List<String> names =
+        entries.invalidated() ? marks.stale(view, directory.id()).names() : List.of();
+    if (names.isEmpty() || areLeftToReaders(mount, path, names)) {
+      return new Finding(path, directory.id(), Need.NOTHING, List.of());
+    }
+    return new Finding(
+        path,
+        directory.id(),
+        StaleEntries.areMany(names.size(), directory) ? Need.LISTING : Need.LOOKUPS,
+        names);
+  }
+
+  /** Whether everything below a directory was loaded once. */
+  public boolean isComplete(AppliedView view, MountPoint mount, NamespacePath path) {
+    return rules
+        .directory(view, path)
+        .filter(found -> marks.wasLoaded(view, found, mount.path(), SyncDepth.ALL))
+        .isPresent();
+  }
+
+  /**
+   * The subdirectories that are worth inspecting; empty if only a scan with {@link #isCandidate}
+   * can tell.
+   */
+  public Optional<List<String>> candidates(
+      AppliedView view, MountPoint mount, Finding parent, long handledIndex) {
+    return marks
+        .changedSubdirectories(view, parent.id(), handledIndex, handledIndex)
+        .or(
+            () ->
+                rules
+                    .directory(view, parent.path())
+                    .flatMap(found -> candidatesAfterMark(view, mount, found, handledIndex)));
+  }
+
+  /** The first pass of a term has handled nothing, but the last recursive sync has. */
+  private Optional<List<String>> candidatesAfterMark(
+      AppliedView view, MountPoint mount, Resolution directory, long handledIndex) {
+    Marks.Covering all = marks.covering(view, directory, mount.path(), SyncDepth.ALL);
+    if (!all.invalidated()
+        || (view.hasTotals() && view.totals(directory.id()).directories() == 0)) {
+      return Optional.of(List.of());
+    }
+    return marks.changedSubdirectories(
+        view,
+        directory.id(),
+        Math.max(handledIndex, all.compared() ? all.index() : 0),
+        Math.max(handledIndex, all.completeIndex()));
   }
 
   /** With store events, another program's change may have invalidated the same name. */
   private boolean areLeftToReaders(MountPoint mount, NamespacePath directory, List<String> names) {
-    return !names.isEmpty()
-        && mount.options().stream().noneMatch(option -> option.name().startsWith("s3.events."))
+    return mount.options().stream().noneMatch(option -> option.name().startsWith("s3.events."))
         && names.stream()
             .allMatch(
                 name ->
@@ -96,16 +143,8 @@ public record Backlog(SyncRules rules, Marks marks, KeyHistory keys) {
 
   /** Whether a subdirectory is worth inspecting. */
   public boolean isCandidate(
-      AppliedView view, Finding parent, long directoryId, long handledIndex) {
+      AppliedView view, boolean parentComplete, long directoryId, long handledIndex) {
     return SyncRow.of(view, directoryId).belowIndex() > handledIndex
-        || (parent.complete() && !marks.isListed(view, directoryId));
-  }
-
-  /** What the run for a finding must compare. */
-  public Demand demand(Finding finding) {
-    return finding.need() != Need.LOOKUPS
-        ? Demand.EVERYTHING
-        : (view, top) ->
-            new Demand.Need(Demand.Fresh.LISTING, 0, marks.stale(view, top.id()).names());
+        || (parentComplete && !marks.isListed(view, directoryId));
   }
 }

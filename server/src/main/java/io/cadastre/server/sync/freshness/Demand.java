@@ -3,6 +3,7 @@ package io.cadastre.server.sync.freshness;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Resolution;
 import java.util.List;
+import java.util.Optional;
 
 /** Tells a run which directories it must compare. Thread-safe. */
 public interface Demand {
@@ -26,8 +27,14 @@ public interface Demand {
    *
    * @param millis the time of the mark that makes a part fresh
    * @param invalid the entries to look up, if only the listing is fresh
+   * @param changed if only the listing is fresh and this is present, all other subdirectories are
+   *     fresh too
    */
-  record Need(Fresh fresh, long millis, List<String> invalid) {
+  record Need(Fresh fresh, long millis, List<String> invalid, Optional<List<String>> changed) {
+    public Need(Fresh fresh, long millis, List<String> invalid) {
+      this(fresh, millis, invalid, Optional.empty());
+    }
+
     static final Need LISTING = new Need(Fresh.NOTHING, 0, List.of());
 
     public boolean listing() {

@@ -10,6 +10,8 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -37,18 +39,25 @@ public record Gaps(AppliedView view, Marks marks, long since, Consumer<Namespace
 
   long below(NamespacePath path, long directoryId) {
     long gaps = 0;
+    Optional<List<String>> arrived = marks.facts().arrivedBelow().since(directoryId, since);
+    if (arrived.isPresent()) {
+      for (String name : arrived.get()) {
+        gaps += at(path, name, view.get(Family.CHILDREN, KeyLayout.child(directoryId, name)));
+      }
+      return gaps;
+    }
     try (RowCursor rows = view.children(directoryId)) {
       for (; rows.valid(); rows.next()) {
-        byte[] row = rows.value();
-        if (InodeRow.isDirectory(row)) {
-          gaps += at(path, KeyLayout.nameOf(rows.key()), row);
-        }
+        gaps += at(path, KeyLayout.nameOf(rows.key()), rows.value());
       }
     }
     return gaps;
   }
 
   private long at(NamespacePath parent, String name, byte[] row) {
+    if (row == null || !InodeRow.isDirectory(row)) {
+      return 0;
+    }
     long id = InodeRow.id(row);
     SyncRow sync = SyncRow.of(view, id);
     boolean gap =

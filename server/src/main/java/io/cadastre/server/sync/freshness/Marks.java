@@ -13,10 +13,13 @@ import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
+import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.transaction.Failpoints;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The only reader of marks. It finds what they cover, without contacting the store. A request is
@@ -292,7 +295,58 @@ public final class Marks {
     List<String> invalid = listing.invalidated() ? stale(view, directory.id()).names() : List.of();
     return StaleEntries.areMany(invalid.size(), directory)
         ? new Demand.Need(Demand.Fresh.ENTRY, 0, List.of())
-        : new Demand.Need(Demand.Fresh.LISTING, listing.millis(), invalid);
+        : freshListing(
+            view, directory, all.exists() && recent.test(all) ? all : NEVER, listing, invalid);
+  }
+
+  /**
+   * If a recent mark covers most of the subtree, only the subdirectories that it does not cover are
+   * left.
+   */
+  private Demand.Need freshListing(
+      AppliedView view,
+      Resolution directory,
+      Covering all,
+      Covering listing,
+      List<String> invalid) {
+    long upgraded = Math.max(view.evidenceFrom(), view.aclsFrom());
+    boolean isReliable =
+        all.exists()
+            && all.uncovered() == Invalid.INSIDE
+            && all.index() >= view.invalidatedIndex()
+            && (upgraded == 0 || (trustsOldListings && all.index() >= upgraded));
+    Optional<List<String>> changed =
+        isReliable
+            ? changedSubdirectories(
+                view, directory.id(), all.compared() ? all.index() : 0, all.completeIndex())
+            : Optional.empty();
+    return new Demand.Need(
+        Demand.Fresh.LISTING,
+        changed.isPresent() ? Math.min(all.millis(), listing.millis()) : listing.millis(),
+        invalid,
+        changed);
+  }
+
+  /**
+   * The subdirectories in or below which something has become invalid or outdated after one state
+   * index, or has arrived after another, and perhaps more names. Empty if only a scan of the
+   * directory can tell.
+   */
+  public Optional<List<String>> changedSubdirectories(
+      AppliedView view, long directoryId, long invalidAfter, long arrivedAfter) {
+    if (!Invalidations.hasEvidence(view)) {
+      return Optional.empty();
+    }
+    Optional<List<String>> invalid = facts.invalidBelow().since(directoryId, invalidAfter);
+    Optional<List<String>> arrived = facts.arrivedBelow().since(directoryId, arrivedAfter);
+    if (arrived.isEmpty()
+        && SyncRow.of(view, directoryId).evidence().arrivalIndex() <= arrivedAfter) {
+      arrived = Optional.of(List.of());
+    }
+    return invalid.isEmpty() || arrived.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Stream.concat(invalid.get().stream(), arrived.get().stream()).distinct().toList());
   }
 
   /** The invalid entries of a directory. */
@@ -412,6 +466,11 @@ public final class Marks {
   /** Whether a directory has a CHILDREN mark of its own, valid or not. */
   public boolean isListed(AppliedView view, long directoryId) {
     return has(view, directoryId, PutSyncMark.Depth.CHILDREN);
+  }
+
+  /** Whether a directory has a journaled CHILDREN mark of its own, valid or not. */
+  static boolean isListed(DirectoryState directory) {
+    return directory.childrenIndex() > 0;
   }
 
   /** Whether a directory has a mark of this depth, valid or not. */

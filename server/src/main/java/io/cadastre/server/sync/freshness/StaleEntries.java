@@ -11,7 +11,6 @@ import io.cadastre.journal.store.SyncRow;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryState;
 import io.cadastre.server.cache.Overrides;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -45,11 +44,6 @@ public record StaleEntries(
     return SyncRow.of(view, InodeRow.ROOT_ID).belowIndex() > 0;
   }
 
-  /** The state index of this entry's own invalidation, or 0 if it has none. */
-  public static long invalidationIndex(AppliedView view, long directoryId, String name) {
-    return journaled(view, directoryId).sinceOrMerged(name);
-  }
-
   /** Whether this entry was invalidated by name, or as part of a named entry above it. */
   public static boolean wasAnnounced(AppliedView view, long directoryId, String name) {
     StaleEntries entries = journaled(view, directoryId);
@@ -77,30 +71,43 @@ public record StaleEntries(
     return false;
   }
 
-  /** Returns the state index of this entry's invalidation, or 0 if the entry is valid. */
-  public long since(String name) {
-    if (!state.mayBeStale(name)) {
-      return 0;
-    }
-    byte[] key = KeyLayout.child(directoryId, name.getBytes(StandardCharsets.UTF_8));
-    byte[] since = view.get(Family.STALE, key);
-    return since == null || Marks.isCompared(this, name, KeyLayout.idOf(since))
-        ? 0
-        : KeyLayout.idOf(since);
+  /**
+   * The invalidation of one entry.
+   *
+   * @param since its state index; 0 if the entry is valid
+   * @param file what the events say, if all of them have named only a file
+   */
+  public record Invalidation(long since, StoreChanged.File file) {
+    static final Invalidation NONE = new Invalidation(0, StoreChanged.File.NONE);
   }
 
-  /** What the events say about an invalid entry, if all of them have named only a file. */
-  public StoreChanged.File file(String name) {
-    byte[] row = view.get(Family.STALE, KeyLayout.child(directoryId, name));
-    return row == null || row.length == Long.BYTES || sinceOrMerged(name) != KeyLayout.idOf(row)
-        ? StoreChanged.File.NONE
-        : StoreChanged.File.forNumber(row[Long.BYTES]);
+  public Invalidation of(String name) {
+    byte[] row =
+        state.mayBeStale(name) ? view.get(Family.STALE, KeyLayout.child(directoryId, name)) : null;
+    if (row == null || Marks.isCompared(this, name, KeyLayout.idOf(row))) {
+      return Invalidation.NONE;
+    }
+    long since = KeyLayout.idOf(row);
+    return new Invalidation(
+        since,
+        row.length == Long.BYTES || merged(name) > since
+            ? StoreChanged.File.NONE
+            : StoreChanged.File.forNumber(row[Long.BYTES]));
+  }
+
+  /** Returns the state index of this entry's invalidation, or 0 if the entry is valid. */
+  public long since(String name) {
+    return of(name).since();
   }
 
   /** Like {@link #since}, but includes the invalidation that many entries were merged into. */
   public long sinceOrMerged(String name) {
+    return Math.max(since(name), merged(name));
+  }
+
+  private long merged(String name) {
     long merged = Overrides.ofEntries(state);
-    return Math.max(since(name), Marks.isCompared(this, name, merged) ? 0 : merged);
+    return Marks.isCompared(this, name, merged) ? 0 : merged;
   }
 
   /** Returns the state index of the newest invalid entry, or 0 if there is none. */

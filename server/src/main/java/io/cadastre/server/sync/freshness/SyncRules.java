@@ -17,6 +17,7 @@ import io.cadastre.journal.apply.EventRows;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
+import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.effects.WriteLeases;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.sync.table.TableRule;
@@ -84,6 +85,17 @@ public final class SyncRules {
   /** Empty unless the path is a directory. */
   public Optional<Resolution> directory(AppliedView view, NamespacePath path) {
     return resolve(view, path).filter(Resolution::isDirectory);
+  }
+
+  /** See {@link PathResolver#directoriesTo}. */
+  public List<DirectoryEntry> directoriesTo(AppliedView view, NamespacePath path) {
+    return resolver.directoriesTo(view, path);
+  }
+
+  /** Empty unless the path is a directory. */
+  public Optional<Long> directoryId(AppliedView view, NamespacePath path) {
+    List<DirectoryEntry> way = directoriesTo(view, path);
+    return way.isEmpty() ? Optional.empty() : Optional.of(way.get(path.depth()).id());
   }
 
   /** Resolves a query's path and settings; empty if the path is on no mount. */

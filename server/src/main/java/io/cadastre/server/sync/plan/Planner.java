@@ -19,10 +19,15 @@ import io.cadastre.server.sync.source.KeyRange;
 import io.cadastre.server.sync.source.Listing;
 import io.cadastre.server.sync.source.RangeSplitter;
 import io.cadastre.ufs.spi.UfsException;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the requests for the directories of one run. A store without flat listings gets one
@@ -150,9 +155,36 @@ public final class Planner {
     if (recursive
         && need.fresh() == Demand.Fresh.LISTING
         && hasSubdirectories(view, scan.topId())) {
-      subdirectories(view, scan, "", null);
+      if (flat || need.changed().isEmpty()) {
+        subdirectories(
+            view,
+            scan,
+            "",
+            need.changed().map(names -> keys(known(view, scan.topId(), names))).orElse(null));
+      } else {
+        known(view, scan.topId(), need.changed().get())
+            .forEach(
+                child ->
+                    subdirectory(view, scan.top().path(), child)
+                        .ifPresent(found -> work.add(found.path())));
+      }
     }
     return need.invalid();
+  }
+
+  /** The subdirectories that have these names. */
+  private static List<KnownChildren.Known> known(
+      AppliedView view, long directoryId, List<String> names) {
+    return names.stream()
+        .map(name -> KnownChildren.Known.find(view, directoryId, name, true))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private static NavigableSet<String> keys(List<KnownChildren.Known> entries) {
+    return entries.stream()
+        .map(KnownChildren.Known::key)
+        .collect(Collectors.toCollection(() -> new TreeSet<>(NamespacePath::compareNames)));
   }
 
   private static boolean hasSubdirectories(AppliedView view, long id) {
@@ -190,19 +222,24 @@ public final class Planner {
       double own =
           need.listing() ? pages(InodeRow.childCount(directory.row())) : need.invalid().size();
       if (keys <= pageKeys) {
-        return own > 0 || below(directory, keys) > 0 ? (double) keys / pageKeys : 0;
+        return own > 0 || below(directory, need, keys) > 0 ? (double) keys / pageKeys : 0;
       }
-      return Math.min(own + Math.ceil(below(directory, keys)), pages(keys));
+      return Math.min(own + Math.ceil(below(directory, need, keys)), pages(keys));
     }
 
-    private double below(Resolution directory, long keys) {
+    private double below(Resolution directory, Demand.Need need, long keys) {
       if (!hasSubdirectories(view, directory.id())) {
         return 0;
       }
       double requests = 0;
       long seen = 0;
-      for (KnownChildren.Known child : KnownChildren.in(view, directory.id(), "")) {
-        if (directories >= MAX_ESTIMATED && seen > 0) {
+      Optional<List<String>> changed =
+          need.changed().filter(names -> names.size() <= MAX_ESTIMATED);
+      for (KnownChildren.Known child :
+          changed.isPresent()
+              ? known(view, directory.id(), changed.get())
+              : KnownChildren.in(view, directory.id(), "")) {
+        if (changed.isEmpty() && directories >= MAX_ESTIMATED && seen > 0) {
           return requests * keys / seen;
         }
         seen += RangeCutter.keys(view, target, child);
@@ -235,7 +272,9 @@ public final class Planner {
       names.forEach(name -> work.add(scan.top().path().child(name)));
     } else if (!names.isEmpty()) {
       try (AppliedView view = context.leadership().view()) {
-        subdirectories(view, scan, after, names);
+        NavigableSet<String> keys = new TreeSet<>(NamespacePath::compareNames);
+        names.forEach(name -> keys.add(name + "/"));
+        subdirectories(view, scan, after, keys);
       }
     }
   }
@@ -243,19 +282,21 @@ public final class Planner {
   /**
    * Lists small due subdirectories together, and queues the others.
    *
-   * @param names null for all; emptied by this call
+   * @param wanted the keys of the subdirectories to plan, which this call removes; null for all
    */
-  private void subdirectories(AppliedView view, Scan parent, String after, Set<String> names) {
+  private void subdirectories(
+      AppliedView view, Scan parent, String after, NavigableSet<String> wanted) {
     RangeCutter cutter = new RangeCutter(view, parent.top());
     boolean sized = flat && view.hasTotals();
-    for (KnownChildren.Known child : KnownChildren.in(view, parent.topId(), after)) {
-      if (names != null && names.isEmpty()) {
-        break;
-      }
-      boolean wanted = names == null || names.remove(child.name());
+    Iterator<KnownChildren.Known> children =
+        KnownChildren.in(view, parent.topId(), after).iterator();
+    for (int passed = 0; (wanted == null || !wanted.isEmpty()) && children.hasNext(); ) {
+      KnownChildren.Known child = children.next();
+      boolean isWanted = wanted == null || wanted.remove(child.key());
       Resolution found =
-          wanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
-      long keys = sized ? RangeCutter.keys(view, target, child) : 0;
+          isWanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
+      long keys =
+          sized && (found != null || cutter.isOpen()) ? RangeCutter.keys(view, target, child) : 0;
       if (found != null
           && sized
           && keys <= pageKeys
@@ -266,6 +307,18 @@ public final class Planner {
         if (found != null) {
           work.add(found.path());
         }
+      }
+      passed = isWanted ? 0 : passed + 1;
+      String next =
+          passed >= KnownChildren.CHUNK_ROWS / 2 && !cutter.isOpen()
+              ? wanted.higher(child.key())
+              : null;
+      if (next != null
+          && NamespacePath.compareNames(next.substring(0, next.length() - 1), child.key()) > 0) {
+        // No range passes through the entries up to the next wanted one.
+        children =
+            KnownChildren.in(view, parent.topId(), next.substring(0, next.length() - 1)).iterator();
+        passed = 0;
       }
     }
     listSiblings(parent.top(), parent.topId(), cutter.wanted());

@@ -84,6 +84,11 @@ final class RangeCutter {
     }
   }
 
+  /** Whether the next wanted subdirectory may share a range with the last one. */
+  boolean isOpen() {
+    return start != null;
+  }
+
   /** Ends the open range, and returns the ranges that cover the wanted subdirectories so far. */
   List<KeyRange> wanted() {
     if (start != null) {

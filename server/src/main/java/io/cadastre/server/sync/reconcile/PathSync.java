@@ -14,6 +14,7 @@ import io.cadastre.server.mount.StoreRows;
 import io.cadastre.server.sync.compare.Decider;
 import io.cadastre.server.sync.compare.SyncDecision;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
+import io.cadastre.server.sync.freshness.StaleEntries;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.run.Observation;
 import io.cadastre.server.sync.run.SyncContext;
@@ -50,7 +51,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
    *
    * @param file what events say, if only the file must be looked up
    */
-  private record Known(
+  record Known(
       Resolution resolution,
       long millis,
       long index,
@@ -59,44 +60,22 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       boolean leased) {}
 
   public Outcome run(SyncTarget target) throws InterruptedException {
-    return run(target, Pending.Source.LOOKUP, true, false);
-  }
-
-  /** For an invalid entry of a directory whose listing is otherwise fresh. */
-  public void runInvalid(SyncTarget target) throws InterruptedException {
-    if (!isValid(target)) {
-      run(target, Pending.Source.LOOKUP, true, true);
-    }
-  }
-
-  /** Whether another run has compared the entry since this one was planned. */
-  private boolean isValid(SyncTarget target) {
-    try (AppliedView view = context.leadership().view()) {
-      return context
-          .resolve(view, target.path())
-          .filter(found -> found.parentExists() && target.isOn(view.mounts()))
-          .filter(
-              found ->
-                  context.marks().stale(view, found.parentId()).since(target.path().name()) == 0)
-          .filter(found -> !context.marks().isInvalid(view, found, target.mount().path()))
-          .isPresent();
-    }
+    return run(target, Pending.Source.LOOKUP, true);
   }
 
   /** Decides what a listing could not, so a difference outdates nothing. */
   public Outcome resolve(SyncTarget target) throws InterruptedException {
-    return run(target, Pending.Source.LISTING, true, false);
+    return run(target, Pending.Source.LISTING, true);
   }
 
   /**
    * @param comparesDirectory false to leave the entry alone if the store has a directory there
    */
   Outcome lookUp(SyncTarget target, boolean comparesDirectory) throws InterruptedException {
-    return run(target, Pending.Source.LOOKUP, comparesDirectory, false);
+    return run(target, Pending.Source.LOOKUP, comparesDirectory);
   }
 
-  private Outcome run(
-      SyncTarget target, Pending.Source source, boolean comparesDirectory, boolean trustsEvents)
+  private Outcome run(SyncTarget target, Pending.Source source, boolean comparesDirectory)
       throws InterruptedException {
     NamespacePath path = target.path();
     Outcome outcome = Outcome.DIRECTORY;
@@ -104,7 +83,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
         depth <= path.depth() && outcome != Outcome.UNKNOWN;
         depth++) {
       SyncTarget part = target.at(path.ancestor(depth));
-      Known known = known(part, trustsEvents && depth == path.depth()).orElse(null);
+      Known known = known(part).orElse(null);
       if (known == null) {
         return Outcome.ABSENT;
       }
@@ -112,7 +91,10 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
         StoreLookup lookup = request(part, known.file());
         outcome = outcome(part, lookup);
         if (outcome != Outcome.UNKNOWN && (comparesDirectory || outcome != Outcome.DIRECTORY)) {
-          compare(part, known, lookup, source);
+          Runnable mark = compare(part, known, lookup, source);
+          // The mark needs the decision applied, and so does the next component.
+          writer.finish();
+          mark.run();
         }
       }
     }
@@ -120,8 +102,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   }
 
   /** Trusts the cheap lookup of a file only if it agrees with the last event. */
-  private StoreLookup request(SyncTarget target, StoreChanged.File file)
-      throws InterruptedException {
+  StoreLookup request(SyncTarget target, StoreChanged.File file) throws InterruptedException {
     if (file != StoreChanged.File.NONE) {
       StoreLookup lookup = context.lookupFile(target);
       if (file == StoreChanged.File.WRITTEN
@@ -133,7 +114,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     return context.lookupWithRetries(target);
   }
 
-  private Outcome outcome(SyncTarget target, StoreLookup lookup) {
+  Outcome outcome(SyncTarget target, StoreLookup lookup) {
     if (lookup instanceof StoreLookup.Unknown unknown) {
       context.fail(target.path(), unknown);
       ledger.distrust();
@@ -146,28 +127,39 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   }
 
   /** Empty if the path has no parent in the namespace, or is now on another mount. */
-  private Optional<Known> known(SyncTarget target, boolean trustsEvents) {
-    NamespacePath path = target.path();
+  private Optional<Known> known(SyncTarget target) {
     long millis = context.leadership().clock().millis();
     try (AppliedView view = context.leadership().view()) {
-      return context
-          .resolve(view, path)
-          .filter(found -> found.parentExists() && target.isOn(view.mounts()))
-          .map(
-              found ->
-                  new Known(
-                      found,
-                      millis,
-                      view.stateIndex(),
-                      trustsEvents && !found.isDirectory()
-                          ? context.marks().stale(view, found.parentId()).file(path.name())
-                          : StoreChanged.File.NONE,
-                      context.marks().stale(view, found.parentId()).since(path.name()) > 0,
-                      WriteLeases.isHeld(view, path)));
+      return known(view, target, millis, false);
     }
   }
 
-  private void compare(SyncTarget target, Known before, StoreLookup lookup, Pending.Source source)
+  /**
+   * @param trustsEvents whether a file that events have named needs only its cheap lookup
+   */
+  Optional<Known> known(AppliedView view, SyncTarget target, long millis, boolean trustsEvents) {
+    NamespacePath path = target.path();
+    return context
+        .resolve(view, path)
+        .filter(found -> found.parentExists() && target.isOn(view.mounts()))
+        .map(
+            found -> {
+              StaleEntries.Invalidation invalidation =
+                  context.marks().stale(view, found.parentId()).of(path.name());
+              return new Known(
+                  found,
+                  millis,
+                  view.stateIndex(),
+                  trustsEvents && !found.isDirectory()
+                      ? invalidation.file()
+                      : StoreChanged.File.NONE,
+                  invalidation.since() > 0,
+                  WriteLeases.isHeld(view, path));
+            });
+  }
+
+  /** Hands any decision to the writer, and returns what marks the entry once that has finished. */
+  Runnable compare(SyncTarget target, Known before, StoreLookup lookup, Pending.Source source)
       throws InterruptedException {
     NamespacePath path = target.path();
     long parentId = before.resolution().parentId();
@@ -234,12 +226,10 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     } else if (row != null && status != null) {
       context.progress().unchanged(context.mode().compares());
     }
-    // The mark needs the decision applied, and so does the next component.
-    writer.finish();
-    if (before.invalid() && compared) {
-      ledger.markEntry(
-          path, parentId, before.index(), decision.filter(SyncDecision::removes).isPresent());
-    }
+    boolean removes = decision.filter(SyncDecision::removes).isPresent();
+    return before.invalid() && compared
+        ? () -> ledger.markEntry(path, parentId, before.index(), removes)
+        : () -> {};
   }
 
   /** Whether a directory hides a file of its name, or may have done so until this change. */

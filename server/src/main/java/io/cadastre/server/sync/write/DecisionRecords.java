@@ -145,7 +145,9 @@ final class DecisionRecords {
    * only an earlier leader knew, so its new length must not refuse reads.
    */
   private boolean wasInvalidBeforeTerm(AppliedView view, long directoryId, String name) {
-    long index = StaleEntries.invalidationIndex(view, directoryId, name);
+    long index =
+        new StaleEntries(view, null, directoryId, context.marks().facts().state(view, directoryId))
+            .sinceOrMerged(name);
     return index > 0 && index <= context.leadership().inheritedIndex();
   }
 

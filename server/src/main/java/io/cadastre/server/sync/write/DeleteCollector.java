@@ -138,7 +138,8 @@ public final class DeleteCollector implements AutoCloseable {
                     && context
                             .marks()
                             .stale(view, delete.directoryId())
-                            .file(delete.decision().name())
+                            .of(delete.decision().name())
+                            .file()
                         == StoreChanged.File.REMOVED;
             return false;
           });

@@ -22,6 +22,8 @@ public final class PlaceCheck {
   private long checkedIndex = -1;
   private long checkedDirectory = -1;
   private long checkedListing = -1;
+
+  /** Negative until it is needed. */
   private long checkedRemoval;
 
   PlaceCheck(SyncContext context) {
@@ -42,7 +44,7 @@ public final class PlaceCheck {
       checkedIndex = view.stateIndex();
       checkedDirectory = pending.directoryId();
       checkedListing = pending.listingIndex();
-      checkedRemoval = removalIndex(view, pending.directoryId());
+      checkedRemoval = -1;
     } else {
       context.run().displaced = true;
     }
@@ -58,6 +60,14 @@ public final class PlaceCheck {
       SyncContext context, AppliedView view, SyncTarget directory, long directoryId, long index) {
     if (!directory.isOn(view.mounts())) {
       return false;
+    }
+    if (context.how().origin() == SyncContext.How.Origin.INVALIDATION && !context.run().listsAll) {
+      // The search for invalid entries has cached the directory. A load must not fill the cache
+      // with all of its own.
+      List<DirectoryEntry> way = context.freshness().rules().directoriesTo(view, directory.path());
+      return !way.isEmpty()
+          && way.get(way.size() - 1).id() == directoryId
+          && stayed(view, way, index);
     }
     Resolution found = context.directory(view, directory.path()).orElse(null);
     if (found == null || found.id() != directoryId) {
@@ -100,7 +110,10 @@ public final class PlaceCheck {
   }
 
   /** Whether the directory of the last checked entry has lost an entry since its listing. */
-  boolean lostAnEntry(Pending pending) {
+  boolean lostAnEntry(AppliedView view, Pending pending) {
+    if (checkedRemoval < 0) {
+      checkedRemoval = removalIndex(view, pending.directoryId());
+    }
     return checkedRemoval > pending.listingIndex();
   }
 

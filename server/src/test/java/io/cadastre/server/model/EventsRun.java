@@ -1,0 +1,285 @@
+package io.cadastre.server.model;
+
+import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.config.ReadFrom;
+import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.model.Invariants.Invariant;
+import io.cadastre.server.quorum.WarningCode;
+import io.cadastre.server.simulation.scheduler.Scheduler;
+import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
+import io.cadastre.ufs.testing.StoreOperation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Verifies store events with the default settings. For as many seconds as the run has operations,
+ * events are late and come in bursts, and must raise no alarm. Then the mount is idle, its events
+ * stop, and they return.
+ */
+final class EventsRun implements Run {
+  private static final String NAME = "verified";
+  private static final String MOUNT = "/lake";
+  private static final int PARTITIONS = 40;
+  private static final int MAX_DELAY_SECONDS = 100;
+  private static final int IDLE_MINUTES = 2;
+  private static final int NOTICE_SECONDS = 300;
+
+  /** An event that the store sends at a virtual time. */
+  private record Event(long nanos, String key, Scope scope) {}
+
+  private final World world;
+  private final Dice dice;
+  private final int healthySeconds;
+  private final MemoryStore store;
+  private final MetadataClient reader;
+  private final Queue<Event> late = new PriorityQueue<>(Comparator.comparingLong(Event::nanos));
+  private final List<String> keys = new ArrayList<>();
+  private int written;
+
+  EventsRun(Scheduler scheduler, long seed, int operations, Path directory) {
+    this.dice = new Dice(seed);
+    this.healthySeconds = operations;
+    Map<String, String> settings =
+        Map.of(
+            "cadastre.user.file.metadata.load.type", "ONCE",
+            "cadastre.master.metadata.sync.invalidated.rate", "50",
+            "cadastre.master.metadata.sync.mark.delay", "1s",
+            "cadastre.master.raft.election.timeout.min", "4s",
+            "cadastre.master.raft.election.timeout.max", "8s");
+    this.world =
+        new World(
+            scheduler,
+            seed,
+            directory,
+            PlantedBug.NONE,
+            settings,
+            false,
+            SimulatedCluster.Clocks.EXACT);
+    this.store =
+        MemoryStore.named(NAME)
+            .clock(() -> scheduler.now() / 1_000_000)
+            .setFlat(true)
+            .setDirectories(false)
+            .setOwnership(false);
+    this.reader = world.client.withReadFrom(dice.oneOf(ReadFrom.values()));
+  }
+
+  @Override
+  public Optional<Throwable> run() {
+    try {
+      mount();
+      healthy();
+      idle();
+      String unread = stopped();
+      returned(unread);
+      world.checkHalted();
+      return Optional.empty();
+    } catch (AssertionError | RuntimeException e) {
+      world.history.note("FAILED: " + e);
+      return Optional.of(e);
+    }
+  }
+
+  private void mount() {
+    IntStream.range(0, PARTITIONS).forEach(i -> store.write("table/p" + i + "/first", 1));
+    world.client.mount(
+        MOUNT,
+        store.uri(),
+        MountOptions.DEFAULT
+            .withWritable(true)
+            .withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
+    pass(2);
+    world.client.loadMetadata(
+        MOUNT, LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+    require(state().equals("unproven"), "a source without any event is " + state());
+  }
+
+  private void healthy() {
+    for (int second = 0; second < healthySeconds; second += 5) {
+      IntStream.range(0, dice.chance(5) ? 60 : dice.below(3)).forEach(i -> change());
+      // Such a read finds changes before their events.
+      names(
+          partition(),
+          dice.chance(20) ? ReadOptions.DEFAULT.withSyncIntervalMillis(0) : ReadOptions.DEFAULT);
+      pass(5);
+      require(!isWarned(), "late events have raised an alarm");
+    }
+  }
+
+  private String partition() {
+    return "table/p" + dice.below(PARTITIONS);
+  }
+
+  private void change() {
+    String key =
+        keys.isEmpty() || dice.chance(50)
+            ? partition() + dice.oneOf("/f", "/f", "/new/f") + written
+            : keys.remove(dice.below(keys.size()));
+    boolean exists = !key.endsWith("f" + written++);
+    if (exists && dice.chance(30)) {
+      store.remove(key);
+      report(key, Scope.REMOVED);
+    } else if (exists && dice.chance(30) && world.client.exists(MOUNT + "/" + key).value()) {
+      boolean cadastreOnly = dice.chance(50);
+      world.client.delete(
+          MOUNT + "/" + key,
+          DeleteOptions.DEFAULT.withCadastreOnly(cadastreOnly).withUnchecked(true));
+      if (!cadastreOnly) {
+        report(key, Scope.REMOVED);
+      }
+    } else {
+      store.write(key, written);
+      keys.add(key);
+      report(key, Scope.ENTRY);
+    }
+  }
+
+  private void report(String key, Scope scope) {
+    world.history.note(scope + " " + key);
+    late.add(
+        new Event(
+            world.scheduler.now()
+                + TimeUnit.SECONDS.toNanos(dice.chance(50) ? dice.below(MAX_DELAY_SECONDS) : 0),
+            key,
+            scope));
+  }
+
+  private void idle() {
+    // The last events arrive, the last reads get their sample, and what those have found is judged.
+    pass(MAX_DELAY_SECONDS + 30);
+    long before = requests();
+    pass(60 * IDLE_MINUTES);
+    require(
+        requests() - before <= 2 * IDLE_MINUTES,
+        "an idle mount has sent " + (requests() - before) + " requests");
+    require(state().equals("working") && !isWarned(), "a healthy source is " + state());
+  }
+
+  /** Returns a directory that has changed, and that nobody has read since. */
+  private String stopped() {
+    String read = "table/p0";
+    String unread = "table/p1";
+    Stream.of(read, unread).forEach(directory -> store.write(directory + "/silent", 1));
+    await(
+        "a directory that is being read is right",
+        NOTICE_SECONDS,
+        () -> names(read, ReadOptions.DEFAULT).contains("silent") && isWarned());
+    require(state().equals("failing"), "a silent source is " + state());
+    String other = "table/p2";
+    store.write(other + "/silent", 1);
+    await(
+        "the fallback interval applies",
+        65,
+        () -> names(other, ReadOptions.DEFAULT).contains("silent"));
+    store.write(unread + "/last", 1);
+    return unread;
+  }
+
+  private void returned(String unread) {
+    store.write("table/p3/again", 1);
+    store.events().changed("table/p3/again", Scope.ENTRY, true);
+    await("the source recovers", 2 * NOTICE_SECONDS, () -> !isWarned());
+    require(
+        names(unread, ReadOptions.DEFAULT.withSyncIntervalMillis(-1))
+            .containsAll(List.of("silent", "last")),
+        "the gap is still open");
+  }
+
+  private void await(String what, int seconds, BooleanSupplier condition) {
+    int waited = 0;
+    for (; !condition.getAsBoolean(); waited += 5) {
+      require(waited < seconds, "not within " + seconds + " s: " + what);
+      pass(5);
+    }
+    world.history.note(what + " after " + waited + " s");
+  }
+
+  /** Lets time pass, and sends the events that become due. */
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      while (!late.isEmpty() && late.element().nanos() <= world.scheduler.now()) {
+        Event event = late.remove();
+        store.events().changed(event.key(), event.scope(), true);
+      }
+      world.scheduler.sleep(TimeUnit.SECONDS.toNanos(1));
+    }
+  }
+
+  private List<String> names(String directory, ReadOptions options) {
+    List<String> names = new ArrayList<>();
+    try (ListStream pages =
+        reader.list(MOUNT + "/" + directory, ListOptions.DEFAULT.withRead(options))) {
+      pages.forEachRemaining(page -> page.entries().forEach(entry -> names.add(entry.getName())));
+    }
+    return names;
+  }
+
+  private String state() {
+    return world.client.listMounts().value().getMountsList().stream()
+        .filter(mount -> mount.getPath().equals(MOUNT))
+        .findFirst()
+        .orElseThrow()
+        .getEvents()
+        .getState();
+  }
+
+  private boolean isWarned() {
+    return world
+        .cluster
+        .askLeader(
+            master ->
+                Optional.of(
+                    master.health().codedWarnings().stream()
+                        .anyMatch(warning -> warning.code() == WarningCode.STORE_EVENTS_FAILING)))
+        .orElseThrow();
+  }
+
+  private long requests() {
+    return Stream.of(StoreOperation.STATUS, StoreOperation.PAGE, StoreOperation.FLAT_PAGE)
+        .mapToLong(store::requests)
+        .sum();
+  }
+
+  private void require(boolean holds, String fault) {
+    world.invariants.check(Invariant.EVENTS, holds, fault);
+  }
+
+  @Override
+  public Invariants invariants() {
+    return world.invariants;
+  }
+
+  @Override
+  public History history() {
+    return world.history;
+  }
+
+  @Override
+  public Map<Fault.Kind, Integer> faults() {
+    return Map.of();
+  }
+
+  @Override
+  public void close() {
+    world.close();
+    MemoryStore.forget(NAME);
+  }
+}

@@ -1,0 +1,152 @@
+package io.cadastre.server.sync.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.FeedOptions;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.FeedStart;
+import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.spi.StoreEvents.Scope;
+import io.cadastre.ufs.spi.UfsException;
+import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cases of failing events that the simulation's {@code EventsRun} does not have. */
+class FailingEventsTest {
+  private static final String PREFIX = "cadastre.master.ufs.events.";
+
+  @TempDir private Path directory;
+  private final String name = "failing-" + UUID.randomUUID();
+  private final MemoryStore store = MemoryStore.named(name);
+  private TestMaster master;
+  private MetadataClient client;
+
+  private void start(String sampleInterval, String fallbackInterval) {
+    store.write("a/file", 1);
+    store.write("b/file", 1);
+    master =
+        TestMaster.in(directory)
+            .withInMemoryJournal()
+            .with(PREFIX + "max.delay", "200ms")
+            .with(PREFIX + "sample.requests", "1")
+            .with(PREFIX + "sample.interval", sampleInterval)
+            .with(PREFIX + "fallback.interval", fallbackInterval)
+            .start();
+    client = master.client();
+    client.mount(
+        "/m",
+        store.uri(),
+        MountOptions.DEFAULT.withProperties(Map.of(MemoryUnderFileSystemFactory.EVENTS, "true")));
+    await().until(() -> mount().getEvents().getGapMillis() > 0);
+    client.loadMetadata(
+        "/m", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+  }
+
+  @AfterEach
+  void stop() {
+    master.close();
+    MemoryStore.forget(name);
+  }
+
+  private MountEntry mount() {
+    return client.listMounts().value().getMountsList().stream()
+        .filter(mount -> mount.getPath().equals("/m"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void awaitState(String state) {
+    await().until(() -> mount().getEvents().getState().equals(state));
+  }
+
+  private boolean exists(String path) {
+    return client.exists(path).value();
+  }
+
+  private void missAChange(String path) {
+    store.write(path, 1);
+    client.getStatus("/m/" + path, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+    awaitState("failing");
+  }
+
+  @Test
+  void anySyncFindsTheFailureWhichOutlastsARestart() {
+    start("0", "0");
+    missAChange("a/silent");
+    assertThat(mount().getCondition())
+        .startsWith("EVENTS: ")
+        .contains("no event reported within 200ms", "check-mount")
+        .doesNotContain("silent");
+    assertThat(mount().getEvents().getMissed()).isEqualTo(1);
+
+    master.restart();
+    client = master.client();
+    store.write("b/silent", 1);
+    assertThat(exists("/m/b/silent")).isTrue();
+  }
+
+  @Test
+  void theFallbackCanBeTurnedOff() {
+    start("0", "-1");
+    missAChange("a/silent");
+    store.write("b/silent", 1);
+    assertThat(exists("/m/b/silent")).isFalse();
+  }
+
+  @Test
+  void aSourceThatCannotBeReadFailsUntilItCan() {
+    start("0", "0");
+    store.events().fail(new UfsException(UfsException.Kind.DENIED, "no access"));
+    awaitState("failing");
+    store.write("b/silent", 1);
+    assertThat(exists("/m/b/silent")).isTrue();
+
+    store.events().fail(null);
+    awaitState("unproven");
+    store.events().changed("b/silent", Scope.ENTRY);
+    awaitState("working");
+  }
+
+  @Test
+  void aSampleFindsANewFileAtTheEndOfALargeDirectory() {
+    IntStream.range(0, 2_000).forEach(i -> store.write("landing/f" + i, 1));
+    start("50ms", "-1");
+    store.write("landing/g", 1);
+
+    await().until(() -> exists("/m/landing/g"));
+    awaitState("failing");
+  }
+
+  @Test
+  void aWatcherGetsAChangeWithoutAnEvent() {
+    start("50ms", "0");
+    client.feeds().create("/m", FeedOptions.DEFAULT);
+    String position =
+        client.feeds().read("/m", FeedStart.NOW, 1, Duration.ZERO).value().getPosition();
+    store.write("a/silent", 1);
+
+    await()
+        .until(
+            () ->
+                client
+                    .feeds()
+                    .read("/m", position, 10, Duration.ofSeconds(1))
+                    .value()
+                    .getChangesList()
+                    .stream()
+                    .anyMatch(change -> change.getPath().equals("/m/a/silent")));
+  }
+}

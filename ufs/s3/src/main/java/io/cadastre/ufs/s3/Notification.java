@@ -21,7 +21,13 @@ final class Notification {
   private static final String TEST = "s3:TestEvent";
   private static final String KEY = "key";
   private static final int MAX_ENVELOPES = 3;
-  private static final Pattern REMOVAL = Pattern.compile("ObjectRemoved|Expiration|Object Deleted");
+
+  /** Ceph calls the changes from another zone ObjectSynced or Replication. */
+  private static final Pattern REMOVAL =
+      Pattern.compile("ObjectRemoved|Expiration|Object Deleted|(ObjectSynced|Replication):Delet");
+
+  private static final Pattern CREATION =
+      Pattern.compile("Created|(ObjectSynced|Replication):Create");
 
   private Notification() {}
 
@@ -102,7 +108,7 @@ final class Notification {
     String bucket = text(object(s3.get("bucket"), "bucket").get("name"), "name");
     String path = path(key);
     boolean removed = REMOVAL.matcher(event).find();
-    boolean created = !removed && event.contains("Created");
+    boolean created = !removed && CREATION.matcher(event).find();
     Told entry =
         new Told(
             bucket,
@@ -117,11 +123,16 @@ final class Notification {
     return created ? Set.of(entries) : new LinkedHashSet<>(List.of(entries, entry));
   }
 
-  /** As much of a key as is a path. A slash at its end stands for a directory. */
+  /**
+   * As much of a key as is a path, which is always short enough to be journaled. A slash at its end
+   * stands for a directory.
+   */
   static String path(String key) {
     StringBuilder path = new StringBuilder();
+    int bytes = 0;
     for (String name : key.split("/")) {
-      if (!NamespacePath.isValidComponent(name)) {
+      bytes += 1 + name.getBytes(StandardCharsets.UTF_8).length;
+      if (bytes > NamespacePath.MAX_PATH_BYTES || !NamespacePath.isValidComponent(name)) {
         break;
       }
       path.append(path.isEmpty() ? "" : "/").append(name);

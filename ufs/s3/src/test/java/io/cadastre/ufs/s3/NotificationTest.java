@@ -24,12 +24,43 @@ class NotificationTest {
     "'\"ObjectCreated:Put\"', ENTRY, true",
     "'\"s3:ObjectRemoved:Delete\"', REMOVED, true",
     "'\"LifecycleExpiration:DeleteMarkerCreated\"', REMOVED, true",
-    "'\"ObjectSynced:Delete\"', REMOVED, false",
+    "'\"ObjectLifecycle:Expiration:Current\"', REMOVED, true",
+    "'\"ObjectSynced:Create\"', ENTRY, true",
+    "'\"ObjectSynced:Delete\"', REMOVED, true",
+    "'\"ObjectSynced:DeletionMarkerCreated\"', REMOVED, true",
+    "'\"Replication:Create\"', ENTRY, true",
+    "'\"Replication:DeletionMarkerCreated\"', REMOVED, true",
+    "'\"ObjectLifecycle:Transition:Current\"', REMOVED, false",
     "null, REMOVED, false"
   })
   void anEventOfAnUnknownTypeMayBeARemoval(String name, Scope scope, boolean certain) {
     assertThat(read("\"eventSource\":\"ceph:s3\",\"eventName\":" + name))
         .containsExactly(new Told("lake", "d/a+b", scope, certain));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Object Created, PutObject, ENTRY",
+    "Object Deleted, DeleteObject, REMOVED",
+    "Object Deleted, Lifecycle Expiration, REMOVED"
+  })
+  void theEventsOfTheManualsEventBridgeRuleAreRead(String type, String reason, Scope scope) {
+    String message =
+        """
+        {"version":"0","id":"1","detail-type":"%s","source":"aws.s3","account":"123456789012",
+         "time":"2026-11-29T10:15:30Z","region":"eu-central-1","resources":["arn:aws:s3:::lake"],
+         "detail":{"version":"0","bucket":{"name":"lake"},"object":{"key":"d/f","sequencer":"01"},
+                   "requester":"s3.amazonaws.com","reason":"%s"}}
+        """
+            .formatted(type, reason);
+    assertThat(Notification.read(message)).containsExactly(new Told("lake", "d/f", scope, true));
+  }
+
+  @Test
+  void aKeyIsCutAtTheLastDirectoryThatFitsAPath() {
+    String directory = "\ufffd".repeat(85) + "/";
+    assertThat(Notification.path(directory.repeat(5_000) + "f") + "/")
+        .isEqualTo(directory.repeat(16));
   }
 
   @Test

@@ -12,10 +12,13 @@ import io.cadastre.client.MountCheckRequest;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.MemoryS3;
 import io.cadastre.ufs.s3.S3Server;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -147,6 +150,49 @@ class WebhookTest {
       report("ObjectRemoved:Delete", path);
     }
     assertThat(client.exists("/m/d").value()).as("the directory of the last key").isFalse();
+  }
+
+  @Test
+  void aRemovedFileThatHeadStillFindsIsConfirmedByAListing() throws Exception {
+    try (MemoryS3 store = new MemoryS3(new MemoryBucket())) {
+      // The siblings fill the first page of a lookup.
+      Stream.of("f", "f1", "f2", "f3").forEach(name -> store.bucket.write("root/d/" + name, "x"));
+      mount(
+          "/replicated",
+          "s3://" + S3Server.BUCKET + "/root",
+          Map.of(
+              "s3.endpoint", store.endpoint().toString(), "s3.events.secret", "file:" + secrets));
+      post("/events/replicated", SECRET, event("ceph:s3", "root/d/f"));
+      client.loadMetadata(
+          "/replicated", LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
+      MemoryBucket replica = new MemoryBucket();
+      replica.write("root/d/f", "x");
+      store.between(
+          (request, real) ->
+              request.method().equals("HEAD") ? replica.answer(request) : real.get());
+
+      store.bucket.remove("root/d/f");
+      String removal =
+          event("ceph:s3", "root/d/f").replace("ObjectCreated:Put", "ObjectRemoved:Delete");
+      assertThat(post("/events/replicated", SECRET, removal).statusCode()).isEqualTo(200);
+      assertThat(names("/replicated/d")).containsExactly("f1", "f2", "f3");
+    }
+  }
+
+  @Test
+  void aKeyThatIsTooLongForTheJournalBlocksNoLaterEvent() throws Exception {
+    // Each invalid byte has three bytes after decoding.
+    String key = "some/root/" + ("\u00ff".repeat(80) + "/").repeat(5_000) + "f";
+    byte[] body = event("ceph:s3", key).getBytes(StandardCharsets.ISO_8859_1);
+    HttpRequest request =
+        HttpRequest.newBuilder(master.httpAddress().resolve("/events/m?secret=" + SECRET))
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+            .build();
+    assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+        .isEqualTo(200);
+    bucket.write("d/new", 1);
+    report("ObjectCreated:Put", "d/new");
+    assertThat(names("/m/d")).contains("new");
   }
 
   @Test

@@ -101,13 +101,17 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
     return target.isRoot() ? root(target) : outcome;
   }
 
-  /** Trusts the cheap lookup of a file only if it agrees with the last event. */
-  StoreLookup request(SyncTarget target, StoreChanged.File file) throws InterruptedException {
+  /**
+   * Trusts the cheap lookup of a file only if it agrees with the last event. MinIO forwards the
+   * HEAD of a removed key to a replica, which may still have it.
+   */
+  StoreLookup request(SyncTarget target, StoreChanged.File file)
+      throws InterruptedException {
     if (file != StoreChanged.File.NONE) {
       StoreLookup lookup = context.lookupFile(target);
       if (file == StoreChanged.File.WRITTEN
           ? lookup instanceof StoreLookup.Present
-          : !(lookup instanceof StoreLookup.Unknown)) {
+          : lookup instanceof StoreLookup.Absent) {
         return lookup;
       }
     }

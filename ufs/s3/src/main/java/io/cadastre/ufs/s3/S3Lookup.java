@@ -85,9 +85,23 @@ final class S3Lookup {
       return directory;
     }
     if (file.isEmpty()) {
-      file = bucket.head(key, deadline).flatMap(head -> describe(key, head, deadline));
+      file =
+          bucket
+              .head(key, deadline)
+              .filter(head -> !isUnlisted(key, deadline))
+              .flatMap(head -> describe(key, head, deadline));
     }
     return noDirectory(path, file);
+  }
+
+  /**
+   * Whether a complete listing lacks a key that HEAD has found. MinIO forwards the HEAD of a
+   * missing key to a replica.
+   */
+  private boolean isUnlisted(String key, StoreDeadline deadline) {
+    ListPage page = bucket.list(bucket.firstKeys(key, ListQuery.PAGE_KEYS), deadline);
+    return !page.truncated()
+        && page.objects().stream().noneMatch(object -> object.key().equals(key));
   }
 
   /** Looks up only the object, with HEAD, which costs a twelfth of a LIST on AWS. */

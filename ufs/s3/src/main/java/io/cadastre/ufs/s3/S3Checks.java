@@ -13,6 +13,8 @@ import io.cadastre.ufs.spi.WriteChecks;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +25,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.http.SdkHttpResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ReplicationStatus;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Runs the checks of a bucket in order, for `fs check-mount`. One run, on one thread at a time. */
@@ -48,6 +51,9 @@ final class S3Checks {
   private static final List<String> KEYS =
       List.of("a-b/x", "a.b", "a/x", "a0", "b", "b-c/x", "\u4e2d", "\uff5e", "\ud83d\ude00", "a");
 
+  /** The check for replicas reads this many of the newest objects, and as many others. */
+  private static final int REPLICA_SAMPLES = 5;
+
   private final S3Bucket bucket;
   private final UnderFileSystem store;
   private final Optional<QueueOptions> queue;
@@ -59,7 +65,7 @@ final class S3Checks {
   private long answeredMillis;
   private SdkHttpResponse response;
   private UfsException refusal;
-  private Optional<String> sample = Optional.empty();
+  private List<S3Object> files = List.of();
 
   private Optional<Finding> missingPermission = Optional.empty();
 
@@ -96,7 +102,51 @@ final class S3Checks {
     }
   }
 
+  /** For a mount with a webhook, after {@link #run}. AWS reports replicas like other objects. */
+  void checkReplicas() {
+    run.check("replicas", this::replicas);
+  }
+
+  private Finding replicas(StoreDeadline deadline) {
+    Set<String> keys = new LinkedHashSet<>();
+    files.stream()
+        .filter(file -> file.lastModified() != null)
+        .sorted(Comparator.comparing(S3Object::lastModified).reversed())
+        .limit(REPLICA_SAMPLES)
+        .forEach(file -> keys.add(file.key()));
+    for (int i = 0; i < REPLICA_SAMPLES && !files.isEmpty(); i++) {
+      keys.add(files.get(i * files.size() / REPLICA_SAMPLES).key());
+    }
+    int read = 0;
+    for (String key : keys) {
+      try {
+        Optional<HeadObjectResponse> head = bucket.headOnce(key, deadline);
+        if (head.filter(S3Checks::isReplica).isPresent()) {
+          return Finding.warning(
+              bucket.uri(key)
+                  + " is a replica. MinIO sends no event for a replicated change, and Ceph only"
+                  + " with s3:ObjectSynced:*",
+              "Unless the store sends such events, give the mount a sync interval or a schedule");
+        }
+        read++;
+      } catch (UfsException e) {
+        // HEAD needs the right to read the object, and the customer's key if it has one.
+        if (e.kind() != Kind.DENIED && e.kind() != Kind.REFUSED) {
+          throw e;
+        }
+      }
+    }
+    return read == 0
+        ? Finding.skipped("The mount has no readable object")
+        : Finding.ok("No sampled object is a replica (objects: " + read + ")");
+  }
+
+  private static boolean isReplica(HeadObjectResponse object) {
+    return object.replicationStatus() == ReplicationStatus.REPLICA;
+  }
+
   private void permissions() {
+    Optional<String> sample = files.stream().map(S3Object::key).findFirst();
     PermissionChecks checks = new PermissionChecks(bucket, queue, scratch, run, sample);
     for (S3Permission permission : checks.needed()) {
       if (permission != S3Permission.LIST) {
@@ -121,8 +171,7 @@ final class S3Checks {
       ListObjectsV2Response page =
           ListingCheck.page(bucket, bucket.directoryKey(""), null, null, deadline);
       response = page.sdkHttpResponse();
-      sample =
-          page.contents().stream().map(S3Object::key).filter(key -> !key.endsWith("/")).findFirst();
+      files = page.contents().stream().filter(object -> !object.key().endsWith("/")).toList();
     } catch (UfsException e) {
       refusal = e;
       if (e.getMessage().contains(S3Credentials.FAILED)

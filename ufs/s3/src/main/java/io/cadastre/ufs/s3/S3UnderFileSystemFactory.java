@@ -52,7 +52,11 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
   public void check(UfsLocation location, UfsSettings settings, CheckRun run) {
     S3Bucket bucket = bucket(location, settings);
     try (UnderFileSystem store = new S3UnderFileSystem(bucket, settings.listingPageEntries())) {
-      new S3Checks(bucket, store, QueueOptions.of(settings), run).run();
+      S3Checks checks = new S3Checks(bucket, store, QueueOptions.of(settings), run);
+      checks.run();
+      if (WebhookEvents.isEnabled(settings)) {
+        checks.checkReplicas();
+      }
     }
     CommonChecks.events(this, location, settings, run);
   }

@@ -114,6 +114,28 @@ class S3ChecksTest {
   }
 
   @Test
+  void aReplicaIsAWarningForAMountWithAWebhook() {
+    fill(3);
+    more.put("s3.events.secret", "file:/not/read/by/the/store");
+    assertThat(check(false).with(Status.OK)).contains("replicas");
+
+    server.between(
+        (request, store) -> {
+          Answer answer = store.get();
+          Map<String, String> headers = new HashMap<>(answer.headers());
+          if (request.key().equals("lake/logs/2")) {
+            headers.put("x-amz-replication-status", "REPLICA");
+          }
+          return new Answer(answer.status(), headers, answer.body());
+        });
+    Checked checked = check(false);
+    assertThat(checked.with(Status.WARNING)).contains("replicas");
+    assertThat(checked.get("replicas").detail()).startsWith(URI + "/logs/2 is a replica");
+    more.clear();
+    assertThat(check(false).with(Status.WARNING)).doesNotContain("replicas");
+  }
+
+  @Test
   void itLeavesTheMessagesOfTheQueueVisible() {
     try (QueueServer sqs = new QueueServer()) {
       String queue = sqs.make("events");

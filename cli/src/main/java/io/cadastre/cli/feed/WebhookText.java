@@ -17,19 +17,27 @@ import java.util.Map;
 
 /** The commands that make MinIO or Ceph send its notifications to a mount's webhook. */
 public final class WebhookText {
+  /**
+   * With --json, mc needs no terminal, but returns before the restart has begun, also with --wait.
+   */
   private static final String TEXT =
       """
       Make the store send its events to %1$s
       Any master accepts them, so prefer a load balancer's address. Set SECRET to the mount's secret first.
       For MinIO, where ALIAS is its alias in mc:
         mc admin config set ALIAS notify_webhook:%2$s endpoint=%1$s auth_token="$SECRET" queue_dir=/var/lib/minio/events
-        mc admin service restart --json ALIAS
-        mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --event put,delete%4$s
-      For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects):
+        mc admin service restart --json ALIAS && sleep 5
+        mc ready ALIAS
+        mc event add ALIAS/%3$s arn:minio:sqs::%2$s:webhook --ignore-existing --event put,delete%4$s
+      For Ceph, where RGW is the gateway's URL (test it first: version 16.2.15 then aborts on DeleteObjects).
+      An older release refuses the events of multisite sync or lifecycle rules, so the loop shows an error and omits them:
         topic=$(aws --endpoint-url "$RGW" sns create-topic --name %2$s --query TopicArn --output text \\
           --attributes "{\\"push-endpoint\\":\\"%1$s?secret=$SECRET\\",\\"persistent\\":\\"true\\"}")
-        aws --endpoint-url "$RGW" s3api put-bucket-notification-configuration --bucket %3$s --notification-configuration \\
-          "{\\"TopicConfigurations\\":[{\\"Id\\":\\"%2$s\\",\\"TopicArn\\":\\"$topic\\",\\"Events\\":[\\"s3:ObjectCreated:*\\",\\"s3:ObjectRemoved:*\\"]}]}"
+        for more in ',"s3:ObjectLifecycle:Expiration:*","s3:ObjectSynced:*"' ',"s3:ObjectLifecycle:Expiration:*"' ''; do
+          aws --endpoint-url "$RGW" s3api put-bucket-notification-configuration --bucket %3$s --notification-configuration \\
+            "{\\"TopicConfigurations\\":[{\\"Id\\":\\"%2$s\\",\\"TopicArn\\":\\"$topic\\",\\"Events\\":[\\"s3:ObjectCreated:*\\",\\"s3:ObjectRemoved:*\\"$more]}]}" &&
+            echo "Subscribed to creations and removals$more" && break
+        done
       Then run: cadastre fs check-mount %5$s\
       """;
 
@@ -46,8 +54,9 @@ public final class WebhookText {
       return;
     }
     try {
+      var quorum = client.admin().quorum();
       String master =
-          client.admin().quorum().getMembersList().stream()
+          quorum.getMembersList().stream()
               .map(QuorumMember::getHttpAddress)
               .filter(http -> !http.isEmpty())
               .findFirst()
@@ -56,14 +65,14 @@ public final class WebhookText {
           address.configuration().get(ConfigKeys.TLS_CA).isPresent() ? "https://" : "http://";
       client.listMounts().value().getMountsList().stream()
           .filter(mount -> mount.getPath().equals(path.toString()))
-          .flatMap(mount -> of(scheme + master, mount).lines())
+          .flatMap(mount -> of(scheme + master, quorum.getClusterId(), mount).lines())
           .forEach(line -> output.note(output.name(line)));
     } catch (MetadataException e) {
       output.warn("cannot print the commands for the webhook: " + e.getMessage());
     }
   }
 
-  static String of(String master, MountEntry mount) {
+  static String of(String master, String clusterId, MountEntry mount) {
     String url =
         master
             + "/events"
@@ -80,9 +89,17 @@ public final class WebhookText {
         Locale.ROOT,
         TEXT,
         url,
-        "cadastre" + mount.getMountId(),
+        name(clusterId, mount),
         store[0],
         prefix,
         ShellWords.quote(mount.getPath()));
+  }
+
+  /**
+   * Differs between all clusters that share a store, because a clone gets a new id. It has no
+   * hyphen, so it can also end the name of one of MinIO's environment variables.
+   */
+  private static String name(String clusterId, MountEntry mount) {
+    return "cadastre" + mount.getMountId() + "_" + clusterId.replace("-", "");
   }
 }

@@ -9,8 +9,8 @@ import io.cadastre.client.MountChanges;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.config.BareNumbers;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.path.NamespacePath;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +53,7 @@ public final class UpdateMountCommand extends ClusterCommand {
       description =
           "Activate a mount that was restored from a backup. An inactive mount sends no"
               + " requests to its store. The mount stays read-only without --writable. The"
-              + " event queue of the original cluster is dropped, unless --option sets one.")
+              + " event queue or webhook of the original cluster is dropped, unless --option sets one.")
   private boolean activate;
 
   @Option(names = "--all", description = "With --activate, activate all inactive mounts.")
@@ -84,27 +84,46 @@ public final class UpdateMountCommand extends ClusterCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client) {
-    Set<String> queued = activate && !removed.contains(QUEUE) ? withQueue(client) : new HashSet<>();
+    Set<String> queued = inheriting(client, QUEUE);
+    Set<String> hooked = inheriting(client, MountOption.WEBHOOK_SECRET);
     ExitCodes exit = update(client);
-    if (!queued.isEmpty()) {
-      queued.removeAll(withQueue(client));
-    }
-    for (String mount : queued) {
-      output()
-          .note(
-              mount
-                  + " does not read the event queue of the original cluster, because that cluster"
-                  + " would then miss messages. Give it its own queue with --option "
-                  + QUEUE
-                  + "=URL");
-    }
+    noteDropped(
+        client,
+        queued,
+        QUEUE,
+        " does not read the event queue of the original cluster, because that cluster would then"
+            + " miss messages. Give it its own queue with --option "
+            + QUEUE
+            + "=URL");
+    noteDropped(
+        client,
+        hooked,
+        MountOption.WEBHOOK_SECRET,
+        " has no webhook, because the store sends its events to the original cluster. Give it its"
+            + " own with --option "
+            + MountOption.WEBHOOK_SECRET
+            + "=file:PATH, or set a sync interval");
     return exit;
   }
 
-  /** Paths of the mounts that have an event queue. */
-  private static Set<String> withQueue(MetadataClient client) {
+  /** Paths of the mounts that this command may leave without this option of an event source. */
+  private Set<String> inheriting(MetadataClient client, String option) {
+    boolean replaced =
+        options.containsKey(QUEUE) || options.containsKey(MountOption.WEBHOOK_SECRET);
+    return activate && !replaced && !removed.contains(option) ? having(client, option) : Set.of();
+  }
+
+  private void noteDropped(MetadataClient client, Set<String> before, String option, String note) {
+    Set<String> after = before.isEmpty() ? before : having(client, option);
+    before.stream()
+        .filter(mount -> !after.contains(mount))
+        .forEach(mount -> output().note(mount + note));
+  }
+
+  /** Paths of the mounts that have this option. */
+  private static Set<String> having(MetadataClient client, String option) {
     return client.listMounts().value().getMountsList().stream()
-        .filter(mount -> mount.getOptionsList().stream().anyMatch(o -> o.getName().equals(QUEUE)))
+        .filter(mount -> mount.getOptionsList().stream().anyMatch(o -> o.getName().equals(option)))
         .map(MountEntry::getPath)
         .collect(Collectors.toCollection(TreeSet::new));
   }

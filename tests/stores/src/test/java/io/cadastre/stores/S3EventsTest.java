@@ -18,6 +18,7 @@ import io.cadastre.server.badinput.Said;
 import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.s3.QueueServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,12 +26,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of a bucket that its notifications tell of are seen, though nothing is compared. */
 class S3EventsTest {
   private static final String QUEUE = "s3.events.queue";
+  private static final String SECRET = "s3.events.secret";
   private static final String COMPARE_INTERVAL = "cadastre.master.ufs.events.compare.interval";
 
   @Test
@@ -142,13 +146,13 @@ class S3EventsTest {
         Said said =
             new Shell(directory, copy.address()).run("fs", "update-mount", "--activate", "/m");
         assertThat(said.succeeds().err()).contains("/m does not read the event queue");
-        assertThat(queueOf(copy)).isEmpty();
+        assertThat(optionOf(copy, QUEUE)).isEmpty();
       }
       try (TestMaster copy = restored(directory, "told", false)) {
         String own = queues.make("own");
         copy.client().updateMount("/m", MountChanges.NONE.withSet(Map.of(QUEUE, own)));
         copy.client().updateMount("/m", MountChanges.NONE.withActivate(true));
-        assertThat(queueOf(copy)).containsExactly(own);
+        assertThat(optionOf(copy, QUEUE)).containsExactly(own);
       }
       // The lost cluster consumed the message about this change after its backup.
       bucket.write("f", 2);
@@ -161,6 +165,43 @@ class S3EventsTest {
     }
   }
 
+  @Test
+  void aCloneHasNoWebhookUntilItGetsOneUnderAnotherName(@TempDir Path directory) throws Exception {
+    try (S3StoreFixture bucket = new S3StoreFixture(directory.resolve("secrets"))) {
+      Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef");
+      String[] addWebhook = {"fs", "update-mount", "/m", "--option", SECRET + "=file:" + secret};
+      bucket.write("f", 1);
+      String originalName;
+      try (TestMaster original = TestMaster.in(directory.resolve("original")).start()) {
+        original
+            .client()
+            .mount("/m", bucket.uri(), MountOptions.DEFAULT.withProperties(bucket.options()));
+        originalName = targetName(new Shell(directory, original.address()).run(addWebhook));
+      }
+      JournalBackup.make(
+          directory.resolve("original/data"), directory.resolve("backups"), "test", Progress.NONE);
+
+      try (TestMaster copy = restored(directory, "copy", false)) {
+        Said said =
+            new Shell(directory, copy.address()).run("fs", "update-mount", "--activate", "/m");
+        assertThat(said.succeeds().err()).contains("/m has no webhook");
+        assertThat(optionOf(copy, SECRET)).isEmpty();
+      }
+      try (TestMaster copy = restored(directory, "own", false)) {
+        assertThat(targetName(new Shell(directory, copy.address()).run(addWebhook)))
+            .isNotEqualTo(originalName);
+        copy.client().updateMount("/m", MountChanges.NONE.withActivate(true));
+        assertThat(optionOf(copy, SECRET)).hasSize(1);
+      }
+    }
+  }
+
+  private static String targetName(Said said) {
+    Matcher name = Pattern.compile("notify_webhook:(\\w+) ").matcher(said.succeeds().err());
+    assertThat(name.find()).as(said.err()).isTrue();
+    return name.group(1);
+  }
+
   private static TestMaster restored(Path directory, String name, boolean takeOver)
       throws InterruptedException {
     JournalRestore restore = new JournalRestore(directory.resolve("backups"), Progress.NONE);
@@ -169,9 +210,9 @@ class S3EventsTest {
     return TestMaster.in(directory.resolve(name)).start();
   }
 
-  private static List<String> queueOf(TestMaster master) {
+  private static List<String> optionOf(TestMaster master, String name) {
     return master.client().listMounts().value().getMounts(0).getOptionsList().stream()
-        .filter(option -> option.getName().equals(QUEUE))
+        .filter(option -> option.getName().equals(name))
         .map(option -> option.getValue())
         .toList();
   }

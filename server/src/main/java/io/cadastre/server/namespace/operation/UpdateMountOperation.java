@@ -46,10 +46,10 @@ public final class UpdateMountOperation implements Operation {
   /** Is in the names of all options by which a store tells of its changes. */
   private static final String EVENTS = ".events";
 
-  /** Starts the names of the options of a queue, which gives each message to only one reader. */
-  private static final String QUEUE_OPTIONS = "s3.events.";
+  /** Starts the names of the options of a queue or a webhook, which serves only one cluster. */
+  private static final String SOURCE_OPTIONS = "s3.events.";
 
-  private static final String QUEUE = QUEUE_OPTIONS + "queue";
+  private static final String QUEUE = SOURCE_OPTIONS + "queue";
 
   private static final String ENDPOINT = "s3.endpoint";
 
@@ -103,9 +103,11 @@ public final class UpdateMountOperation implements Operation {
         context.view().storedMount(mount.mountId()).toBuilder()
             .setWritable(request.hasWritable() ? request.getWritable() : mount.writable());
     boolean activates = request.getActivate() && mount.inactive();
-    if (mount.inactive()
-        && request.getSetOptionsList().stream().anyMatch(one -> one.getName().equals(QUEUE))) {
-      row.setOwnQueue(true);
+    if (mount.inactive() && !row.getOwnQueue()) {
+      row.setOwnQueue(sets(QUEUE) || sets(MountOption.WEBHOOK_SECRET));
+      if (activates || row.getOwnQueue()) {
+        options.keySet().removeIf(this::isOfOriginalsSource);
+      }
     }
     if (activates && !mount.shared()) {
       // A restored subtree may hold a second copy of a mount.
@@ -115,13 +117,6 @@ public final class UpdateMountOperation implements Operation {
           "unmount that one first");
     }
     if (activates) {
-      if (!row.getOwnQueue()) {
-        // The queue is that of the cluster that was backed up, which would lose its messages.
-        options
-            .keySet()
-            .removeIf(
-                name -> name.startsWith(QUEUE_OPTIONS) && !name.equals(MountOption.WEBHOOK_SECRET));
-      }
       row.clearInactive().clearOwnQueue();
     } else if (mount.inactive() && (row.getWritable() || request.getAcceptRoot())) {
       throw InactiveMounts.refused(mount);
@@ -159,9 +154,21 @@ public final class UpdateMountOperation implements Operation {
     return new Plan.Commit(effect.records(), effect.done());
   }
 
+  /**
+   * Whether a clone must not inherit this option. The original cluster would lose the messages of
+   * its queue, and the store posts only to the original's webhook.
+   */
+  private boolean isOfOriginalsSource(String name) {
+    boolean describesOwnQueue = sets(QUEUE) && !name.equals(MountOption.WEBHOOK_SECRET);
+    return name.startsWith(SOURCE_OPTIONS) && !sets(name) && !describesOwnQueue;
+  }
+
+  private boolean sets(String name) {
+    return request.getSetOptionsList().stream().anyMatch(option -> option.getName().equals(name));
+  }
+
   private boolean setsInheritance() {
-    return request.getSetOptionsList().stream()
-        .anyMatch(option -> option.getName().equals(MountOption.INHERIT));
+    return sets(MountOption.INHERIT);
   }
 
   /** Whether the store is to tell of its changes, or in another way than before. */

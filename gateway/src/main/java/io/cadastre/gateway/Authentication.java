@@ -3,7 +3,9 @@ package io.cadastre.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.core.bucket.SigV4;
 import io.cadastre.core.token.GatewayKey;
+import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,11 +64,27 @@ record Authentication(GatewayKey key, SigV4 signer, String signature, String pay
     requireSigned(request, signed);
     Map<String, String> query = new HashMap<>(request.query());
     query.remove("X-Amz-Signature");
-    SigV4.verify(
-        signer.request(request.head(), request.path(), query, signed, claim.payload()),
+    verify(
+        signer.request(
+            request.head().method().name(),
+            request.path(),
+            query,
+            signed,
+            request.headers()::getAll,
+            claim.payload()),
         claim.signature());
     query.forEach((name, value) -> copyToHeader(request, name, value));
     return new Authentication(key, signer, claim.signature(), claim.payload());
+  }
+
+  /** Compares two signatures in constant time. */
+  static void verify(String expected, String given) {
+    if (!MessageDigest.isEqual(expected.getBytes(UTF_8), given.getBytes(UTF_8))) {
+      throw new S3Error(
+          403,
+          "SignatureDoesNotMatch",
+          "The signature does not match. Check the secret key, and that no proxy changes the Host header");
+    }
   }
 
   private static boolean isPresigned(S3Request request) {

@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.SigV4;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.util.HashMap;
@@ -99,7 +100,7 @@ final class ChunkDecoder {
 
   private void endChunk(State next) {
     if (signed) {
-      SigV4.verify(signer.chunk(previousSignature, chunkHash.digest()), signature);
+      Authentication.verify(signer.chunk(previousSignature, chunkHash.digest()), signature);
       previousSignature = signature;
     }
     state = next;
@@ -129,7 +130,7 @@ final class ChunkDecoder {
     if (signed) {
       values.forEach(
           (name, value) ->
-              SigV4.verify(signer.trailer(previousSignature, name + ":" + value), given));
+              Authentication.verify(signer.trailer(previousSignature, name + ":" + value), given));
     }
     return trailer.map(values::get);
   }

@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cadastre.core.bucket.SigV4;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

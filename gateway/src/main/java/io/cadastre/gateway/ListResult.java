@@ -3,6 +3,7 @@ package io.cadastre.gateway;
 import io.cadastre.core.api.proto.KeyEntry;
 import io.cadastre.core.api.proto.KeyPage;
 import io.cadastre.core.bucket.ListedPage;
+import io.cadastre.core.bucket.SigV4;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,6 @@ final class ListResult {
   }
 
   private String encode(String text) {
-    return text != null && list.urlEncoded() ? UriText.encodePath(text) : text;
+    return text != null && list.urlEncoded() ? SigV4.encodePath(text) : text;
   }
 }

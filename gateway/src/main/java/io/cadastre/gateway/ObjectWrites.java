@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
 import io.cadastre.core.api.proto.KeyStatus;
+import io.cadastre.core.bucket.SigV4;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.util.List;
 import java.util.Map;
@@ -84,8 +85,8 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
         .set(
             ForwardedHeaders.COPY_SOURCE,
             "/"
-                + UriText.encodePath(source)
-                + (version.isEmpty() ? "" : "?" + UriText.encodeQuery(version)));
+                + SigV4.encodePath(source)
+                + (version.isEmpty() ? "" : "?" + SigV4.encodeQuery(version)));
     return mounts
         .resolve(call, parts[0], parts[1], Mounts.Access.READ)
         .thenCompose(

@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.SigV4;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.security.MessageDigest;
 import java.util.HashMap;

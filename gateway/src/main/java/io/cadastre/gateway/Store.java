@@ -1,5 +1,6 @@
 package io.cadastre.gateway;
 
+import io.cadastre.core.bucket.SigV4;
 import io.cadastre.core.mount.CannedAcl;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -26,7 +27,7 @@ record Store(Endpoint endpoint, StoreCredentials credentials, StoreConnections c
     String path =
         bucketUrl.getPath() + (key.isEmpty() && !bucketUrl.getPath().isEmpty() ? "" : "/" + key);
     String target =
-        UriText.encodePath(path) + (query.isEmpty() ? "" : "?" + UriText.encodeQuery(query));
+        SigV4.encodePath(path) + (query.isEmpty() ? "" : "?" + SigV4.encodeQuery(query));
     Instant now = Instant.now();
     HttpHeaders headers =
         call.forwarded()
@@ -50,13 +51,10 @@ record Store(Endpoint endpoint, StoreCredentials credentials, StoreConnections c
     SigV4 signer = new SigV4(identity.secretAccessKey(), now, endpoint.region(mount));
     headers.set(
         "authorization",
-        "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
-            .formatted(
-                SigV4.ALGORITHM,
-                identity.accessKeyId(),
-                signer.scope(),
-                String.join(";", signed),
-                signer.request(head, path, query, signed, payload)));
+        signer.authorization(
+            identity.accessKeyId(),
+            signed,
+            signer.request(head.method().name(), path, query, signed, headers::getAll, payload)));
     headers.set("user-agent", "cadastre-gateway");
     return head;
   }

@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.core.bucket.SigV4;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -109,7 +110,7 @@ final class Uploads {
   }
 
   private static String completed(S3Call call, String result) {
-    String url = call.exchange().origin() + UriText.encodePath(call.request().path());
+    String url = call.exchange().origin() + SigV4.encodePath(call.request().path());
     return LOCATION
         .matcher(result)
         .replaceFirst(Matcher.quoteReplacement("<Location>" + Xml.escaped(url) + "</Location>"));

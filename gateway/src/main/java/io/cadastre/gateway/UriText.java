@@ -7,39 +7,10 @@ import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.StringJoiner;
-import java.util.TreeMap;
 
-/** Percent-encoding, as Signature Version 4 defines it. */
+/** Decodes the percent-encoded path and query of a request. */
 final class UriText {
-  private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
   private UriText() {}
-
-  static String encodePath(String text) {
-    StringBuilder encoded = new StringBuilder(text.length() + 16);
-    for (byte b : text.getBytes(UTF_8)) {
-      if (b > 0 && (Character.isLetterOrDigit(b) || "-._~/".indexOf(b) >= 0)) {
-        encoded.append((char) b);
-      } else {
-        encoded.append('%').append(HEX.toHighHexDigit(b)).append(HEX.toLowHexDigit(b));
-      }
-    }
-    return encoded.toString();
-  }
-
-  /** Returns the canonical query string. */
-  static String encodeQuery(Map<String, String> query) {
-    Map<String, String> sorted = new TreeMap<>();
-    query.forEach((name, value) -> sorted.put(encodeValue(name), encodeValue(value)));
-    StringJoiner text = new StringJoiner("&");
-    sorted.forEach((name, value) -> text.add(name + "=" + value));
-    return text.toString();
-  }
-
-  private static String encodeValue(String text) {
-    return encodePath(text).replace("/", "%2F");
-  }
 
   /** Decodes text from a request's head, in which each character is one byte. */
   static String decodePath(String text) {

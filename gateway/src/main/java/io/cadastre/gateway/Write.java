@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import io.cadastre.client.BucketKeys;
 import io.cadastre.client.KeyLease;
+import io.cadastre.core.bucket.SigV4;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
  * Notifications of buckets, from an SQS queue. The queue itself remembers what was read: a message
  * that is not deleted comes again when it has been hidden for a while. So a position is only the
  * time of the last request, which tells whether messages may have grown too old meanwhile.
+ *
+ * <p>While the queue has a backlog, one further batch is received as the caller journals the last
+ * one. Only {@link #taken} deletes messages, so a batch that is never returned is delivered again.
  */
 final class QueueEvents implements StoreEvents {
   private static final Logger LOG = LoggerFactory.getLogger(QueueEvents.class);
@@ -54,7 +58,15 @@ final class QueueEvents implements StoreEvents {
 
   private final QueueOptions queue;
   private final S3Options options;
-  private final RequestThreads threads = new RequestThreads("s3-events", REQUESTS);
+
+  /** Enough to receive one batch while another is being deleted. */
+  private final RequestThreads threads = new RequestThreads("s3-events", 2 * REQUESTS);
+
+  private final RequestThreads readAhead = new RequestThreads("s3-events-ahead", 1);
+
+  /** Waits for the batch that is being received ahead; null if there is none. */
+  private Supplier<Received> ahead;
+
   private SqsClient client;
   private String endpoint;
   private long keptSeconds;
@@ -134,50 +146,88 @@ final class QueueEvents implements StoreEvents {
     return client;
   }
 
+  /** The messages of one batch. One thread at a time uses it. */
+  private static final class Received {
+    private final long startMillis = System.currentTimeMillis();
+    private final long startNanos = System.nanoTime();
+    private final Set<Change> changes = new LinkedHashSet<>();
+    private final List<String> receipts = new ArrayList<>();
+    private final List<String> unreadable = new ArrayList<>();
+    private long oldestMillis = startMillis;
+
+    /** Whether the queue may have had more messages. */
+    private boolean backlog;
+
+    /** The receipt of a message that has become visible again may not delete it. */
+    boolean hasHiddenMessages() {
+      return !receipts.isEmpty()
+          && System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(HIDDEN_SECONDS) / 2;
+    }
+  }
+
   @Override
   public Batch next(String position, int most, StoreDeadline deadline) {
-    long now = System.currentTimeMillis();
     if (keptSeconds == 0) {
       check(deadline);
     }
-    // Whoever has missed something is told so without waiting for more.
-    long wait =
-        gap(position, now, List.of()).isPresent()
-            ? 0
-            : Math.min(MAX_WAIT_SECONDS, deadline.remainingMillis() / 1_000);
-    Set<Change> changes = new LinkedHashSet<>();
-    List<String> receipts = new ArrayList<>();
-    List<String> unreadable = new ArrayList<>();
-    List<Message> messages = receive((int) wait);
-    long oldestMillis = now;
+    Received received =
+        receivedAhead().orElseGet(() -> gather(() -> awaitMessages(position, deadline), most));
+    if (received.backlog) {
+      ahead = readAhead.read(() -> gather(() -> receiveMore(REQUESTS), most));
+    }
+    long now = received.startMillis;
+    long ageSeconds = (now - received.oldestMillis) / 1_000;
+    Optional<String> gap = gap(position, now, received.unreadable).or(() -> expiryGap(ageSeconds));
+    return new Batch(List.copyOf(received.changes), Long.toString(now), gap, received.receipts);
+  }
+
+  private Optional<Received> receivedAhead() {
+    Optional<Supplier<Received>> pending = Optional.ofNullable(ahead);
+    ahead = null;
+    return pending.map(Supplier::get).filter(Received::hasHiddenMessages);
+  }
+
+  /** A gap is reported without waiting for messages. */
+  private List<Message> awaitMessages(String position, StoreDeadline deadline) {
+    boolean hasGap = gap(position, System.currentTimeMillis(), List.of()).isPresent();
+    return receive(
+        hasGap ? 0 : (int) Math.min(MAX_WAIT_SECONDS, deadline.remainingMillis() / 1_000));
+  }
+
+  private Received gather(Supplier<List<Message>> first, int most) {
+    Received received = new Received();
+    List<Message> messages = first.get();
     long begun = System.nanoTime();
     while (!messages.isEmpty()) {
-      for (Message message : messages) {
-        receipts.add(message.receiptHandle());
-        String sent = message.attributes().get(MessageSystemAttributeName.SENT_TIMESTAMP);
-        if (sent != null) {
-          oldestMillis = Math.min(oldestMillis, Long.parseLong(sent));
-        } else if (!lacksTimes) {
-          lacksTimes = true;
-          LOG.warn(
-              "The queue sends messages without SentTimestamp, so Cadastre cannot tell when a backlog"
-                  + " nears the queue's retention. Set a sync interval for its mount");
-        }
-        try {
-          Notification.read(message.body()).stream()
-              // An object at the top whose key is no path shows nowhere.
-              .filter(told -> !told.path().isEmpty())
-              .forEach(told -> changes.add(told.at(endpoint)));
-        } catch (IllegalArgumentException e) {
-          unreadable.add(e.getMessage() + ": " + shortened(message.body()));
-        }
+      messages.forEach(message -> add(message, received));
+      if (received.changes.size() >= most || System.nanoTime() - begun >= GATHER_NANOS) {
+        received.backlog = true;
+        break;
       }
-      boolean more = changes.size() < most && System.nanoTime() - begun < GATHER_NANOS;
-      messages = more ? receiveMore(messages.size()) : List.of();
+      messages = receiveMore(messages.size());
     }
-    long ageSeconds = (now - oldestMillis) / 1_000;
-    Optional<String> gap = gap(position, now, unreadable).or(() -> expiryGap(ageSeconds));
-    return new Batch(List.copyOf(changes), Long.toString(now), gap, receipts);
+    return received;
+  }
+
+  private void add(Message message, Received received) {
+    received.receipts.add(message.receiptHandle());
+    String sent = message.attributes().get(MessageSystemAttributeName.SENT_TIMESTAMP);
+    if (sent != null) {
+      received.oldestMillis = Math.min(received.oldestMillis, Long.parseLong(sent));
+    } else if (!lacksTimes) {
+      lacksTimes = true;
+      LOG.warn(
+          "The queue sends messages without SentTimestamp, so Cadastre cannot tell when a backlog"
+              + " nears the queue's retention. Set a sync interval for its mount");
+    }
+    try {
+      Notification.read(message.body()).stream()
+          // An object at the top whose key is no path shows nowhere.
+          .filter(told -> !told.path().isEmpty())
+          .forEach(told -> received.changes.add(told.at(endpoint)));
+    } catch (IllegalArgumentException e) {
+      received.unreadable.add(e.getMessage() + ": " + shortened(message.body()));
+    }
   }
 
   /** A queue does not deliver its oldest messages first, so half of the retention is too close. */
@@ -273,6 +323,7 @@ final class QueueEvents implements StoreEvents {
   @Override
   public synchronized void close() {
     closed = true;
+    readAhead.close();
     threads.close();
     if (client != null) {
       client.close();

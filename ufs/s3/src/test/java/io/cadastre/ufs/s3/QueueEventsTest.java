@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -10,6 +11,7 @@ import io.cadastre.ufs.spi.StoreEvents.Batch;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsSettings;
 import io.cadastre.ufs.spi.UnderFileSystems;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +106,36 @@ class QueueEventsTest {
       assertThat(unreadable.gap().orElseThrow())
           .startsWith("a message cannot be read: object is not a JSON object");
       events.taken(unreadable, soon());
+      assertThat(server.messages(queue)).isZero();
+    }
+  }
+
+  @Test
+  void oneBatchIsReceivedAheadAndNoMessageIsLost() {
+    String queue = server.make("backlog");
+    List<String> sent = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      server.send(queue, QueueServer.notification("ObjectCreated:Put", "lake", "raw/" + i));
+      sent.add("ENTRY s3:aws:lake/raw/" + i);
+    }
+    try (StoreEvents events = open(queue)) {
+      Batch batch = events.next("" + System.currentTimeMillis(), 1, soon());
+      assertThat(batch.changes()).hasSize(10);
+      // A batch ahead begins with eight requests, which already exceed its limit.
+      await().until(() -> server.hiddenMessages(queue) == 90);
+      events.taken(batch, soon());
+      assertThat(server.messages(queue)).isEqualTo(90);
+      assertThat(server.hiddenMessages(queue)).isEqualTo(80);
+
+      List<String> read = new ArrayList<>(told(batch));
+      for (int size : new int[] {80, 10}) {
+        batch = events.next(batch.position(), 1, soon());
+        assertThat(batch.changes()).hasSize(size);
+        assertThat(batch.gap()).isEmpty();
+        read.addAll(told(batch));
+        events.taken(batch, soon());
+      }
+      assertThat(read).containsExactlyInAnyOrderElementsOf(sent);
       assertThat(server.messages(queue)).isZero();
     }
   }

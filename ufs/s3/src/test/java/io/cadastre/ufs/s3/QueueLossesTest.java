@@ -68,8 +68,12 @@ class QueueLossesTest {
   }
 
   @Test
-  void aMessageNearTheEndOfItsRetentionIsAGap() {
+  void aMessageEarlyInItsRetentionIsNoGap() {
     assertThat(receiveOneOfAge(Duration.ofHours(1)).gap()).isEmpty();
+  }
+
+  @Test
+  void aMessageNearTheEndOfItsRetentionIsAGap() {
     assertThat(receiveOneOfAge(Duration.ofHours(23)).gap().orElseThrow())
         .contains("others may have expired");
     assertThat(aws.requests("ReceiveMessage").get(0).body()).contains("SentTimestamp");

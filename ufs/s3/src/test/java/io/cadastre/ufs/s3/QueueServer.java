@@ -48,6 +48,16 @@ public final class QueueServer implements AutoCloseable {
     return client.receiveMessage(receive -> receive.queueUrl(queue)).messages();
   }
 
+  /** Messages that were received, and are neither deleted nor visible again. */
+  public int hiddenMessages(String queue) {
+    QueueAttributeName hidden = QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE;
+    return Integer.parseInt(
+        client
+            .getQueueAttributes(get -> get.queueUrl(queue).attributeNames(hidden))
+            .attributes()
+            .get(hidden));
+  }
+
   /** Messages that are in a queue, hidden ones included. */
   public int messages(String queue) {
     Map<QueueAttributeName, String> attributes =

@@ -5,6 +5,7 @@ import io.cadastre.core.bucket.ListQuery;
 import io.cadastre.core.mount.CannedAcl;
 import io.cadastre.core.time.Backoff;
 import io.cadastre.ufs.s3.RequestMeter.Attempts;
+import io.cadastre.ufs.s3.request.DirectHeads;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsException;
@@ -49,6 +50,7 @@ final class S3Bucket implements AutoCloseable {
 
   private final UfsLocation location;
   private final S3Client client;
+  private final DirectHeads heads;
   private final S3Options options;
   private final RequestMeter meter;
   private final String prefix;
@@ -63,10 +65,11 @@ final class S3Bucket implements AutoCloseable {
   private final EndpointFeature conditionalWrites;
   private final EndpointFeature conditionalDeletes;
 
-  S3Bucket(UfsLocation location, S3Client client, S3Options options, RequestMeter meter) {
+  S3Bucket(UfsLocation location, S3Clients.Connected connected, RequestMeter meter) {
     this.location = location;
-    this.client = client;
-    this.options = options;
+    this.client = connected.client();
+    this.heads = connected.heads();
+    this.options = connected.options();
     this.meter = meter;
     String path = location.path().substring(1);
     this.prefix = path.isEmpty() ? "" : path + "/";
@@ -232,16 +235,37 @@ final class S3Bucket implements AutoCloseable {
 
   /** As {@link #head}, for a caller that sends a listing after a refusal. */
   Optional<HeadObjectResponse> headOnce(String key, StoreDeadline deadline) {
-    try {
-      return Optional.of(
-          send(
-              "read",
+    return readObject(key, deadline, limits -> Optional.of(headObject(key, limits)));
+  }
+
+  /**
+   * As {@link #headOnce} for less CPU time, but only with the fields of an {@link ObjectStatus}.
+   */
+  Optional<HeadObjectResponse> headForStatus(String key, StoreDeadline deadline) {
+    return readObject(
+        key,
+        deadline,
+        limits -> {
+          Attempts attempts = limits.executionAttributes().getAttribute(RequestMeter.ATTEMPTS);
+          return heads.head(
               key,
-              false,
-              deadline,
-              limits ->
-                  client.headObject(
-                      request -> request.bucket(name()).key(key).overrideConfiguration(limits))));
+              limits.apiCallAttemptTimeout().orElseThrow(),
+              () -> meter.countDirectHead(attempts),
+              () -> headObject(key, limits(deadline, attempts)));
+        });
+  }
+
+  private HeadObjectResponse headObject(String key, AwsRequestOverrideConfiguration limits) {
+    return client.headObject(
+        request -> request.bucket(name()).key(key).overrideConfiguration(limits));
+  }
+
+  private Optional<HeadObjectResponse> readObject(
+      String key,
+      StoreDeadline deadline,
+      Function<AwsRequestOverrideConfiguration, Optional<HeadObjectResponse>> request) {
+    try {
+      return send("read", key, false, deadline, request);
     } catch (UfsException e) {
       if (e.kind() == Kind.ABSENT) {
         return Optional.empty();
@@ -483,16 +507,8 @@ final class S3Bucket implements AutoCloseable {
       Function<AwsRequestOverrideConfiguration, T> request) {
     begin(deadline);
     Attempts attempts = new Attempts(deadline.cause());
-    Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
-    AwsRequestOverrideConfiguration limits =
-        AwsRequestOverrideConfiguration.builder()
-            .apiCallTimeout(left)
-            .apiCallAttemptTimeout(
-                left.compareTo(options.requestTimeout()) < 0 ? left : options.requestTimeout())
-            .putExecutionAttribute(RequestMeter.ATTEMPTS, attempts)
-            .build();
     try {
-      return request.apply(limits);
+      return request.apply(limits(deadline, attempts));
     } catch (SdkException | IllegalStateException e) {
       if (closed) {
         throw S3Errors.failed(changes ? Kind.UNKNOWN : Kind.UNAVAILABLE, action, uri(key), e);
@@ -506,6 +522,16 @@ final class S3Bucket implements AutoCloseable {
       boolean unclear = changes ? attempts.ambiguous() : kind == Kind.PRECONDITION;
       throw S3Errors.failed(unclear ? Kind.UNKNOWN : kind, action, uri(key), e);
     }
+  }
+
+  private AwsRequestOverrideConfiguration limits(StoreDeadline deadline, Attempts attempts) {
+    Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
+    return AwsRequestOverrideConfiguration.builder()
+        .apiCallTimeout(left)
+        .apiCallAttemptTimeout(
+            left.compareTo(options.requestTimeout()) < 0 ? left : options.requestTimeout())
+        .putExecutionAttribute(RequestMeter.ATTEMPTS, attempts)
+        .build();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cadastre.ufs.s3;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.ufs.s3.request.DirectHeads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -57,15 +59,14 @@ final class S3Clients {
    * @throws MetadataException INVALID_ARGUMENT if the options do not make one
    */
   static Connected connect(S3Options options, RequestMeter meter) {
-    S3Client client = open(options, meter);
-    Optional<URI> elsewhere = client.serviceClientConfiguration().endpointOverride();
+    Connected first = open(options, meter);
+    Optional<URI> elsewhere = first.client().serviceClientConfiguration().endpointOverride();
     if (options.endpoint().isPresent() || elsewhere.isEmpty()) {
-      return new Connected(client, options);
+      return first;
     }
     // `AWS_ENDPOINT_URL` or a profile names one, which is as good as an option, and is not AWS.
-    client.close();
-    S3Options named = options.withFoundEndpoint(elsewhere.get());
-    return new Connected(open(named, meter), named);
+    first.client().close();
+    return open(options.withFoundEndpoint(elsewhere.get()), meter);
   }
 
   /**
@@ -73,7 +74,7 @@ final class S3Clients {
    *
    * @param options with the endpoint that it uses, if that is not AWS's own
    */
-  record Connected(S3Client client, S3Options options) {}
+  record Connected(S3Client client, DirectHeads heads, S3Options options) {}
 
   /**
    * A client for a queue, with the mount's credentials. Sends nothing.
@@ -108,11 +109,13 @@ final class S3Clients {
     return http;
   }
 
-  private static S3Client open(S3Options options, RequestMeter meter) {
+  private static Connected open(S3Options options, RequestMeter meter) {
+    AwsCredentialsProvider credentials = S3Credentials.of(options.credentials());
+    DirectHeads heads = new DirectHeads(credentials);
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(http(options).socketTimeout(MAX_SILENCE))
-            .credentialsProvider(S3Credentials.of(options.credentials()))
+            .httpClientBuilder(heads.sharing(http(options).socketTimeout(MAX_SILENCE)))
+            .credentialsProvider(credentials)
             .forcePathStyle(options.pathStyle())
             .disableS3ExpressSessionAuth(true)
             // Checksums in trailers are news to many stores; what is put here has its MD5.
@@ -137,7 +140,8 @@ final class S3Clients {
       String region = options.region().orElseGet(() -> HostRegion.of(options));
       S3Client client = builder.region(Region.of(region)).build();
       boolean guessed = options.region().isEmpty() && !region.equals(HostRegion.DEFAULT);
-      return guessed && !options.hasAwsEndpoint() ? HostRegion.withFallback(client) : client;
+      boolean fallsBack = guessed && !options.hasAwsEndpoint();
+      return new Connected(fallsBack ? HostRegion.withFallback(client) : client, heads, options);
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
           "store options", "cannot create an S3 client: " + e.getMessage());

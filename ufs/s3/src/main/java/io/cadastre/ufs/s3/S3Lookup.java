@@ -108,7 +108,7 @@ final class S3Lookup {
   Found findFile(String path, StoreDeadline deadline) {
     String key = bucket.keyOf(path);
     try {
-      Optional<HeadObjectResponse> head = bucket.headOnce(key, deadline);
+      Optional<HeadObjectResponse> head = bucket.headForStatus(key, deadline);
       if (head.stream().allMatch(ObjectStatus::isExact)) {
         return noDirectory(path, head.map(exact -> ObjectStatus.of(key, exact)));
       }

@@ -87,8 +87,7 @@ public final class S3UnderFileSystemFactory implements UnderFileSystemFactory {
               + " sorted");
     }
     RequestMeter meter = new RequestMeter(settings.sent());
-    S3Clients.Connected connected = S3Clients.connect(options, meter);
-    return new S3Bucket(location, connected.client(), connected.options(), meter);
+    return new S3Bucket(location, S3Clients.connect(options, meter), meter);
   }
 
   /** One scheme for both; what differs in options, such as the endpoint, does not show. */

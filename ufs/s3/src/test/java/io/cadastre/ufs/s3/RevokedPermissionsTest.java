@@ -284,11 +284,12 @@ class RevokedPermissionsTest {
       Map<String, String> aws = new HashMap<>(options());
       aws.remove("s3.endpoint");
       RequestMeter meter = new RequestMeter();
+      S3Clients.Connected local =
+          S3Clients.connect(S3Options.of(UfsSettings.of(options()), "s3", "bucket"), meter);
       return new S3Bucket(
           UfsLocation.parse(URI),
-          S3Clients.connect(S3Options.of(UfsSettings.of(options()), "s3", "bucket"), meter)
-              .client(),
-          S3Options.of(UfsSettings.of(aws), "s3", "bucket"),
+          new S3Clients.Connected(
+              local.client(), local.heads(), S3Options.of(UfsSettings.of(aws), "s3", "bucket")),
           meter);
     }
 

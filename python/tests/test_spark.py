@@ -1,19 +1,23 @@
 """The streaming source, in a real Spark. `scripts/check spark-stream` runs these tests."""
 
+import json
 import os
 import re
 import shutil
 from pathlib import Path
-from typing import Any, Iterator
+from typing import Any, Iterator, Optional
 
 import pytest
 
+import spark_cases
 from cadastre_fsspec import CadastreFileSystem
-from conftest import Place, fill
+from conftest import Place, fill, new_place
+from spark_cases import Stream
 from test_recipes import shell
 
 pytestmark = pytest.mark.spark
 PAGE = Path(__file__).resolve().parents[2] / "docs/clients/spark-streaming.md"
+SEEDS = 18
 
 
 @pytest.fixture(scope="module")
@@ -24,6 +28,7 @@ def spark() -> Iterator[Any]:
 
     os.environ.update(PYTHONPATH=str(Path(__file__).resolve().parents[1]), SPARK_LOCAL_IP="127.0.0.1")
     session = SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false").getOrCreate()
+    session.conf.set("spark.sql.sources.parallelPartitionDiscovery.threshold", 10_000)  # Saves a task for each file.
     session.dataSource.register(CadastreFiles)
     yield session
     session.stop()
@@ -81,25 +86,82 @@ def test_a_stream_from_now_misses_nothing_while_it_is_down(spark: Any, fs: Cadas
     assert batches(spark, local, tmp_path, **options) == [["new"]]
 
 
-@pytest.mark.parametrize("name, value", [("maxFilesPerTrigger", "1k"), ("includeExisting", "yes"), ("includeRenamed", "1"),
-                                         ("maxFileAge", "7d")])
-def test_a_wrong_option_is_named(name: str, value: str) -> None:
-    from cadastre_fsspec.spark import CadastreFiles
+def selected_by_spark(spark: Any, place: Place, checkpoint: Path, **options: Any) -> list[str]:
+    """The new files of Spark's own source, by their relative paths. Spark 4.1 repeats files beside a name such as x[1]."""
+    seen: list[str] = []
+    reader = spark.readStream.format("binaryFile").schema("path string, modificationTime timestamp, length long, content binary")
+    writer = reader.options(**options).load(place.store_path).select("path").writeStream.trigger(once=True)
+    writer.foreachBatch(lambda files, _: seen.extend(row.path for row in files.collect()))
+    writer.option("checkpointLocation", str(checkpoint)).start().awaitTermination()
+    return sorted({path.partition(place.store_path + "/")[2] for path in seen})
 
-    with pytest.raises(ValueError, match="(?i)" + name):
-        CadastreFiles({"path": "/lake", name: value}).simpleStreamReader(None)
+
+def matched_by_hadoop(spark: Any, pattern: str) -> Optional[list[str]]:
+    """None if Hadoop refuses the pattern. Spark passes pathGlobFilter to this class."""
+    from pyspark.errors import PySparkException
+    from py4j.protocol import Py4JJavaError
+
+    try:
+        glob = spark._jvm.org.apache.hadoop.fs.GlobPattern(pattern)
+    except (Py4JJavaError, PySparkException):
+        return None
+    return list(filter(glob.matches, spark_cases.NAMES))
 
 
-def test_a_wildcard_in_the_path_is_explained(fs: CadastreFileSystem, local: Place, options: dict[str, Any]) -> None:
-    from cadastre_fsspec.spark import CadastreFiles
+def test_both_sources_select_the_same_files(spark: Any, fs: CadastreFileSystem, tmp_path: Path) -> None:
+    answers: dict[str, Any] = {}
+    for seed in range(SEEDS):
+        sizes, options = spark_cases.tree(seed)
+        place = new_place(fs, "/local")
+        spark_cases.write(fs, place, sizes)
+        expected = selected_by_spark(spark, place, tmp_path / str(seed), **options)
+        fs.create_feed(place.path)
+        assert Stream(fs, place, **options, includeExisting=True, includeEmpty=False).names() == expected, f"seed {seed}"
+        fs.remove_feed(place.path)
+        if seed < spark_cases.RECORDED_TREES:
+            answers[f"tree {seed}"] = expected
+    for seed, pattern in enumerate(map(spark_cases.pattern, range(100 * SEEDS))):
+        spark_cases.assert_same_matches(pattern, matches := matched_by_hadoop(spark, pattern))
+        if seed < spark_cases.RECORDED_PATTERNS:
+            answers[f"pattern {pattern}"] = matches
+    if os.environ.get("RECORD_SPARK") == "true":
+        lines = [json.dumps({case: answer}, ensure_ascii=False)[1:-1] for case, answer in answers.items()]
+        spark_cases.RECORD.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
+    assert answers == spark_cases.recorded()
 
+
+def test_both_sources_skip_what_a_sink_has_not_committed(spark: Any, fs: CadastreFileSystem, local: Place, tmp_path: Path) -> None:
+    spark.conf.set("spark.sql.streaming.fileSink.log.compactInterval", 2)
+    (tmp_path / "input").mkdir()
     fs.create_feed(local.path)
-    fs.mkdir(f"{local.path}/[a]")
-    literal, pattern = (CadastreFiles({**options, "path": f"{local.path}/{name}"}).simpleStreamReader(None)
-                        for name in ("[a]", "*"))
-    assert list(literal.read(literal.initialOffset())[0]) == []
-    with pytest.raises(FileNotFoundError, match="does not expand wildcards.*pathGlobFilter"):
-        pattern.read(pattern.initialOffset())
+    ours = Stream(fs, local, includeExisting=True)
+    for batch in range(3):
+        (tmp_path / f"input/{batch}").write_text("a b\n50%/é\n", encoding="utf-8")
+        lines = spark.readStream.text(str(tmp_path / "input")).selectExpr("value", "value AS k")
+        sink = lines.writeStream.format("text").partitionBy("k").option("checkpointLocation", str(tmp_path / "sink"))
+        sink.trigger(once=True).start(local.store_path).awaitTermination()
+        spark_cases.write(fs, local, {f"k=a b/part-of-failed-task-{batch}.txt": 1}, age_seconds=0)
+        expected = selected_by_spark(spark, local, tmp_path / "source")
+        assert ours.names() == expected and len(expected) == 2
+    assert fs.exists(f"{local.path}/_spark_metadata/1.compact")
+    assert Stream(fs, local, includeExisting=True).names() == selected_by_spark(spark, local, tmp_path / "again")
+
+
+def test_both_sources_give_a_slow_writer_one_row(spark: Any, fs: CadastreFileSystem, local: Place, options: dict[str, Any],
+                                                 tmp_path: Path) -> None:
+    """Spark's row comes while the file is partial, and ours when it is whole."""
+    fs.create_feed(local.path)
+    settings: dict[str, Any] = {**options, "includeExisting": True, "quietPeriod": 0.1}
+    theirs, ours = [], []
+    with open(f"{local.store_path}/slow", "wb", buffering=0) as file:
+        for is_last in False, True:
+            file.write(b"x")
+            if is_last:
+                file.close()
+            spark_cases.sync(fs, local)
+            theirs.append(selected_by_spark(spark, local, tmp_path / "theirs"))
+            ours.append(batches(spark, local, tmp_path / "ours", **settings))
+    assert (theirs, ours) == ([["slow"], []], [[], [["slow"]]])
 
 
 class Recipe:

@@ -1,0 +1,102 @@
+"""Holds back the files that another program may still be writing.
+
+A bucket publishes only whole objects, and the cluster knows when its own clients are done. For any other file, the feed has each
+state that a sync has seen. Such a file is finished if it stays the same for a quiet period, and no visible process is writing it.
+"""
+
+import os
+import stat
+import time
+from contextlib import suppress
+from glob import glob
+from typing import Optional
+
+from .arrivals import FINISHED, Arrival
+from .filesystem import CadastreFileSystem
+from .namespace import Entry
+from .selection import Notices
+from .stores import is_object, local_path
+
+_MAX_WAIT_SECONDS = 5  # A read waits this long, so that a run that stops when it is idle gets the newest files too.
+_EMPTY_SECONDS = 60  # An NFS client can keep the first bytes in its cache for about 30 s.
+_OPEN_BLOCK_SECONDS = 600
+_HDFS_BLOCK_UNIT = 1 << 20  # Block sizes are multiples of this in practice.
+_MAX_OUTDATED = 10_000  # Each offset stores them.
+
+
+class Writers:
+    def __init__(self, quiet_seconds: float, notices: Notices) -> None:
+        self._quiet_seconds = quiet_seconds
+        self._notices = notices
+
+    def due(self, change: Entry) -> float:
+        """When to check the file of a change."""
+        uri = change.get("storeUri")
+        if not self._quiet_seconds or not uri or is_object(uri) or change["change"] == "completed":
+            return FINISHED
+        now = time.time()
+        if uri.startswith("hdfs://") and change["size"] % _HDFS_BLOCK_UNIT == 0:
+            # Until it is closed, a file has the time of its creation and the length of its full blocks.
+            return now + max(self._quiet_seconds, _OPEN_BLOCK_SECONDS)
+        modified = min(max(change["modifiedMillis"] / 1000, 0), now)
+        return float(modified + max(self._quiet_seconds, 0 if change["size"] else _EMPTY_SECONDS))
+
+    def split(self, current: CadastreFileSystem, files: list[Arrival], is_caught_up: bool) -> tuple[list[Arrival], list[Arrival]]:
+        """The finished files, and the others. `current` syncs each path that it reads.
+
+        An outdated file waits for its next change, which replaces, renames or removes it. If that change does not come, or too many
+        files wait, it is finished: a row too many is safer than a lost file.
+        """
+        outdated = [file for file in files if file.outdated]
+        released = {file.path for file in (outdated if is_caught_up else outdated[:-_MAX_OUTDATED])}
+        statuses = _statuses(current, [file.path for file in self._closed(self._await_due(files))])
+        finished, unfinished = [], []
+        for file in files:
+            if file.path in statuses and not _is_same(file, statuses[file.path]):
+                unfinished.append(file._replace(outdated=True))
+            elif file.path in statuses or file.path in released or file.due == FINISHED or not self._quiet_seconds:
+                finished.append(file._replace(due=FINISHED, outdated=False))
+            else:
+                unfinished.append(file)
+        return finished, unfinished
+
+    def _await_due(self, files: list[Arrival]) -> list[Arrival]:
+        latest = time.time() + _MAX_WAIT_SECONDS
+        due = [file for file in files if self._quiet_seconds and FINISHED < file.due <= latest and not file.outdated]
+        if due:
+            time.sleep(max(0, max(file.due for file in due) - time.time()))
+        return due
+
+    def _closed(self, files: list[Arrival]) -> list[Arrival]:
+        local = {file.path: path for file in files if (path := local_path(file.uri or ""))}
+        written = _open_for_writing() if local else set()
+        opened = {path for path in local if os.path.realpath(local[path]) in written}
+        if opened:
+            self._notices.warn("open", f"{min(opened)} is open for writing, and gets its row when it is closed. "
+                                       "For a row after each change, set quietPeriod to 0")
+        return [file for file in files if file.path not in opened]
+
+
+def _statuses(current: CadastreFileSystem, paths: list[str]) -> dict[str, Optional[Entry]]:
+    found = current._namespace.statuses(paths)
+    for path in paths:
+        if path not in found:
+            try:
+                found[path] = current._namespace.lookup(path)
+            except OSError:  # Such as a lost permission. One file must not stop the stream.
+                found[path] = None
+    return found
+
+
+def _is_same(file: Arrival, status: Optional[Entry]) -> bool:
+    return status is not None and (status["size"], status["modifiedMillis"]) == (file.size, file.modified_millis)
+
+
+def _open_for_writing() -> set[str]:
+    """The files that processes of this host are writing. Linux shows those of the same user, and all of them to root."""
+    paths = set()
+    for link in glob("/proc/[0-9]*/fd/*"):
+        with suppress(OSError):
+            if os.lstat(link).st_mode & stat.S_IWUSR:  # The link's mode shows how the file was opened.
+                paths.add(os.readlink(link))
+    return paths

@@ -10,7 +10,7 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 import fsspec
 import pytest
@@ -31,20 +31,20 @@ def surroundings(options: dict[str, Any], tmp_path: Path, monkeypatch: pytest.Mo
 def recipe(heading: str, language: str, place: Place) -> str:
     section = PAGE.read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     [code] = re.findall(rf"(?s)```{language}\n(.*?)```", section)
-    return str(code).replace("/lake", place.path)
+    return str(code).replace("/lake", place.path).replace("time.sleep", "sleep")
 
 
 def shell(code: str) -> list[str]:
     return subprocess.check_output(["sh", "-ec", COMMAND + code], text=True, timeout=300).splitlines()
 
 
-def run(heading: str, language: str, place: Place) -> list[str]:
+def run(heading: str, language: str, place: Place, sleep: Callable[[float], Any] = lambda seconds: None) -> list[str]:
     """Returns the lines that the recipe prints."""
     code = recipe(heading, language, place)
     if language == "sh":
         return shell(code)
     lines: list[str] = []
-    exec(code, {"print": lambda *words: lines.append(" ".join(map(str, words)))})
+    exec(code, {"sleep": sleep, "print": lambda *words: lines.append(" ".join(map(str, words)))})
     return lines
 
 
@@ -102,6 +102,15 @@ def test_a_file_that_is_renamed_before_the_run_is_ingested(fs: CadastreFileSyste
     fill(fs, local, "early.parquet", "_day=1/a.parquet")
     fs.mv(f"{local.path}/early.parquet", f"{local.path}/late.parquet")
     assert run("Ingest new files", "python", local) == [f"ingest {local.path}/{name}.parquet" for name in ("_day=1/a", "late")]
+
+
+def test_a_file_is_not_ingested_while_it_grows(fs: CadastreFileSystem, local: Place) -> None:
+    Path(local.store_path, "created.parquet").touch()
+    fill(fs, local, "slow.parquet")
+    fs.create_feed(local.path)
+    with open(f"{local.store_path}/slow.parquet", "ab", buffering=0) as file:
+        assert run("Ingest new files", "python", local, sleep=lambda seconds: seconds > 0 and file.write(b"+")) == []
+    assert ingested(local) == {"slow.parquet": Path(local.store_path, "slow.parquet").read_bytes()}
 
 
 def test_each_file_has_one_result(fs: CadastreFileSystem, local: Place) -> None:

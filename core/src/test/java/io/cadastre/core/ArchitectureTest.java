@@ -33,7 +33,8 @@ class ArchitectureTest {
   static final ArchRule PATH = onlyImports("io.cadastre.core.path", "io.cadastre.core.error");
 
   @ArchTest
-  static final ArchRule BUCKET = onlyImports("io.cadastre.core.bucket", "io.cadastre.core.path");
+  static final ArchRule BUCKET =
+      onlyImports("io.cadastre.core.bucket", "io.cadastre.core.path", "javax.crypto..");
 
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 

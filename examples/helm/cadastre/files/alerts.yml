@@ -131,7 +131,7 @@ groups:
         expr: |
           max by (job, code) (cadastre_health_warnings{
             code!~"MEMBER_UNREACHABLE|MEMBER_STALLED|EPOCH_CONFLICT|DISK_LOW|CERTIFICATE_EXPIRING",
-            code!~"BACKUP_OVERDUE|BACKUP_FAILING|LOG_ARCHIVE_INCOMPLETE|DOUBTFUL_SETTING|UNSAFE_SETTING"
+            code!~"BACKUP_OVERDUE|BACKUP_FAILING|LOG_ARCHIVE_INCOMPLETE|STORE_EVENTS_FAILING|DOUBTFUL_SETTING|UNSAFE_SETTING"
           }) > 0
         for: 15m
         labels: {severity: warning}
@@ -196,6 +196,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the mass-delete guard holds back deletes on {{ $value }} of the mounts."
           runbook: docs/operating/alerts.md#cadastredeletesheldback
+      - alert: CadastreEventsFailing
+        expr: max by (job) (cadastre_events_failing) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: store events do not arrive on {{ $value }} of the mounts."
+          runbook: docs/operating/alerts.md#cadastreeventsfailing
       - alert: CadastreScheduleLate
         expr: max by (job) (cadastre_sync_schedule_late_seconds) > 600
         for: 1m

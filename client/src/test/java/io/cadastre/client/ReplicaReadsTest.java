@@ -17,7 +17,7 @@ import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.config.ReadFrom;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;

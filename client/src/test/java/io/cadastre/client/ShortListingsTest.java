@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.error.ErrorCode;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

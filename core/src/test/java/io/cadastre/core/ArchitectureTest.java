@@ -64,7 +64,11 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule FILE =
       onlyImports(
-          "io.cadastre.core.file", "io.cadastre.core.thread", "com.sun.jna..", "org.slf4j..");
+          "io.cadastre.core.file",
+          "io.cadastre.core.thread",
+          "io.cadastre.core.time",
+          "com.sun.jna..",
+          "org.slf4j..");
 
   @ArchTest static final ArchRule SECRET = onlyImports("io.cadastre.core.secret");
 

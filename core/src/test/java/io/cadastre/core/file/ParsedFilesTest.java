@@ -2,7 +2,7 @@ package io.cadastre.core.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.cadastre.core.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.core.testing.ManualTimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

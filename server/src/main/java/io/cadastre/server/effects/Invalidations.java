@@ -216,6 +216,15 @@ public final class Invalidations {
     mountPoint.directories().stream()
         .skip(outer.get().mount().path().depth())
         .forEach(above -> records.addAll(EvidenceRule.outdatedListing(view, above.id())));
+    // A status ignores that evidence. Only a directory without other entries can have been kept.
+    for (int depth = path.depth() - 1; depth > outer.get().mount().path().depth(); depth--) {
+      long parentId = mountPoint.directories().get(depth - 1).id();
+      String name = path.component(depth - 1);
+      if (InodeRow.childCount(view.get(Family.CHILDREN, KeyLayout.child(parentId, name))) > 1) {
+        break;
+      }
+      records.add(ofEntry(view, parentId, name));
+    }
     return records;
   }
 

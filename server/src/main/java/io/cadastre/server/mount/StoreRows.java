@@ -53,22 +53,19 @@ public final class StoreRows {
   }
 
   /**
-   * As {@link #merge}, for a renamed entry. A copy with the same size keeps the content version.
+   * As {@link #merge}, for a renamed entry. A file takes the time of its copy, and keeps its
+   * content version if the size is the same.
    */
   public static byte[] moved(byte[] row, UfsStatus status, Holds holds) {
     InodeBody known = InodeRow.body(row);
-    // The rename has raised the ctime, which was the only clue to the origin of an old row's time.
-    InodeBody dated =
-        known.hasMtimeFromStore() || status.isDirectory()
-            ? known
-            : known.toBuilder().setMtimeFromStore(true).build();
-    Merged merged = merge(row, dated, status, holds);
-    return known.getSize() != status.size()
-        ? merged.into(row)
-        : new Merged(
-                merged.body().toBuilder().setContentVersion(known.getContentVersion()).build(),
-                merged.mtimeMillis())
-            .into(row);
+    Merged merged = merge(row, known, status, holds);
+    InodeBody.Builder body = merged.body().toBuilder();
+    if (known.getSize() == status.size()) {
+      body.setContentVersion(known.getContentVersion());
+    }
+    return status.isDirectory()
+        ? new Merged(body.build(), merged.mtimeMillis()).into(row)
+        : new Merged(body.setMtimeFromStore(true).build(), status.mtimeMillis()).into(row);
   }
 
   /** Builds the body of a new inode, which has nothing to keep. Its time is that of the status. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.cadastre.core.api.proto.TopReport;
 import io.cadastre.core.api.proto.TopRow;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.Caller;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

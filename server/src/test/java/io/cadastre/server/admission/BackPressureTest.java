@@ -3,7 +3,7 @@ package io.cadastre.server.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

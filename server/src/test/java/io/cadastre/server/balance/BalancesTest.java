@@ -9,7 +9,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.ufs.spi.RequestCause;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.cadastre.core.api.proto.LeaveClusters;
 import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.raft.Membership;
 import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.transaction.LeadershipOfOne;

@@ -9,7 +9,7 @@ import io.cadastre.core.api.proto.ChangeLogLevelResult;
 import io.cadastre.core.api.proto.LoggerLevel;
 import io.cadastre.core.api.proto.LoggerLevels;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.call.AuditLog;
 import java.time.Duration;

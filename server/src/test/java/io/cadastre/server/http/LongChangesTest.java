@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MountOptions;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.Gate;

@@ -3,7 +3,7 @@ package io.cadastre.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;

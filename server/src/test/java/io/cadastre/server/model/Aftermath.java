@@ -75,6 +75,18 @@ final class Aftermath {
         .toList();
   }
 
+  /**
+   * No sync has compared the name of an incomplete file, so its removal from the namespace
+   * invalidates that name.
+   */
+  static boolean forgetsIncompleteFile(Namespace namespace, Change change) {
+    Inode known = namespace.find(change.path());
+    return change instanceof Change.Remove remove
+        && remove.cadastreOnly()
+        && known != null
+        && known.incomplete;
+  }
+
   /** Whether a leader may have had to find the outcome by inspecting the store. */
   private boolean wasInterrupted() {
     return world.cluster.term() != termBefore || world.storeFaults.injected() != storeFaultsBefore;
@@ -93,7 +105,9 @@ final class Aftermath {
     List<Outcome> outcomes = Collections.nCopies(sent.size(), Outcome.DECIDED);
     boolean disagreed = !besideSync.isEmpty();
     for (Sent one : sent) {
-      if (one.expected().storeDisagrees() || mayInvalidateAfterSteps(one.change())) {
+      if (one.expected().storeDisagrees()
+          || mayInvalidateAfterSteps(one.change())
+          || forgetsIncompleteFile(world.namespace, one.change())) {
         disagreed = true;
         mayBeGivenUp.addAll(LaterLeader.invalidated(world.namespace, one.change()));
       }

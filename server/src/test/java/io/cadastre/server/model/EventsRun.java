@@ -129,19 +129,19 @@ final class EventsRun implements Run {
   }
 
   private void change() {
+    boolean exists = !keys.isEmpty() && dice.chance(50);
     String key =
-        keys.isEmpty() || dice.chance(50)
-            ? partition() + dice.oneOf("/f", "/f", "/new/f") + written
-            : keys.remove(dice.below(keys.size()));
-    boolean exists = !key.endsWith("f" + written++);
+        exists
+            ? keys.remove(dice.below(keys.size()))
+            : partition() + dice.oneOf("/f", "/f", "/new/f") + written;
+    written++;
     if (exists && dice.chance(30)) {
       store.remove(key);
       report(key, Scope.REMOVED);
-    } else if (exists && dice.chance(30) && world.client.exists(MOUNT + "/" + key).value()) {
+    } else if (exists && dice.chance(30)) {
       boolean cadastreOnly = dice.chance(50);
-      world.client.delete(
-          MOUNT + "/" + key,
-          DeleteOptions.DEFAULT.withCadastreOnly(cadastreOnly).withUnchecked(true));
+      world.client.getStatus(MOUNT + "/" + key, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+      world.client.delete(MOUNT + "/" + key, DeleteOptions.DEFAULT.withCadastreOnly(cadastreOnly));
       if (!cadastreOnly) {
         report(key, Scope.REMOVED);
       }

@@ -9,7 +9,7 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.cache.DirectoryCache;
 import io.cadastre.server.sync.SyncService;

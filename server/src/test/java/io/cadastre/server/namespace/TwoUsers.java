@@ -9,7 +9,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;

@@ -13,7 +13,7 @@ import io.cadastre.core.config.Authentication;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;

@@ -20,7 +20,7 @@ import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.proto.InodeKind;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.testing.TestMaster;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.cadastre.client.ListStream;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.Operation;
 import io.cadastre.client.ReadOptions;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.PutSyncMark;

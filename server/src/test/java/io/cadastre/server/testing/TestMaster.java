@@ -98,6 +98,12 @@ public final class TestMaster implements AutoCloseable {
     return this;
   }
 
+  /** Leaves a key at its default, from the next start on. */
+  public TestMaster without(String key) {
+    settings.remove(key);
+    return this;
+  }
+
   /** With all of these settings. */
   public TestMaster with(Map<String, String> more) {
     more.forEach(this::with);

@@ -9,7 +9,7 @@ import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
 import io.cadastre.server.transaction.KeyHistory.PageFile;

@@ -6,7 +6,7 @@ import io.cadastre.core.api.proto.Done;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockSettings;
 import io.cadastre.server.lock.LockTable;

@@ -285,4 +285,16 @@ class S3HiddenNamesTest extends AbstractKeysTest {
     assertThat(result.getFailuresList()).isEmpty();
     assertThat(result.getFiles()).isEqualTo(30);
   }
+
+  @Test
+  void aDirectoryThatWasKeptForAMountLeavesAfterTheUnmount(@TempDir Path disk) {
+    startForBob("top", "a/b/f");
+    client.mount("/m/a/b/inner", disk.toUri().toString(), MountOptions.DEFAULT);
+    bucket.remove(ROOT + "a/b/f");
+    load("/m", ALL.withForce(true));
+
+    client.unmount("/m/a/b/inner");
+
+    assertThat(client.exists("/m/a").value()).isFalse();
+  }
 }

@@ -140,7 +140,7 @@ public final class RestoreEntriesOperation implements Operation {
     }
     StoreChange.Effect effect = batch.finish();
     return new Plan.Commit(
-        Effects.withoutStore(context.view(), parent.path(), effect.records()), effect.done());
+        Effects.withoutStore(context.view(), top, effect.records()), effect.done());
   }
 
   private RestoreBatch.Parent parent(PlanContext context, RestoreState state) {

@@ -20,6 +20,7 @@ import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreEvents;
+import io.cadastre.ufs.spi.UfsException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +44,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
   /** The position is journaled at least this often, even without events. */
   private static final long POSITION_MILLIS = 60_000;
 
+  private static final int MAX_JOURNAL_RETRIES = 3;
   private static final long FIRST_RETRY_MILLIS = 500;
   private static final Backoff BACKOFF = Backoff.doubling(Duration.ofMillis(FIRST_RETRY_MILLIS), 6);
 
@@ -163,6 +165,11 @@ final class EventReader implements LeaderTask, AutoCloseable {
    */
   private long failed(Leadership leadership, RuntimeException failure) throws InterruptedException {
     failures.inc();
+    if (!(failure instanceof UfsException) && failed < MAX_JOURNAL_RETRIES) {
+      // The journal is usually only busy, and a new source may begin with a gap.
+      LOG.info("Cannot journal the events of {}: {}", source, failure.toString());
+      return BACKOFF.millis(failed++);
+    }
     // The cause may have been fixed by the next attempt, for example a secret in a file.
     events.close();
     stores.openEvents(mounts.get(0)).ifPresent(this::use);
@@ -258,6 +265,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
             || batch.gap().isPresent()
             || !known.getProblem().equals(next.getProblem())
             || known.getEvidenceMillis() != next.getEvidenceMillis()
+            || known.getMissed() != next.getMissed()
             || !known.getWarning().equals(next.getWarning())
             || !known.getMountIdsList().equals(next.getMountIdsList());
     if (!news && now - known.getClusterMillis() < POSITION_MILLIS) {

@@ -122,9 +122,7 @@ final class InvalidatedMount {
     if (System.nanoTime() - resumeNanos < 0 || (pass == null && !beginPass(mount))) {
       return false;
     }
-    // A configured rate is paid run by run, so its runs must be small.
-    if (batchEntries >= (probing || rate.configured() ? 1 : BATCH_ENTRIES)
-        || (pass.isDone() && !batch.isEmpty())) {
+    if (batchEntries >= batchLimit() || (pass.isDone() && !batch.isEmpty())) {
       // Two batches overlap, so that the store is not idle while one of them is journaled.
       int share = pass.isDone() ? free : Math.min(free, (maxRequests + 1) / 2);
       startRun(mount, List.copyOf(batch), Math.max(1, Math.min(share, batchEntries)));
@@ -150,6 +148,14 @@ final class InvalidatedMount {
       due.ifPresent(finding -> startRun(mount, List.of(finding), 1));
     }
     return true;
+  }
+
+  /**
+   * A configured rate is paid after each run, so a run takes only a tenth of a second's requests.
+   */
+  private int batchLimit() {
+    int paid = rate.configured() ? (int) Math.max(1, rate.requestsPerSecond() / 10) : BATCH_ENTRIES;
+    return probing ? 1 : Math.min(BATCH_ENTRIES, paid);
   }
 
   private boolean beginPass(MountPoint mount) {

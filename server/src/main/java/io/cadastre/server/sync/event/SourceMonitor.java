@@ -90,23 +90,26 @@ final class SourceMonitor {
     Refusal refused = refusal.get();
     if (refused != null && nowMillis - refused.millis() >= delayMillis / 4) {
       refusal.compareAndSet(refused, null);
-      fail(row, "its notifications are refused: " + refused.reason(), nowMillis);
+      fail(row, "its notifications are refused: " + refused.reason(), refused.millis());
     }
-    int missed =
+    List<Change> missed =
         isBehind
-            ? 0
-            : mounts.stream().mapToInt(mount -> takeOverdue(view, mount, batch, nowMillis)).sum();
-    if (missed > 0) {
-      row.setMissed(row.getMissed() + missed);
+            ? List.of()
+            : mounts.stream()
+                .flatMap(mount -> takeOverdue(view, mount, batch, nowMillis).stream())
+                .toList();
+    if (!missed.isEmpty()) {
+      row.setMissed(row.getMissed() + missed.size());
       fail(
           row,
           "a sync has found a change that no event reported within "
               + DurationType.text(delayMillis),
-          nowMillis);
+          missed.stream().mapToLong(Change::millis).max().orElseThrow());
     }
-    long probation = delayMillis << Math.min(row.getRelapses(), MAX_DOUBLINGS);
+    // Newer evidence takes the delay to be judged.
+    long probation = delayMillis + (delayMillis << Math.min(row.getRelapses(), MAX_DOUBLINGS));
     if (!row.getFailure().isEmpty()
-        && row.getDeliveredMillis() > row.getFailureMillis()
+        && row.getDeliveredMillis() > row.getEvidenceMillis()
         && nowMillis - row.getEvidenceMillis() >= probation
         && !row.getGapPending()) {
       LOG.info("The event source {} has recovered", row.getName());
@@ -118,26 +121,26 @@ final class SourceMonitor {
     }
   }
 
-  /** Records evidence that the source loses changes. */
-  void fail(PutEventSource.Builder row, String reason, long nowMillis) {
+  /** Records evidence from this time that the source loses changes. */
+  void fail(PutEventSource.Builder row, String reason, long millis) {
     if (row.getFailure().isEmpty()) {
       LOG.warn("The event source {} is failing: {}", row.getName(), reason);
       boolean again =
-          row.getEvidenceMillis() > 0 && nowMillis - row.getEvidenceMillis() < RELAPSE_MILLIS;
-      row.setFailureMillis(nowMillis).setRelapses(again ? row.getRelapses() + 1 : 0);
+          row.getEvidenceMillis() > 0 && millis - row.getEvidenceMillis() < RELAPSE_MILLIS;
+      row.setRelapses(again ? row.getRelapses() + 1 : 0);
     }
-    row.setFailure(reason).setEvidenceMillis(nowMillis);
+    row.setFailure(reason).setEvidenceMillis(Math.max(millis, row.getEvidenceMillis()));
   }
 
   /**
-   * Drops the changes of a mount that were reported after all, and counts those that are overdue.
+   * Drops the changes of a mount that were reported after all, and takes those that are overdue.
    */
-  private int takeOverdue(
+  private List<Change> takeOverdue(
       AppliedView view, MountPoint mount, Set<StoreChanged> batch, long nowMillis) {
     long overdueMillis = nowMillis - delayMillis;
     if (!unreported.hasAny(mount.mountId(), overdueMillis)
         || view.mounts().byId(mount.mountId()).isEmpty()) {
-      return 0;
+      return List.of();
     }
     List<Change> found = unreported.of(mount.mountId());
     Set<Change> open = withoutEvents(view, mount, found, batch);
@@ -150,7 +153,7 @@ final class SourceMonitor {
         found.stream()
             .filter(change -> change.millis() <= overdueMillis || !open.contains(change))
             .toList());
-    return missed.size();
+    return missed;
   }
 
   /** Any later report of the path, or of a path above or below it, explains a change. */

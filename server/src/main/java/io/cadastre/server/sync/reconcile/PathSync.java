@@ -105,8 +105,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
    * Trusts the cheap lookup of a file only if it agrees with the last event. MinIO forwards the
    * HEAD of a removed key to a replica, which may still have it.
    */
-  StoreLookup request(SyncTarget target, StoreChanged.File file)
-      throws InterruptedException {
+  StoreLookup request(SyncTarget target, StoreChanged.File file) throws InterruptedException {
     if (file != StoreChanged.File.NONE) {
       StoreLookup lookup = context.lookupFile(target);
       if (file == StoreChanged.File.WRITTEN

@@ -6,7 +6,7 @@ import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

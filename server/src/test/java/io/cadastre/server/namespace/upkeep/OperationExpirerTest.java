@@ -3,7 +3,7 @@ package io.cadastre.server.namespace.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.JournalWriter;
 import io.cadastre.journal.record.proto.OperationAnswer;

@@ -55,6 +55,7 @@ class EventCostTest {
     master =
         TestMaster.in(directory)
             .withInMemoryJournal()
+            .without("cadastre.master.metadata.sync.invalidated.rate")
             .with("cadastre.master.ufs.events.sample.interval", "0")
             .start();
     client = master.client();
@@ -104,11 +105,11 @@ class EventCostTest {
 
   private void awaitTotals() {
     await()
-        .until(
+        .untilAsserted(
             () -> {
               ownReads.incrementAndGet();
               try (AppliedView view = master.view()) {
-                return view.totals(InodeRow.ROOT_ID).bytes() == bytes;
+                assertThat(view.totals(InodeRow.ROOT_ID).bytes()).isEqualTo(bytes);
               }
             });
   }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.FeedOptions;
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.api.FeedStart;
+import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.MountEntry;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
 import io.cadastre.ufs.spi.UfsException;
@@ -17,6 +21,8 @@ import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -72,8 +78,13 @@ class FailingEventsTest {
     await().until(() -> mount().getEvents().getState().equals(state));
   }
 
-  private boolean exists(String path) {
-    return client.exists(path).value();
+  private boolean isListed(String path) {
+    NamespacePath entry = NamespacePath.of(path);
+    List<FileStatus> entries = new ArrayList<>();
+    try (ListStream pages = client.list(entry.parent().toString(), ListOptions.DEFAULT)) {
+      pages.forEachRemaining(page -> entries.addAll(page.entries()));
+    }
+    return entries.stream().anyMatch(status -> status.getName().equals(entry.name()));
   }
 
   private void missAChange(String path) {
@@ -95,7 +106,7 @@ class FailingEventsTest {
     master.restart();
     client = master.client();
     store.write("b/silent", 1);
-    assertThat(exists("/m/b/silent")).isTrue();
+    assertThat(isListed("/m/b/silent")).isTrue();
   }
 
   @Test
@@ -103,7 +114,7 @@ class FailingEventsTest {
     start("0", "-1");
     missAChange("a/silent");
     store.write("b/silent", 1);
-    assertThat(exists("/m/b/silent")).isFalse();
+    assertThat(isListed("/m/b/silent")).isFalse();
   }
 
   @Test
@@ -112,11 +123,10 @@ class FailingEventsTest {
     store.events().fail(new UfsException(UfsException.Kind.DENIED, "no access"));
     awaitState("failing");
     store.write("b/silent", 1);
-    assertThat(exists("/m/b/silent")).isTrue();
+    assertThat(isListed("/m/b/silent")).isTrue();
 
-    store.events().fail(null);
-    awaitState("unproven");
     store.events().changed("b/silent", Scope.ENTRY);
+    store.events().fail(null);
     awaitState("working");
   }
 
@@ -126,7 +136,7 @@ class FailingEventsTest {
     start("50ms", "-1");
     store.write("landing/g", 1);
 
-    await().until(() -> exists("/m/landing/g"));
+    await().until(() -> isListed("/m/landing/g"));
     awaitState("failing");
   }
 

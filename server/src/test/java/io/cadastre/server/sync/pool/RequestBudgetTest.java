@@ -2,7 +2,7 @@ package io.cadastre.server.sync.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

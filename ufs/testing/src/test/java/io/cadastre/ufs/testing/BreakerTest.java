@@ -3,7 +3,7 @@ package io.cadastre.ufs.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.ufs.decorate.BreakerObserver;
 import io.cadastre.ufs.decorate.BreakerSettings;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.time.ManualTimeSource;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.ufs.decorate.MountLimits;
 import io.cadastre.ufs.decorate.RatedUnderFileSystem;
 import io.cadastre.ufs.spi.StoreDeadline;

@@ -1,5 +1,6 @@
-package io.cadastre.core.time;
+package io.cadastre.core.testing;
 
+import io.cadastre.core.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 

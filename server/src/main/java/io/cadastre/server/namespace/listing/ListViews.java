@@ -44,6 +44,7 @@ public final class ListViews implements AutoCloseable {
   private final Map<Long, Lease> leases = new HashMap<>();
   private long nextId;
   private long expired;
+  private boolean closed;
   private final LongAdder sent = new LongAdder();
 
   public ListViews(
@@ -129,8 +130,17 @@ public final class ListViews implements AutoCloseable {
     return new Lease(0, view, time.nanoTime());
   }
 
-  /** Takes over a view and a slot for a listing. */
+  /**
+   * Takes over a view and a slot for a listing.
+   *
+   * @throws MetadataException UNAVAILABLE after {@link #close}, which nothing would follow to
+   *     release the view
+   */
   synchronized Lease open(AppliedView view, Permit slot) {
+    if (closed) {
+      view.close();
+      throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
+    }
     if (leases.size() >= max) {
       evictUnused();
     }
@@ -300,6 +310,7 @@ public final class ListViews implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    closed = true;
     leases.values().forEach(lease -> lease.view.close());
     leases.clear();
   }

@@ -83,6 +83,14 @@ class ListViewsTest {
   }
 
   @Test
+  void aListingThatOpensAfterTheStopHoldsNoView() {
+    views.close();
+
+    assertThatThrownBy(() -> open(ALICE)).hasMessageContaining("stopping");
+    assertThat(views.size()).isZero();
+  }
+
+  @Test
   void aTokenFromBeforeARestartDoesNotResumeAnotherListingsView() {
     long idBeforeRestart = open(ALICE).id();
     try (ListViews restarted =

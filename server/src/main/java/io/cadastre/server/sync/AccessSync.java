@@ -177,7 +177,12 @@ final class AccessSync {
                 .setIntervalMillis(read.interval())
                 .setLoadType(read.loadType());
     SharedRuns.Key key =
-        new SharedRuns.Key(read.path(), read.depth(), due.refresh(), options.build());
+        new SharedRuns.Key(
+            read.mount().mount().mountId(),
+            read.path(),
+            read.depth(),
+            due.refresh(),
+            options.build());
     return ask(
         read.mount().mount(),
         () ->

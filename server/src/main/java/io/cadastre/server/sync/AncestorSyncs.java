@@ -150,7 +150,12 @@ public final class AncestorSyncs {
                     queue.share(
                         leadership,
                         user,
-                        new SharedRuns.Key(ancestor.path(), SyncDepth.SELF, true, null),
+                        new SharedRuns.Key(
+                            ancestor.mount().mountId(),
+                            ancestor.path(),
+                            SyncDepth.SELF,
+                            true,
+                            null),
                         wait,
                         callers -> request(ancestor, callers)))
             .toList();

@@ -20,10 +20,12 @@ final class SharedRuns {
   /**
    * What is compared.
    *
+   * @param mountId the path's mount as the caller saw it; a run for one that is gone fails
    * @param options those that decide which directories are fresh enough; null to compare only
    *     permissions
    */
-  record Key(NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {}
+  record Key(
+      long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {}
 
   /**
    * When a caller began, in cluster time, and when it stops waiting, by {@link System#nanoTime}. A

@@ -109,7 +109,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
       long wait =
           Math.min(
               Math.min(monitor.pauseMillis(), audit.pauseMillis()),
-              known.getGapPending() ? gapPauseMillis : WAIT_MILLIS);
+              known.getGapPending() ? Math.min(gapPauseMillis, WAIT_MILLIS) : WAIT_MILLIS);
       StoreEvents.Batch batch = events.next(position, MAX_CHANGES, StoreDeadline.afterMillis(wait));
       events
           .backlog()

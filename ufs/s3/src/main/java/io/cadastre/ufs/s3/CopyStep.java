@@ -427,7 +427,7 @@ final class CopyStep {
             ? Map.of()
             : all.map(to::byName)
                 .orElseGet(() -> to.find(copied.stream().map(from::name).toList(), deadline));
-    StepPosition next = at;
+    StepPosition next = at.withGroups(at.groups().with(copied));
     for (ObjectStatus object : copied) {
       String name = from.name(object);
       ObjectStatus copy = copies.get(name);

@@ -58,6 +58,11 @@ record RequestStamp(String value) {
     return CREATED.matcher(value).matches();
   }
 
+  /** Whether a rename has made the stamped object. */
+  boolean isOfCopy() {
+    return !value.isEmpty() && !isOfCreate();
+  }
+
   boolean isOfRename(String renameId) {
     return value.startsWith(renameId + "-");
   }

@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.s3.request.DirectHeads;
+import io.cadastre.ufs.s3.request.TrustedCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,7 +105,7 @@ final class S3Clients {
             .connectionAcquisitionTimeout(options.requestTimeout());
     options
         .caFile()
-        .map(TrustedCertificates::of)
+        .map(file -> TrustedCertificates.of(S3Options.CA_FILE, file))
         .ifPresent(managers -> http.tlsTrustManagersProvider(() -> managers));
     return http;
   }

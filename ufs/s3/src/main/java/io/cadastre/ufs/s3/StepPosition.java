@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
  * @param marked whether the directory has a marker, which is deleted last
  * @param after the last key that is done, without the directory's prefix; null before the first
  * @param copied the originals whose copies have other ETags and no stamps
+ * @param groups the originals that this rename has copied
  * @param uploads the copies of large objects that are in progress, in key order
  */
 record StepPosition(
@@ -33,6 +34,7 @@ record StepPosition(
     boolean marked,
     String after,
     CopiedOriginals copied,
+    CopiedGroups groups,
     List<Upload> uploads) {
   private static final int UPLOAD_FIELD = 4;
 
@@ -89,7 +91,15 @@ record StepPosition(
 
   static StepPosition start(Action action, boolean file) {
     return new StepPosition(
-        action, file, RequestStamp.newRenameId(), 0, false, null, CopiedOriginals.NONE, List.of());
+        action,
+        file,
+        RequestStamp.newRenameId(),
+        0,
+        false,
+        null,
+        CopiedOriginals.NONE,
+        CopiedGroups.NONE,
+        List.of());
   }
 
   /** Where a step starts: at the first key, if the previous step had another action. */
@@ -115,6 +125,7 @@ record StepPosition(
         same && flags.contains("m"),
         same && flags.contains("a") ? fields.get(2) : null,
         new CopiedOriginals(ids.substring(NO_ID.length())),
+        CopiedGroups.in(flags),
         uploads(fields.subList(UPLOAD_FIELD, fields.size())));
   }
 
@@ -141,7 +152,7 @@ record StepPosition(
         new ArrayList<>(
             List.of(
                 action.name(),
-                flags,
+                flags + groups.text(),
                 after == null ? "" : after,
                 ID_PREFIX + renameId + copied.text()));
     for (Upload upload : uploads) {
@@ -155,7 +166,7 @@ record StepPosition(
   }
 
   StepPosition withAfter(String key) {
-    return new StepPosition(action, file, renameId, 0, marked, key, copied, uploads);
+    return new StepPosition(action, file, renameId, 0, marked, key, copied, groups, uploads);
   }
 
   boolean isOfEarlierRelease() {
@@ -163,23 +174,29 @@ record StepPosition(
   }
 
   StepPosition restarted() {
-    return new StepPosition(action, file, renameId, restarts + 1, marked, after, copied, uploads);
+    return new StepPosition(
+        action, file, renameId, restarts + 1, marked, after, copied, groups, uploads);
   }
 
   StepPosition withMarker() {
-    return new StepPosition(action, file, renameId, restarts, true, after, copied, uploads);
+    return new StepPosition(action, file, renameId, restarts, true, after, copied, groups, uploads);
   }
 
   StepPosition withoutMarker() {
-    return new StepPosition(action, file, renameId, restarts, false, after, copied, uploads);
+    return new StepPosition(
+        action, file, renameId, restarts, false, after, copied, groups, uploads);
   }
 
   StepPosition withUploads(List<Upload> next) {
-    return new StepPosition(action, file, renameId, restarts, marked, after, copied, next);
+    return new StepPosition(action, file, renameId, restarts, marked, after, copied, groups, next);
   }
 
   StepPosition withCopied(ObjectStatus original) {
     return new StepPosition(
-        action, file, renameId, restarts, marked, after, copied.with(original), uploads);
+        action, file, renameId, restarts, marked, after, copied.with(original), groups, uploads);
+  }
+
+  StepPosition withGroups(CopiedGroups next) {
+    return new StepPosition(action, file, renameId, restarts, marked, after, copied, next, uploads);
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
@@ -20,7 +21,9 @@ import java.util.concurrent.Callable;
  * <p>Every delete needs a proof, and an object without one stays:
  *
  * <ul>
- *   <li>An original goes if the destination has its ETag, or a stamped copy of this version.
+ *   <li>An original goes if the destination has this rename's copy of this version.
+ *   <li>It also goes if the destination has its ETag, unless another rename has made that object.
+ *       An undo of the other rename could still delete it.
  *   <li>An empty marker also goes if the destination has its directory.
  *   <li>A copy goes if it has this rename's stamp, and the source still has the copied version.
  * </ul>
@@ -73,6 +76,7 @@ final class TreeMover {
             .map(other::byName)
             .orElseGet(() -> other.find(page.stream().map(doomed::name).toList(), deadline));
     NavigableSet<String> names = new TreeSet<>(others.keySet());
+    Set<ObjectStatus> copied = doomed.at().groups().among(page);
     List<Callable<Verdict>> proofs = new ArrayList<>();
     for (ObjectStatus object : page) {
       ObjectStatus counterpart = others.get(doomed.name(object));
@@ -81,7 +85,12 @@ final class TreeMover {
       } else if (counterpart == null && object.isMarker() && object.size() == 0) {
         proofs.add(() -> judgeMarker(doomed.name(object), names, other, deadline));
       } else {
-        proofs.add(() -> judgeOriginal(object, counterpart, doomed.at(), deadline));
+        boolean ours = copied.contains(object);
+        proofs.add(
+            () ->
+                hasCopy(object, counterpart, ours, doomed.at(), deadline)
+                    ? Verdict.DELETE
+                    : Verdict.KEEP);
       }
     }
     StoreDeadline end = StoreDeadline.afterMillis(deadline.remainingMillis() / PROOFS_PER_DEADLINE);
@@ -102,17 +111,35 @@ final class TreeMover {
     }
   }
 
-  private Verdict judgeOriginal(
-      ObjectStatus original, ObjectStatus copy, StepPosition at, StoreDeadline deadline) {
-    boolean proved =
-        copy != null
-            && (original.isMarker()
-                || (original.condition() != null && original.hasContentOf(copy))
-                || (original.size() == copy.size() && at.copied().includes(original))
-                || StampedObject.read(bucket, copy.key(), deadline)
-                    .filter(now -> now.isCopyOf(original))
-                    .isPresent());
-    return proved ? Verdict.DELETE : Verdict.KEEP;
+  /**
+   * @param copied whether this rename is known to have copied this version of the original
+   */
+  private boolean hasCopy(
+      ObjectStatus original,
+      ObjectStatus copy,
+      boolean copied,
+      StepPosition at,
+      StoreDeadline deadline) {
+    if (copy == null) {
+      return false;
+    }
+    boolean equal = original.condition() != null && original.hasContentOf(copy);
+    if (original.isMarker()
+        || (equal && copied)
+        || (original.size() == copy.size() && at.copied().includes(original))) {
+      return true;
+    }
+    StampedObject now = StampedObject.read(bucket, copy.key(), deadline).orElse(null);
+    if (now == null) {
+      return false;
+    }
+    if (now.isCopyOf(original)) {
+      // A position has no groups if an earlier release has made it, or if the rename's id is lost.
+      return now.stamp().isOfRename(at.renameId()) || at.groups().count() == 0;
+    }
+    return equal
+        && original.hasContentOf(now.status())
+        && !isOfAnotherRename(now, original, deadline);
   }
 
   private Verdict judgeCopy(
@@ -136,5 +163,14 @@ final class TreeMover {
         at.isOfEarlierRelease()
             || (original != null && now.mayBeUnstampedCopyOf(original, bucket.options()));
     return mayBeOurs ? Verdict.KEEP : Verdict.FOREIGN;
+  }
+
+  /** An endpoint that ignores new metadata gives a copy the stamp of its original. */
+  private boolean isOfAnotherRename(
+      StampedObject copy, ObjectStatus original, StoreDeadline deadline) {
+    return copy.stamp().isOfCopy()
+        && StampedObject.read(bucket, original.key(), deadline)
+            .filter(now -> now.stamp().equals(copy.stamp()))
+            .isEmpty();
   }
 }

@@ -10,12 +10,16 @@ import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UfsStep;
 import io.cadastre.ufs.spi.UfsStep.Action;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Renames and deletes in steps of a few requests, which are resumed, repeated and undone. */
 class StepsTest {
@@ -140,6 +144,26 @@ class StepsTest {
     assertThat(kept).isEqualTo(2);
   }
 
+  /** The other rename would delete its copy in an undo, and then neither key would exist. */
+  @ParameterizedTest
+  @ValueSource(strings = {"other", "from"})
+  void anEqualCopyOfAnotherRenameProvesNothing(String otherSource) {
+    bucket.write("from/a", "a");
+    finish(Action.COPY, 9);
+    bucket.write("from/0 late", "equal");
+    bucket.write("other/0 late", "equal");
+    AtomicInteger left = new AtomicInteger(1);
+    store.step(
+        new UfsStep(Action.COPY, otherSource, "to", "", false, () -> left.getAndDecrement() > 0),
+        StoreDeadline.afterMillis(60_000));
+    assertThat(below("to")).containsEntry("0 late", "equal");
+
+    finish(Action.DELETE_ORIGINALS, 9);
+
+    assertThat(below("from")).isEqualTo(Map.of("0 late", "equal"));
+    assertThat(kept).isEqualTo(1);
+  }
+
   @Test
   void undoingDeletesOnlyCopies() {
     Map<String, String> objects = fill();
@@ -213,9 +237,32 @@ class StepsTest {
       full = full.withCopied(copied);
     }
 
+    full =
+        full.withGroups(
+            CopiedGroups.NONE.with(Collections.nCopies(CopiedGroups.MAX_OBJECTS + 1, copied)));
+
+    assertThat(full.groups().count()).isEqualTo(CopiedGroups.MAX_OBJECTS);
     assertThat(full.text()).hasSizeLessThan(UfsStep.MAX_SAVED_POSITION_CHARS);
     assertThat(full.withCopied(late).copied().includes(copied)).isTrue();
     assertThat(full.withCopied(late).copied().includes(late)).isFalse();
+  }
+
+  @Test
+  void aLateOriginalCostsTheProofOfItsGroupOnly() {
+    List<ObjectStatus> originals = new ArrayList<>();
+    for (int i = 0; i < 777; i++) {
+      originals.add(new ObjectStatus("key " + i, 1, "e", null, ""));
+    }
+    CopiedGroups saved =
+        CopiedGroups.NONE.with(originals.subList(0, 100)).with(originals.subList(100, 777));
+    CopiedGroups groups = CopiedGroups.in("fra" + saved.text());
+    assertThat(groups.among(originals)).hasSize(777);
+
+    originals.add(300, new ObjectStatus("late", 1, "e", null, ""));
+
+    assertThat(groups.among(originals))
+        .hasSize(777 - 250)
+        .doesNotContainAnyElementsOf(originals.subList(250, 501));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.cadastre.ufs.s3;
+package io.cadastre.ufs.s3.request;
 
 import io.cadastre.core.error.MetadataException;
 import java.io.IOException;
@@ -14,20 +14,21 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Trust in the certificates of one file, and in no others. Stateless. */
-final class TrustedCertificates {
+public final class TrustedCertificates {
   private TrustedCertificates() {}
 
   /**
    * Reads a file of certificates, PEM or DER.
    *
+   * @param option the mount option that names the file
    * @throws MetadataException INVALID_ARGUMENT if it cannot be read or has none
    */
-  static TrustManager[] of(Path file) {
+  public static TrustManager[] of(String option, Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       Collection<? extends Certificate> certificates =
           CertificateFactory.getInstance("X.509").generateCertificates(in);
       if (certificates.isEmpty()) {
-        throw bad(file, "has no certificate");
+        throw bad(option, file, "has no certificate");
       }
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
       trusted.load(null, null);
@@ -40,13 +41,13 @@ final class TrustedCertificates {
       factory.init(trusted);
       return factory.getTrustManagers();
     } catch (IOException e) {
-      throw bad(file, "cannot be read on this master");
+      throw bad(option, file, "cannot be read on this master");
     } catch (GeneralSecurityException e) {
-      throw bad(file, "has no certificate in PEM format: " + e.getMessage());
+      throw bad(option, file, "has no certificate in PEM format: " + e.getMessage());
     }
   }
 
-  private static MetadataException bad(Path file, String problem) {
-    return MetadataException.invalid("option " + S3Options.CA_FILE, "'" + file + "' " + problem);
+  private static MetadataException bad(String option, Path file, String problem) {
+    return MetadataException.invalid("option " + option, "'" + file + "' " + problem);
   }
 }

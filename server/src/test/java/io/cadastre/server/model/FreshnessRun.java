@@ -16,6 +16,7 @@ import io.cadastre.server.model.SharedStore.Site;
 import io.cadastre.server.model.SimulatedCluster.Clocks;
 import io.cadastre.server.simulation.scheduler.Scheduler;
 import io.cadastre.ufs.spi.UfsPath;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Runs concurrent readers of a store beside its writers, while a {@link FreshnessOracle} judges
@@ -300,6 +302,10 @@ final class FreshnessRun implements Run {
     int paceMillis = dice.oneOf(10, 40, 100);
     Runnable pause = () -> faults.sleepUpTo(paceMillis);
     boolean hasFaults = dice.chance(25);
+    OutsideWriter outside = new OutsideWriter(store, dice, pause);
+    if (dice.chance(30)) {
+      overtake(store, reader, readMost, outside);
+    }
     CompletableFuture<?>[] readers = new CompletableFuture<?>[READERS];
     for (int i = 0; i < READERS; i++) {
       int[] left = {READS_PER_READER};
@@ -311,7 +317,6 @@ final class FreshnessRun implements Run {
     }
     CompletableFuture<Void> reading = CompletableFuture.allOf(readers);
     List<CompletableFuture<Void>> actors = new ArrayList<>(List.of(reading));
-    OutsideWriter outside = new OutsideWriter(store, dice, pause);
     boolean hasOutsideWriter = dice.chance(65);
     if (hasOutsideWriter) {
       actors.add(write(reading, pause, outside::act));
@@ -335,6 +340,40 @@ final class FreshnessRun implements Run {
     }
     actors.forEach(CompletableFuture::join);
     outside.report();
+  }
+
+  /**
+   * Holds a response while the store changes again and a later read ends. Random delays rarely
+   * produce this order. The next read must not show the older response.
+   */
+  private void overtake(SharedStore store, MountReader reader, Mount mount, OutsideWriter outside) {
+    String file = store.paths.file();
+    Consumer<Boolean> sync =
+        listing ->
+            reader.read(
+                mount,
+                listing ? Request.LIST : Request.STAT,
+                listing ? UfsPath.parent(file) : file,
+                0);
+    sync.accept(true);
+    outside.toggle(file);
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    boolean listsFirst = dice.chance(50);
+    CompletableFuture<Void> held =
+        listsFirst
+            ? store.holdNextRead(StoreOperation.PAGE, UfsPath.parent(file), released::isDone)
+            : store.holdNextRead(StoreOperation.STATUS, file, released::isDone);
+    CompletableFuture<Void> older =
+        CompletableFuture.runAsync(() -> attempt(() -> sync.accept(listsFirst)));
+    CompletableFuture.anyOf(held, older).join();
+    try {
+      outside.toggle(file);
+      sync.accept(!listsFirst);
+    } finally {
+      released.complete(null);
+      older.join();
+    }
+    reader.read(mount, Request.STAT, file, -1);
   }
 
   /** Another program writes to the inner store, until it may be unmounted. */

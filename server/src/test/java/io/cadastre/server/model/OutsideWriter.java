@@ -51,6 +51,15 @@ final class OutsideWriter {
     }
   }
 
+  /** Creates a file that is absent, or else removes it. */
+  void toggle(String file) {
+    if (store.value(file).isAbsent()) {
+      write(file);
+    } else {
+      remove(file);
+    }
+  }
+
   private void inTurn(Runnable first, Runnable second) {
     first.run();
     pause.run();

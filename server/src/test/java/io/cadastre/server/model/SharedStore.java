@@ -17,6 +17,7 @@ import io.cadastre.ufs.testing.StoreOperation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,7 @@ final class SharedStore implements AutoCloseable {
 
   private Optional<InnerMount> inner = Optional.empty();
   private Runnable afterNextChange = () -> {};
+  private final Map<String, Runnable> afterNextRead = new HashMap<>();
   private long changeDelayNanos;
   private long changes;
   private int files;
@@ -136,15 +138,24 @@ final class SharedStore implements AutoCloseable {
    */
   CompletableFuture<Void> holdNextResponse(BooleanSupplier released) {
     CompletableFuture<Void> changed = new CompletableFuture<>();
-    afterNextChange =
-        () -> {
-          changed.complete(null);
-          long giveUp = world.scheduler.now() + MAX_HOLD_NANOS;
-          while (!released.getAsBoolean() && world.scheduler.now() < giveUp) {
-            world.storeFaults.delay(POLL_NANOS);
-          }
-        };
+    afterNextChange = () -> hold(changed, released);
     return changed;
+  }
+
+  /** Like {@link #holdNextResponse}, for the next read of this kind and path. */
+  CompletableFuture<Void> holdNextRead(
+      StoreOperation operation, String path, BooleanSupplier released) {
+    CompletableFuture<Void> read = new CompletableFuture<>();
+    afterNextRead.put(operation + " " + path, () -> hold(read, released));
+    return read;
+  }
+
+  private void hold(CompletableFuture<Void> begun, BooleanSupplier released) {
+    begun.complete(null);
+    long giveUp = world.scheduler.now() + MAX_HOLD_NANOS;
+    while (!released.getAsBoolean() && world.scheduler.now() < giveUp) {
+      world.storeFaults.delay(POLL_NANOS);
+    }
   }
 
   private void fill(String directory) {
@@ -168,6 +179,7 @@ final class SharedStore implements AutoCloseable {
             + " '"
             + path
             + (nanos == 0 ? "'" : "', delayed " + nanos / 1_000_000 + " ms"));
+    Optional.ofNullable(afterNextRead.remove(operation + " " + path)).ifPresent(Runnable::run);
     if (nanos > 0) {
       world.storeFaults.delay(nanos);
     }

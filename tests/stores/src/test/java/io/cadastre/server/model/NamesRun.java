@@ -85,6 +85,14 @@ final class NamesRun implements Run {
   private final Path secretFile;
   private final int races;
 
+  /**
+   * Each run leaves out some features, because the fault of one can hide the faults of the others.
+   */
+  private final List<String> keys;
+
+  private final int percentPrivate;
+  private final int percentSettings;
+
   private String root;
   private NamesOracle oracle;
   private NamesReader reader;
@@ -109,6 +117,9 @@ final class NamesRun implements Run {
     this.endpoint = new BucketEndpoint(world, setup, new ConservationChecker(world.invariants));
     this.secretFile = directory.resolve("webhook.secret");
     this.races = Math.max(1, operations / OPERATIONS_PER_RACE);
+    this.keys = dice.chance(70) ? KEYS : List.of("f", "key.pem", "a/f");
+    this.percentPrivate = dice.chance(70) ? 70 : 0;
+    this.percentSettings = dice.chance(70) ? 50 : 0;
     SimulatedHttpClient.install(endpoint);
   }
 
@@ -124,7 +135,7 @@ final class NamesRun implements Run {
         if (race % RACES_PER_ROOT == 0) {
           fill("r" + race);
         }
-        if (dice.chance(60)) {
+        if (dice.chance(percentPrivate)) {
           makePrivate();
         }
         race();
@@ -159,12 +170,12 @@ final class NamesRun implements Run {
     oracle.exclude(patterns);
     reader = new NamesReader(world, dice, oracle, root);
     write(root + "/public");
-    KEYS.stream().filter(key -> dice.chance(45)).forEach(key -> write(root + "/" + key));
+    keys.stream().filter(key -> dice.chance(45)).forEach(key -> write(root + "/" + key));
     sendEvent(root + "/public", false);
   }
 
   private List<String> paths() {
-    return KEYS.stream().filter(key -> !key.contains("//")).map(key -> root + "/" + key).toList();
+    return keys.stream().filter(key -> !key.contains("//")).map(key -> root + "/" + key).toList();
   }
 
   private void makePrivate() {
@@ -189,7 +200,7 @@ final class NamesRun implements Run {
     List<CompletableFuture<Void>> actors = new ArrayList<>();
     start(actors, 75, dice.between(1, 5), this::changeOutside);
     start(actors, 45, dice.between(1, 2), this::writeAsClient);
-    start(actors, 40, dice.between(1, 2), this::changeSettings);
+    start(actors, percentSettings, dice.between(1, 2), this::changeSettings);
     start(actors, 35, 1, this::load);
     for (int readers = 0; readers < 2; readers++) {
       start(actors, 60, dice.between(2, 6), () -> tolerate(() -> reader.read(dice.from(paths()))));
@@ -233,7 +244,7 @@ final class NamesRun implements Run {
   }
 
   private void changeOutside() {
-    String key = root + "/" + dice.from(KEYS);
+    String key = root + "/" + dice.from(keys);
     boolean removes = endpoint.bucket.object(key).isPresent() && dice.chance(65);
     if (removes) {
       oracle.changing(key, true);
@@ -289,7 +300,13 @@ final class NamesRun implements Run {
         () -> {
           write(key);
           sendEvent(key, false);
+          if (dice.chance(60)) {
+            tolerate(() -> reader.read(key));
+          }
         });
+    if (dice.chance(50)) {
+      writers.forEach(CompletableFuture::join);
+    }
     faults.sleepUpTo(3 * PAUSE_MILLIS);
     CompleteFile.Builder complete = CompleteFile.newBuilder().setPath(at(key)).setInodeId(id);
     if (dice.chance(40)

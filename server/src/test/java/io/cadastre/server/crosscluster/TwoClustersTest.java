@@ -136,6 +136,24 @@ class TwoClustersTest {
   }
 
   @Test
+  void anInvalidatedDirectoryIsDueAtThePeerWithTheStatusesOfItsFiles() {
+    write("a/rewritten", 1);
+    write("a/deleted", 1);
+    joinBoth();
+    assertThat(Stream.of("a/rewritten", "a/deleted", "a/new").map(this::size))
+        .containsExactly(1L, 1L, -1L);
+    store.write("a/rewritten", 2);
+    store.remove("a/deleted");
+    store.write("a/new", 3);
+
+    london.client().invalidate(List.of("/data/a"), false);
+    paris.client().admin().awaitCluster("london", london.stateIndex());
+
+    assertThat(Stream.of("a/rewritten", "a/deleted", "a/new").map(this::size))
+        .containsExactly(2L, -1L, 3L);
+  }
+
+  @Test
   void aChangeThatIsReportedAfterARenameAppearsAtTheDestination() throws Exception {
     joinBoth();
     paris.client().count("/lake");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.CallerIdentity;
+import io.cadastre.client.CompleteOptions;
 import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
@@ -29,6 +30,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What the table and the simulation of names leave out: sizes, upgrades, and other users' changes.
@@ -110,6 +113,46 @@ class S3HiddenNamesTest extends AbstractKeysTest {
 
     includeAll();
     assertThat(hidden).allMatch(path -> client.getStatus(path).value().getOwner().equals("carol"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*.pem", "app"})
+  void anUploadStaysPrivateIfItsNameIsExcludedBeforeItEnds(String pattern) {
+    startForBob("top", "app/f");
+    client.createFile("/m/app/key.pem", FileOptions.DEFAULT);
+    makePrivate("/m/app/key.pem", 0600);
+    put("app/key.pem");
+    exclude(pattern);
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("app/key.pem"));
+
+    client.completeFile("/m/app/key.pem", CompleteOptions.DEFAULT);
+
+    assertThat(client.exists("/m/app/key.pem").value()).isFalse();
+    assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead("app/key.pem"));
+    includeAll();
+    assertThat(client.getStatus("/m/app/key.pem").value().getMode()).isEqualTo(0600);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"*.pem", "app"})
+  void anOverwriteKeepsItsModeIfItsNameIsExcludedBeforeItsCommit(String pattern) {
+    startForBob("top", "app/old.pem");
+    makePrivate("/m/app/old.pem", 0600);
+    client.beginUploads(List.of("/m/app/old.pem", "/m/app/new.pem"));
+    put("app/old.pem");
+    put("app/new.pem");
+    exclude(pattern);
+
+    client.commitUploads(List.of("/m/app/old.pem"));
+    client.completeFile(
+        "/m/app/new.pem", CompleteOptions.DEFAULT.withOverwrite(true).withMode(0600));
+
+    assertThat(client.count("/m").value().getFiles()).isEqualTo(1);
+    for (String key : List.of("app/old.pem", "app/new.pem")) {
+      assertFails(ErrorCode.PERMISSION_DENIED, keysOf(bob, "/m").checkRead(key));
+      assertThat(failure(() -> client.commitUploads(List.of("/m/" + key))).code())
+          .isEqualTo(ErrorCode.PERMISSION_DENIED);
+    }
   }
 
   @Test

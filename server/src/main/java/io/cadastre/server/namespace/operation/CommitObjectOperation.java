@@ -9,6 +9,7 @@ import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
@@ -100,7 +101,12 @@ public final class CommitObjectOperation implements Operation {
   }
 
   private MountPoint mountOf(PlanContext context, NamespacePath path) {
-    return MountRules.creatable(context.view().mounts(), path)
+    // An upload that began before its name was excluded has published its object, and must give it
+    // its permissions.
+    MountTable mounts = context.view().mounts();
+    return (WriteLeases.isHeld(context.view(), path)
+            ? MountRules.writable(mounts, path)
+            : MountRules.creatable(mounts, path))
         .filter(stores::isObjectStore)
         .orElseThrow(
             () ->

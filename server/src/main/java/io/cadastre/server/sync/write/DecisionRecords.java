@@ -80,7 +80,11 @@ final class DecisionRecords {
     if (pending.decision().removes()
         && !holds(pending).ownership()
         && context.names().excludes(pending.directory().at(pending.path()).storePath())) {
-      Optional<List<JournalRecord>> saved = new SavedPermissions(context, view, pending).of(row);
+      // The commit of an upload needs the rows, because it decides the permissions of its object.
+      boolean uploading =
+          WriteLeases.isHeld(view, pending.path()) || WriteLeases.isHeldBelow(view, pending.path());
+      Optional<List<JournalRecord>> saved =
+          uploading ? Optional.empty() : new SavedPermissions(context, view, pending).of(row);
       if (saved.isEmpty()) {
         context.progress().add(Count.SKIPPED);
         context.unsettled().add(pending.directoryId());

@@ -70,6 +70,15 @@ class Namespace:
             found |= {entry["path"]: for_fsspec(entry) for entry in result["entries"]} | dict.fromkeys(result["missing"])
         return found
 
+    def open_files(self, paths: Sequence[str]) -> Optional[set[str]]:
+        """The files that their store reports as open for writing; None on masters before 0.4.0."""
+        try:
+            return {path for batch in in_batches(paths) for path in self._masters.query("batch/open", {"paths": batch}, NEUTRAL)["open"]}
+        except (FileNotFoundError, NoAnswer) as error:
+            if isinstance(error, NoAnswer) and error.temporary:
+                raise
+            return None
+
     def try_batch(self, route: str, paths: list[str]) -> Optional[Entry]:
         """Changes many files of a bucket. Returns None if it has changed nothing, and each file needs its own call."""
         try:

@@ -8,6 +8,7 @@ Reading the feed again could give other rows: existing files are listed in their
 import base64
 import json
 import re
+import time
 import zlib
 from datetime import datetime, timedelta, timezone
 from typing import Any, Mapping, Sequence
@@ -29,6 +30,7 @@ _CLIENT_OPTIONS = ("masters", "token", "tls_ca", "user", "groups", "sync_interva
 _SOURCE_OPTIONS = ("path", "ignoreSinkLog", "includeEmpty", "includeExisting", "includeRenamed", "maxFilesPerTrigger",
                    "pathGlobFilter", "quietPeriod", "recursiveFileLookup")
 _MAX_FILES = 10_000  # The largest page of a feed.
+_MAX_WAITING = 100_000  # Each offset stores them.
 _WAIT_SECONDS = 1  # Spark polls an idle source without a pause, and cannot stop it during a wait.
 _EPOCH = datetime.fromtimestamp(0, timezone.utc)
 
@@ -67,8 +69,13 @@ class FileStream:
 
     def next_offset(self, start: Offset) -> Offset:
         """The end of the next batch; `start` if nothing has happened."""
-        page = self._page(start["position"])
         before = [Arrival(*fields) for fields in _unpack(start["held"])] if "held" in start else []
+        now = time.time()
+        if sum(file.due > now for file in before) >= _MAX_WAITING:
+            time.sleep(_WAIT_SECONDS)
+            page: Entry = {"changes": [], "position": start["position"], "more": True}
+        else:
+            page = self._page(start["position"])
         arrivals = Arrivals(before, self._selection, self._renamed, self._writers.due)
         for change in page["changes"]:
             arrivals.apply(change)

@@ -1,7 +1,7 @@
 """Holds back the files that another program may still be writing.
 
 A bucket publishes only whole objects, and the cluster knows when its own clients are done. For any other file, the feed has each
-state that a sync has seen. Such a file is finished if it stays the same for a quiet period, and no visible process is writing it.
+state that a sync has seen. Such a file is finished if it stays the same for a quiet period, and no process is known to write it.
 """
 
 import os
@@ -19,8 +19,6 @@ from .stores import is_object, local_path
 
 _MAX_WAIT_SECONDS = 5  # A read waits this long, so that a run that stops when it is idle gets the newest files too.
 _EMPTY_SECONDS = 60  # An NFS client can keep the first bytes in its cache for about 30 s.
-_OPEN_BLOCK_SECONDS = 600
-_HDFS_BLOCK_UNIT = 1 << 20  # Block sizes are multiples of this in practice.
 _MAX_OUTDATED = 10_000  # Each offset stores them.
 
 
@@ -34,12 +32,8 @@ class Writers:
         uri = change.get("storeUri")
         if not self._quiet_seconds or not uri or is_object(uri) or change["change"] == "completed":
             return FINISHED
-        now = time.time()
-        if uri.startswith("hdfs://") and change["size"] % _HDFS_BLOCK_UNIT == 0:
-            # Until it is closed, a file has the time of its creation and the length of its full blocks.
-            return now + max(self._quiet_seconds, _OPEN_BLOCK_SECONDS)
-        modified = min(max(change["modifiedMillis"] / 1000, 0), now)
-        return float(modified + max(self._quiet_seconds, 0 if change["size"] else _EMPTY_SECONDS))
+        modified = min(max(change["modifiedMillis"] / 1000, 0), time.time())
+        return float(modified + max(self._quiet_seconds, 0 if change["size"] or _is_hdfs(uri) else _EMPTY_SECONDS))
 
     def split(self, current: CadastreFileSystem, files: list[Arrival], is_caught_up: bool) -> tuple[list[Arrival], list[Arrival]]:
         """The finished files, and the others. `current` syncs each path that it reads.
@@ -49,7 +43,7 @@ class Writers:
         """
         outdated = [file for file in files if file.outdated]
         released = {file.path for file in (outdated if is_caught_up else outdated[:-_MAX_OUTDATED])}
-        statuses = _statuses(current, [file.path for file in self._closed(self._await_due(files))])
+        statuses = _statuses(current, [file.path for file in self._closed(current, self._await_due(files))])
         finished, unfinished = [], []
         for file in files:
             if file.path in statuses and not _is_same(file, statuses[file.path]):
@@ -67,14 +61,22 @@ class Writers:
             time.sleep(max(0, max(file.due for file in due) - time.time()))
         return due
 
-    def _closed(self, files: list[Arrival]) -> list[Arrival]:
+    def _closed(self, current: CadastreFileSystem, files: list[Arrival]) -> list[Arrival]:
         local = {file.path: path for file in files if (path := local_path(file.uri or ""))}
         written = _open_for_writing() if local else set()
         opened = {path for path in local if os.path.realpath(local[path]) in written}
+        in_hdfs = current._namespace.open_files([file.path for file in files if _is_hdfs(file.uri or "")])
+        if in_hdfs is None:
+            self._notices.warn("hdfs", "Masters before 0.4.0 cannot tell whether a file in HDFS is still open, so it can get several rows")
+        opened |= in_hdfs or set()
         if opened:
             self._notices.warn("open", f"{min(opened)} is open for writing, and gets its row when it is closed. "
                                        "For a row after each change, set quietPeriod to 0")
         return [file for file in files if file.path not in opened]
+
+
+def _is_hdfs(uri: str) -> bool:
+    return uri.startswith("hdfs://")
 
 
 def _statuses(current: CadastreFileSystem, paths: list[str]) -> dict[str, Optional[Entry]]:

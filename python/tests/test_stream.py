@@ -15,6 +15,7 @@ import pytest
 import spark_cases
 from cadastre_fsspec import CadastreFileSystem, sinklog, stream, unfinished
 from cadastre_fsspec.arrivals import FINISHED
+from cadastre_fsspec.namespace import Namespace
 from cadastre_fsspec.selection import Notices
 from conftest import Place, fill
 from spark_cases import Stream, sync, write
@@ -176,13 +177,33 @@ def test_a_file_gets_no_row_while_it_is_open(fs: CadastreFileSystem, lake: Place
     assert source.names() == ["paused"]
 
 
-@pytest.mark.parametrize("uri, size, seconds", [("hdfs://a/b", 0, 600), ("hdfs://a/b", 128 << 20, 600), ("hdfs://a/b", 1, 5),
-                                                ("file:///b", 128 << 20, 5), ("s3://a/b", 0, None)])
+@pytest.mark.parametrize("uri, size, seconds", [("hdfs://a/b", 0, 5), ("file:///b", 0, 60), ("file:///b", 1, 5), ("s3://a/b", 0, None)])
 def test_the_wait_depends_on_what_a_store_shows_of_an_open_file(uri: str, size: int, seconds: Any) -> None:
     now = time.time()
     change = {"change": "created", "storeUri": uri, "size": size, "modifiedMillis": now * 1000}
     due = unfinished.Writers(5, Notices()).due(change)
     assert due == (FINISHED if seconds is None else pytest.approx(now + seconds, abs=30))
+
+
+def test_a_file_gets_no_row_while_its_store_reports_it_as_open(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    source = following(fs, lake)
+    write(fs, lake, {"flushed": 1, "closed": 1})
+    monkeypatch.setattr(unfinished, "_is_hdfs", lambda uri: True)
+    with monkeypatch.context() as writing:
+        writing.setattr(Namespace, "open_files", lambda self, paths: {path for path in paths if path.endswith("flushed")})
+        assert source.names() == ["closed"]
+    assert source.names() == ["flushed"]
+
+
+def test_the_feed_is_not_read_while_too_many_files_wait(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(stream, "_MAX_WAITING", 1)
+    source = following(fs, lake)
+    write(fs, lake, {"empty": 0}, age_seconds=0)
+    assert source.names() == []
+    write(fs, lake, {"later": 1})
+    assert source.names() == []
+    monkeypatch.setattr(stream, "_MAX_WAITING", 2)
+    assert source.names() == ["later"]
 
 
 def commit(fs: CadastreFileSystem, place: Place, batch: str, *names: str) -> None:

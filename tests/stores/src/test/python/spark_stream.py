@@ -20,6 +20,7 @@ SECRET = "0123456789abcdef"
 DIRECTORIES = 100
 TIMED_FILES = 200
 TIMED_PAUSE_SECONDS = 0.15
+STRIDE = 7_919  # A prime, which scatters the timed files over the directories.
 
 
 def wait_for(what: str, condition: Callable[[], Any]) -> None:
@@ -98,17 +99,27 @@ class Scenario:
                      MINIO_NOTIFY_WEBHOOK_ENDPOINT_LAKE=f"http://127.0.0.1:{self._options.port + 2}/events/lake",
                      MINIO_NOTIFY_WEBHOOK_QUEUE_DIR_LAKE=str(work / "events")):
             wait_for("MinIO", lambda: self._requests() >= 0)
-            self._mount()
+            self._s3.create_bucket(Bucket="lake")
             sink = Sink(work / "cadastre")
-            self._ingest_with_kills(sink)
-            self._measure("cadastre", sink)
+            if self._options.directories:
+                # These files precede the notifications, so that MinIO's queue is empty when the measurement starts.
+                with ThreadPoolExecutor(4) as writers:
+                    list(writers.map(self._write, self._keys(self._options.directories)))
+                self._mount()
+                self._measure("cadastre", sink)
+            else:
+                self._write("in/first")
+                self._mount()
+                self._ingest_with_kills(sink)
             if sink.counts != Counter(self._written.keys()):
                 sys.exit(f"{sum(sink.counts.values())} rows for {len(sink.counts)} of {len(self._written)} files")
-            self._measure("spark", Sink(work / "spark"))
+            if self._options.directories:
+                self._measure("spark", Sink(work / "spark"))
+
+    def _keys(self, directories: int) -> list[str]:
+        return [f"in/day={number % directories}/part-{number}" for number in range(self._options.files)]
 
     def _mount(self) -> None:
-        self._s3.create_bucket(Bucket="lake")
-        self._write("in/first")
         (self._options.work / "secret").write_text(SECRET)
         options = {"endpoint": self._endpoint, "region": "us-east-1", "events.secret": f"file:{self._options.work}/secret"}
         self._cadastre("fs", "mount", "/lake", "s3://lake/", *(f"--option=s3.{name}={value}" for name, value in options.items()))
@@ -118,7 +129,7 @@ class Scenario:
 
     def _ingest_with_kills(self, sink: Sink) -> None:
         """Each driver lives for a third of the files, loses the leader, and is killed with files still to come."""
-        keys = [f"in/day={number % DIRECTORIES}/part-{number}" for number in range(self._options.files)]
+        keys = self._keys(DIRECTORIES)
         cluster = str(self._options.work / "cluster")
         with ThreadPoolExecutor(2) as writers:
             for third in range(3):
@@ -130,21 +141,27 @@ class Scenario:
                     self._cadastre("local", "start", "--dir", cluster)
                     wait_for("more batches", lambda: sink.poll() > (third + 0.6) * len(keys) / 3)
                 list(writes)
+        with self._job("cadastre"):
+            wait_for("the last files", lambda: sink.poll() == len(self._written))
         print("The driver and the leader were each killed three times.", flush=True)
 
     def _measure(self, source: str, sink: Sink) -> None:
-        """Writes files one by one, after the stream has caught up."""
+        """Writes files one by one, after the stream has caught up. The first one opens the webhook, which lists the bucket again."""
         with self._job(source):
             wait_for(f"{source} to catch up", lambda: sink.poll() == len(self._written))
+            self._write(f"in/day=0/{source}-first")
+            wait_for("the first file", lambda: sink.poll() == len(self._written))
+            self._cadastre("fs", "count", "/lake")
             existing, requests, start = len(self._written), self._requests(), time.monotonic()
-            keys = [f"in/day={number % DIRECTORIES}/{source}-{number}" for number in range(TIMED_FILES)]
+            directories = self._options.directories
+            keys = [f"in/day={number * STRIDE % directories}/{source}-{number}" for number in range(TIMED_FILES)]
             for key in keys:
                 self._write(key)
                 time.sleep(TIMED_PAUSE_SECONDS)
             wait_for("the timed files", lambda: sink.poll() == len(self._written))
             delays = sorted(sink.times[key] - self._written[key] for key in keys)
-            print(f"{source}: {len(keys)} new files beside {existing} in {time.monotonic() - start:.0f} s took "
-                  f"{self._requests() - requests} requests; delay median {statistics.median(delays):.1f} s, "
+            print(f"{source}: {len(keys)} new files beside {existing} in {directories} directories took {time.monotonic() - start:.0f} s "
+                  f"and {self._requests() - requests} requests; delay median {statistics.median(delays):.1f} s, "
                   f"longest {delays[-1]:.1f} s", flush=True)
 
 
@@ -152,4 +169,5 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     for name, kind in {"cadastre": str, "minio": str, "s3a": str, "work": Path, "port": int, "files": int}.items():
         parser.add_argument(f"--{name}", type=kind, required=True)
+    parser.add_argument("--directories", type=int, default=0, help="measure the delay in so many directories, without kills")
     Scenario(parser.parse_args()).run()

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import javax.net.ssl.SSLContext;
 
 /**
  * Serves {@link ComputedKeys} on loopback as the S3 bucket {@code lake}, with path-style addresses.
@@ -58,15 +61,33 @@ final class BucketServer implements AutoCloseable {
    */
   BucketServer(ComputedKeys keys, int port, Latency latency, double errorPercent)
       throws IOException {
+    this(keys, HttpServer.create(address(port), BACKLOG), latency, errorPercent);
+  }
+
+  /** Serves over TLS, on any free port. */
+  BucketServer(ComputedKeys keys, SSLContext tls, Latency latency) throws IOException {
+    this(keys, encrypted(tls), latency, 0);
+  }
+
+  private BucketServer(ComputedKeys keys, HttpServer server, Latency latency, double errorPercent) {
     this.keys = keys;
     this.latency = latency;
     this.errorPercent = errorPercent;
-    server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), BACKLOG);
+    this.server = server;
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.createContext("/metrics", this::metrics);
     server.start();
+  }
+
+  private static InetSocketAddress address(int port) {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
+  private static HttpServer encrypted(SSLContext tls) throws IOException {
+    HttpsServer server = HttpsServer.create(address(0), BACKLOG);
+    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    return server;
   }
 
   void replace(ComputedKeys newKeys) {

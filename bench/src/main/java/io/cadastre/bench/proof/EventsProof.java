@@ -2,10 +2,14 @@ package io.cadastre.bench.proof;
 
 import io.cadastre.bench.BenchSession;
 import io.cadastre.bench.bucket.RewrittenBucket;
+import io.cadastre.bench.cluster.ProcessCluster;
+import io.cadastre.bench.cluster.ProcessUsage;
 import io.cadastre.client.CountOptions;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.tls.CertificateDirectory;
+import io.cadastre.core.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -19,6 +23,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +58,12 @@ public final class EventsProof extends Proof {
   @Option(names = "--records", description = "Changes in a notification. Default: ${DEFAULT-VALUE}")
   private int records = 20;
 
+  @Option(names = "--masters", description = "Default: ${DEFAULT-VALUE}")
+  private int masters = 3;
+
+  @Option(names = "--tls", description = "Serve the bucket over TLS.")
+  private boolean tls;
+
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final AtomicLong changes = new AtomicLong();
@@ -71,14 +83,26 @@ public final class EventsProof extends Proof {
   }
 
   @Override
+  int masters() {
+    return masters;
+  }
+
+  @Override
   protected void run(BenchSession session, Verdict verdict)
       throws IOException, InterruptedException {
     long files = small ? 1_000_000 : 10_000_000;
     int duration = seconds != null ? seconds : small ? 30 : 300;
     MetadataClient client = session.client();
-    try (RewrittenBucket bucket = new RewrittenBucket(files, Duration.ofMillis(20))) {
-      Map<String, String> options = new HashMap<>(bucket.mountOptions());
-      options.put("s3.events.secret", "file:" + Files.writeString(top().resolve("secret"), SECRET));
+    Optional<TlsFiles> certificate =
+        tls
+            ? Optional.of(
+                CertificateDirectory.create(top().resolve("certificates"), "events")
+                    .master("bucket", List.of("127.0.0.1"), Duration.ofDays(1)))
+            : Optional.empty();
+    try (RewrittenBucket bucket = new RewrittenBucket(files, Duration.ofMillis(20), certificate)) {
+      String secret = "file:" + Files.writeString(top().resolve("secret"), SECRET);
+      Map<String, String> options = new HashMap<>(bucket.mountOptions(secret));
+      options.put("s3.events.secret", secret);
       options.put("requests.concurrency", Integer.toString(CONCURRENCY));
       options.put("s3.connections.max", Integer.toString(CONCURRENCY));
       client.mount(MOUNT, "s3://lake/", MountOptions.DEFAULT.withProperties(options));
@@ -93,8 +117,28 @@ public final class EventsProof extends Proof {
       client.loadMetadata(
           MOUNT, LoadOptions.DEFAULT.withRecursive(true).withForce(true), progress -> {});
       verdict.note("the bucket has %,d files, and takes 20 ms a request", files);
+      Map<String, Long> before = cpuMicros(session);
       follow(client, bucket, webhook, duration, verdict);
+      cpuMicros(session)
+          .forEach(
+              (process, micros) ->
+                  verdict.note(
+                      "%s: %d µs of CPU time for each change",
+                      process, (micros - before.getOrDefault(process, 0L)) / changes.get()));
     }
+  }
+
+  private static Map<String, Long> cpuMicros(BenchSession session) {
+    ProcessCluster cluster = session.cluster();
+    String leader = cluster.leader(session.client());
+    Map<String, Long> micros = new TreeMap<>();
+    for (String name : cluster.names()) {
+      micros.put(
+          (name.equals(leader) ? "leader " : "follower ") + name,
+          ProcessUsage.cpuMicros(cluster.pid(name)));
+    }
+    micros.put("senders and bucket", ProcessUsage.cpuMicros(ProcessHandle.current().pid()));
+    return micros;
   }
 
   private void follow(
@@ -127,6 +171,9 @@ public final class EventsProof extends Proof {
         duration,
         refusals.get(),
         drainSeconds);
+    verdict.note(
+        "%,.0f changes were synced a second",
+        changes.get() / ((sent - start) / 1e9 + drainSeconds));
     double each = (double) (bucket.requests() - requests) / changes.get();
     verdict.target(each <= 1.2, "%.2f requests for each change (at most 1.2)", each);
   }

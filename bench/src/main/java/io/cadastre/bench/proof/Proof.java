@@ -50,6 +50,10 @@ public abstract class Proof implements Callable<Integer> {
     return Map.of();
   }
 
+  int masters() {
+    return 3;
+  }
+
   /** JVM options of the masters. */
   List<String> masterOptions() {
     return MasterJvm.DEFAULT_OPTIONS;
@@ -73,7 +77,8 @@ public abstract class Proof implements Callable<Integer> {
     top = RunDirectory.make(directory, "cadastre-proof");
     Verdict verdict = new Verdict(name, System.out);
     ProcessCluster cluster =
-        new ProcessCluster(top.resolve("cluster"), 3, basePort, masterOptions(), configuration());
+        new ProcessCluster(
+            top.resolve("cluster"), masters(), basePort, masterOptions(), configuration());
     try (BenchSession session =
         BenchSession.open(cluster, new Report(System.out, Optional.empty()))) {
       run(session, verdict);

@@ -41,6 +41,7 @@ public final class CallSpec {
       FeedReads feeds,
       LeaderReads leader,
       MountChecks checks,
+      OpenFiles openFiles,
       MountStates mounts,
       NamespaceChanges changes) {}
 

@@ -167,6 +167,10 @@ public final class CallSpecs {
             (request, parts) ->
                 new CommitObjectOperation(
                     request.getCommitUploads(), parts.resolver(), parts.stores())),
+        read(
+            OpCase.OPEN_FILES,
+            request -> request.getOpenFiles().getPathsList().stream().findFirst().orElse(""),
+            (services, call) -> services.openFiles().find(call)),
         batch(
             OpCase.DELETE_FILES,
             CallRequest::getDeleteFiles,

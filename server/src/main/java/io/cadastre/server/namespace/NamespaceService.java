@@ -49,6 +49,7 @@ public final class NamespaceService {
             feeds,
             new LeaderReads(leaderships, reads, overview, webhooks),
             checks,
+            new OpenFiles(leaderships, reads, parts.resolver(), parts.mounted()),
             mounts,
             new NamespaceChanges(leaderships, transactions, parts, sync, filter));
     this.sync = sync;

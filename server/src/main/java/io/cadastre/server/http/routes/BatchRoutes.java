@@ -8,6 +8,7 @@ import io.cadastre.core.api.proto.FilePaths;
 import io.cadastre.core.json.Json;
 import io.cadastre.server.http.request.ApiCalls;
 import io.cadastre.server.http.request.Field;
+import io.cadastre.server.http.request.HttpStatus;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
 import io.cadastre.server.http.request.Schema;
@@ -53,6 +54,28 @@ final class BatchRoutes {
                 exchange -> new StatusBatch(calls, exchange).start())
             .returns(STATUSES)
             .example(EXAMPLE, "{\"entries\":[],\"missing\":[\"/data/a.csv\",\"/data/b.csv\"]}\n"),
+        Route.post(
+                "/v1/batch/open",
+                "Asks the stores which of these files a writer has open. Only HDFS can tell. It changes nothing, and needs no operation id.",
+                List.of(PATHS),
+                exchange ->
+                    calls.look(
+                        exchange,
+                        CallRequest.newBuilder()
+                            .setOpenFiles(
+                                FilePaths.newBuilder()
+                                    .addAllPaths(exchange.arguments().list(PATHS.name()))),
+                        response ->
+                            exchange.answer(
+                                HttpStatus.OK,
+                                Json.object().put("open", response.getOpenFiles().getPathsList()))))
+            .returns(
+                Schema.object("OpenFiles", "The files that are being written.")
+                    .has(
+                        "open",
+                        STRING.array(),
+                        "Their paths. A path that you cannot look up is left out."))
+            .example(EXAMPLE, "{\"open\":[\"/data/b.csv\"]}\n"),
         change(
             calls,
             "create",

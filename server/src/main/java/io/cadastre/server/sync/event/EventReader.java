@@ -246,11 +246,13 @@ final class EventReader implements LeaderTask, AutoCloseable {
     if (missed.isPresent() || known.getComparedMillis() == 0) {
       next.setComparedMillis(now);
     }
+    Runnable judged;
     try (AppliedView view = leadership.view()) {
       boolean isBehind =
-          batch.changes().size() >= MAX_CHANGES
+          events.hasMore()
+              || batch.changes().size() >= MAX_CHANGES
               || events.backlog().orElse(0) > batch.changes().size();
-      monitor.update(view, next, changes, isBehind, now);
+      judged = monitor.update(view, next, changes, isBehind, now);
     }
     batch
         .gap()
@@ -269,12 +271,14 @@ final class EventReader implements LeaderTask, AutoCloseable {
             || !known.getWarning().equals(next.getWarning())
             || !known.getMountIdsList().equals(next.getMountIdsList());
     if (!news && now - known.getClusterMillis() < POSITION_MILLIS) {
+      judged.run();
       return true;
     }
     PutEventSource row = next.build();
     boolean taken =
         new InvalidationWriter(leadership).journal(List.copyOf(changes), Records.of(row));
     if (taken) {
+      judged.run();
       missedChanges.inc(row.getMissed() - known.getMissed());
       gaps.inc(row.getGaps() - known.getGaps());
       known = row;

@@ -134,7 +134,9 @@ final class MissedChanges implements DifferenceListener {
       return new Result(
           candidates.values().stream().map(Candidate::change).toList(),
           overflowed || candidates.size() > MAX_CHANGES || exceedGuardCount(view, lost),
-          candidates.values().stream().anyMatch(Candidate::needsEvent));
+          // If the log was trimmed meanwhile, a candidate's event may have been in it.
+          view.changesFrom() <= beginIndex + 1
+              && candidates.values().stream().anyMatch(Candidate::needsEvent));
     }
   }
 

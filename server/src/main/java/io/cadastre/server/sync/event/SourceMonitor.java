@@ -15,6 +15,7 @@ import io.cadastre.server.sync.run.UnreportedChanges.Change;
 import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -47,6 +48,11 @@ final class SourceMonitor {
   private final long delayMillis;
   private final AtomicReference<Refusal> refusal = new AtomicReference<>();
 
+  /**
+   * Since when more events have been waiting after each read; 0 if none were after the last one.
+   */
+  private long behindMillis;
+
   SourceMonitor(List<MountPoint> mounts, UnreportedChanges unreported, Duration maxDelay) {
     this.mounts = mounts;
     this.unreported = unreported;
@@ -78,9 +84,11 @@ final class SourceMonitor {
    * Judges the source after a read.
    *
    * @param batch the changes that it has just reported, which are not journaled yet
-   * @param isBehind whether more events are waiting, which may report what syncs have found
+   * @param isBehind whether more events are waiting, which may report what syncs have found. That
+   *     excuses the source only for its delay
+   * @return discards the evidence that was judged. Run it once the row is journaled
    */
-  void update(
+  Runnable update(
       AppliedView view,
       PutEventSource.Builder row,
       Set<StoreChanged> batch,
@@ -88,16 +96,17 @@ final class SourceMonitor {
       long nowMillis) {
     // A sender retries within seconds, and a stray one is followed by a real delivery.
     Refusal refused = refusal.get();
+    List<Runnable> judged = new ArrayList<>();
     if (refused != null && nowMillis - refused.millis() >= delayMillis / 4) {
-      refusal.compareAndSet(refused, null);
+      judged.add(() -> refusal.compareAndSet(refused, null));
       fail(row, "its notifications are refused: " + refused.reason(), refused.millis());
     }
-    List<Change> missed =
-        isBehind
-            ? List.of()
-            : mounts.stream()
-                .flatMap(mount -> takeOverdue(view, mount, batch, nowMillis).stream())
-                .toList();
+    behindMillis = !isBehind ? 0 : behindMillis == 0 ? nowMillis : behindMillis;
+    boolean isExcused = isBehind && nowMillis - behindMillis < delayMillis;
+    List<Change> missed = new ArrayList<>();
+    for (MountPoint mount : isExcused ? List.<MountPoint>of() : mounts) {
+      missed.addAll(overdue(view, mount, batch, nowMillis, judged));
+    }
     if (!missed.isEmpty()) {
       row.setMissed(row.getMissed() + missed.size());
       fail(
@@ -111,6 +120,7 @@ final class SourceMonitor {
     if (!row.getFailure().isEmpty()
         && row.getDeliveredMillis() > row.getEvidenceMillis()
         && nowMillis - row.getEvidenceMillis() >= probation
+        && !isExcused
         && !row.getGapPending()) {
       LOG.info("The event source {} has recovered", row.getName());
       row.clearFailure()
@@ -119,6 +129,7 @@ final class SourceMonitor {
           .setGapPending(true)
           .setGapMillis(0);
     }
+    return () -> judged.forEach(Runnable::run);
   }
 
   /** Records evidence from this time that the source loses changes. */
@@ -133,10 +144,16 @@ final class SourceMonitor {
   }
 
   /**
-   * Drops the changes of a mount that were reported after all, and takes those that are overdue.
+   * The changes of a mount whose events are overdue.
+   *
+   * @param judged gets the removal of those, and of the changes that were reported after all
    */
-  private List<Change> takeOverdue(
-      AppliedView view, MountPoint mount, Set<StoreChanged> batch, long nowMillis) {
+  private List<Change> overdue(
+      AppliedView view,
+      MountPoint mount,
+      Set<StoreChanged> batch,
+      long nowMillis,
+      List<Runnable> judged) {
     long overdueMillis = nowMillis - delayMillis;
     if (!unreported.hasAny(mount.mountId(), overdueMillis)
         || view.mounts().byId(mount.mountId()).isEmpty()) {
@@ -148,11 +165,17 @@ final class SourceMonitor {
     missed.stream()
         .findFirst()
         .ifPresent(change -> LOG.info("No event has reported the change of {}", change.path()));
-    unreported.remove(
-        mount.mountId(),
+    List<Change> settled =
         found.stream()
             .filter(change -> change.millis() <= overdueMillis || !open.contains(change))
-            .toList());
+            .toList();
+    judged.add(() -> unreported.remove(mount.mountId(), settled));
+    if (found.stream().anyMatch(change -> !isInLog(view, change))) {
+      LOG.warn(
+          "The change log holds less than {}, so the events of {} cannot be verified; raise its limit",
+          DurationType.text(delayMillis),
+          mount.path());
+    }
     return missed;
   }
 
@@ -164,7 +187,7 @@ final class SourceMonitor {
     NavigableMap<String, Change> open = new TreeMap<>();
     // Without its part of the log, a change proves nothing.
     found.stream()
-        .filter(change -> change.stateIndex() >= view.changesFrom() - 1)
+        .filter(change -> isInLog(view, change))
         .forEach(
             change ->
                 open.put(root.resolve(change.path().relativeTo(mount.path())).path(), change));
@@ -179,6 +202,10 @@ final class SourceMonitor {
     }
     batch.forEach(report -> explain(open, root, report, Long.MAX_VALUE));
     return new LinkedHashSet<>(open.values());
+  }
+
+  private static boolean isInLog(AppliedView view, Change change) {
+    return change.stateIndex() >= view.changesFrom() - 1;
   }
 
   /** Removes the changes that a report at this state index explains. */

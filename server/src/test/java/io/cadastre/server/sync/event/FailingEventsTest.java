@@ -110,6 +110,14 @@ class FailingEventsTest {
   }
 
   @Test
+  void aBacklogExcusesASourceOnlyForItsDelay() {
+    start("0", "0");
+    store.events().stayBehind();
+    missAChange("a/late");
+    assertThat(mount().getEvents().getMissed()).isEqualTo(1);
+  }
+
+  @Test
   void theFallbackCanBeTurnedOff() {
     start("0", "-1");
     missAChange("a/silent");

@@ -151,6 +151,23 @@ final class HdfsUnderFileSystem implements UnderFileSystem {
     }
   }
 
+  @Override
+  public boolean isOpenForWriting(String path, StoreDeadline deadline) {
+    UfsPath.check(path);
+    try {
+      return !tree.ask(
+          "stat",
+          path,
+          deadline,
+          () -> connection.nameNode().isFileClosed(tree.absolute(tree.check(path))));
+    } catch (UfsException e) {
+      if (isAbsence(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   /** A path below a file is absent, and so is one with a name that HDFS does not allow. */
   private static boolean isAbsence(UfsException failure) {
     return HdfsTree.isBelowFile(failure)

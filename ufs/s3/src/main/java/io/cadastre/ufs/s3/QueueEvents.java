@@ -181,17 +181,27 @@ final class QueueEvents implements StoreEvents {
     return new Batch(List.copyOf(received.changes), Long.toString(now), gap, received.receipts);
   }
 
+  @Override
+  public boolean hasMore() {
+    return ahead != null;
+  }
+
   private Optional<Received> receivedAhead() {
     Optional<Supplier<Received>> pending = Optional.ofNullable(ahead);
     ahead = null;
     return pending.map(Supplier::get).filter(Received::hasHiddenMessages);
   }
 
-  /** A gap is reported without waiting for messages. */
+  /**
+   * A gap is reported without waiting for messages. Otherwise SQS waits at least a second, because
+   * it bills each request.
+   */
   private List<Message> awaitMessages(String position, StoreDeadline deadline) {
     boolean hasGap = gap(position, System.currentTimeMillis(), List.of()).isPresent();
     return receive(
-        hasGap ? 0 : (int) Math.min(MAX_WAIT_SECONDS, deadline.remainingMillis() / 1_000));
+        hasGap
+            ? 0
+            : (int) Math.max(1, Math.min(MAX_WAIT_SECONDS, deadline.remainingMillis() / 1_000)));
   }
 
   private Received gather(Supplier<List<Message>> first, int most) {

@@ -121,6 +121,7 @@ class QueueEventsTest {
     try (StoreEvents events = open(queue)) {
       Batch batch = events.next("" + System.currentTimeMillis(), 1, soon());
       assertThat(batch.changes()).hasSize(10);
+      assertThat(events.hasMore()).isTrue();
       // A batch ahead begins with eight requests, which already exceed its limit.
       await().until(() -> server.hiddenMessages(queue) == 90);
       events.taken(batch, soon());

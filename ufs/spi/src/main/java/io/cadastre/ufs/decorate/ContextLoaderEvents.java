@@ -53,6 +53,11 @@ public final class ContextLoaderEvents implements StoreEvents {
   }
 
   @Override
+  public boolean hasMore() {
+    return events.hasMore();
+  }
+
+  @Override
   public CompletableFuture<Void> push(String notification) {
     return ContextLoader.within(loader, () -> events.push(notification));
   }

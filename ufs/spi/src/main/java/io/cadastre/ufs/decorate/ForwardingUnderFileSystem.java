@@ -71,6 +71,12 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean isOpenForWriting(String path, StoreDeadline deadline) {
+    return around(
+        RequestType.LOOKUP, "status", deadline, () -> store.isOpenForWriting(path, deadline));
+  }
+
+  @Override
   public Map<String, UfsStatus> statuses(List<String> paths, StoreDeadline deadline) {
     return supportsBatches()
         ? around(RequestType.LOOKUP, "status", deadline, () -> store.statuses(paths, deadline))

@@ -112,6 +112,11 @@ public interface StoreEvents extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /** Whether further events were already waiting after the last {@link #next}. No I/O. */
+  default boolean hasMore() {
+    return false;
+  }
+
   /**
    * Allows the source to ignore the entries with these names, and everything below them. Called
    * before the first {@link #next}. No I/O.

@@ -137,6 +137,16 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Returns whether the store knows that a writer has this file open. A store that cannot tell
+   * returns false, as it does for a path that is not a file.
+   *
+   * @throws UfsException if the store cannot be read
+   */
+  default boolean isOpenForWriting(String path, StoreDeadline deadline) {
+    return false;
+  }
+
+  /**
    * Looks up several paths as {@link #status} does, and returns the entries that exist.
    *
    * @param paths distinct, and without the root

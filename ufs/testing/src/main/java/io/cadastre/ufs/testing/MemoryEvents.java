@@ -23,6 +23,7 @@ public final class MemoryEvents {
   private int first;
   private int taken;
   private volatile String warning;
+  private volatile boolean behind;
 
   MemoryEvents(String store) {
     this.store = store;
@@ -54,6 +55,11 @@ public final class MemoryEvents {
   /** Warns from the next batch on; null: no more. */
   public void warn(String text) {
     warning = text;
+  }
+
+  /** Reports after each batch that more events are waiting. */
+  public void stayBehind() {
+    behind = true;
   }
 
   /** Fails each request; null: no more. */
@@ -135,6 +141,11 @@ public final class MemoryEvents {
       @Override
       public Optional<String> warning() {
         return Optional.ofNullable(warning);
+      }
+
+      @Override
+      public boolean hasMore() {
+        return behind;
       }
 
       @Override

@@ -73,7 +73,8 @@ class Namespace:
     def open_files(self, paths: Sequence[str]) -> Optional[set[str]]:
         """The files that their store reports as open for writing; None on masters before 0.4.0."""
         try:
-            return {path for batch in in_batches(paths) for path in self._masters.query("batch/open", {"paths": batch}, NEUTRAL)["open"]}
+            results = [self._masters.query("batch/open", {"paths": batch}, NEUTRAL) for batch in in_batches(paths)]
+            return {path for result in results for path in result["open"]}
         except (FileNotFoundError, NoAnswer) as error:
             if isinstance(error, NoAnswer) and error.temporary:
                 raise

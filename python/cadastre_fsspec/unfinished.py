@@ -67,7 +67,7 @@ class Writers:
         opened = {path for path in local if os.path.realpath(local[path]) in written}
         in_hdfs = current._namespace.open_files([file.path for file in files if _is_hdfs(file.uri or "")])
         if in_hdfs is None:
-            self._notices.warn("hdfs", "Masters before 0.4.0 cannot tell whether a file in HDFS is still open, so it can get several rows")
+            self._notices.warn("hdfs", "Masters before 0.4.0 cannot tell that a file in HDFS is open, so it can get several rows")
         opened |= in_hdfs or set()
         if opened:
             self._notices.warn("open", f"{min(opened)} is open for writing, and gets its row when it is closed. "

@@ -177,7 +177,8 @@ def test_a_file_gets_no_row_while_it_is_open(fs: CadastreFileSystem, lake: Place
     assert source.names() == ["paused"]
 
 
-@pytest.mark.parametrize("uri, size, seconds", [("hdfs://a/b", 0, 5), ("file:///b", 0, 60), ("file:///b", 1, 5), ("s3://a/b", 0, None)])
+@pytest.mark.parametrize("uri, size, seconds", [("hdfs://a/b", 0, 5), ("file:///b", 0, 60), ("file:///b", 1, 5),
+                                                ("s3://a/b", 0, None)])
 def test_the_wait_depends_on_what_a_store_shows_of_an_open_file(uri: str, size: int, seconds: Any) -> None:
     now = time.time()
     change = {"change": "created", "storeUri": uri, "size": size, "modifiedMillis": now * 1000}
@@ -185,7 +186,7 @@ def test_the_wait_depends_on_what_a_store_shows_of_an_open_file(uri: str, size: 
     assert due == (FINISHED if seconds is None else pytest.approx(now + seconds, abs=30))
 
 
-def test_a_file_gets_no_row_while_its_store_reports_it_as_open(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_file_that_is_open_in_hdfs_gets_no_row(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     source = following(fs, lake)
     write(fs, lake, {"flushed": 1, "closed": 1})
     monkeypatch.setattr(unfinished, "_is_hdfs", lambda uri: True)
@@ -195,7 +196,7 @@ def test_a_file_gets_no_row_while_its_store_reports_it_as_open(fs: CadastreFileS
     assert source.names() == ["flushed"]
 
 
-def test_the_feed_is_not_read_while_too_many_files_wait(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_many_waiting_files_pause_the_feed(fs: CadastreFileSystem, lake: Place, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(stream, "_MAX_WAITING", 1)
     source = following(fs, lake)
     write(fs, lake, {"empty": 0}, age_seconds=0)

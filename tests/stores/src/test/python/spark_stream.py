@@ -146,7 +146,7 @@ class Scenario:
         print("The driver and the leader were each killed three times.", flush=True)
 
     def _measure(self, source: str, sink: Sink) -> None:
-        """Writes files one by one, after the stream has caught up. The first one opens the webhook, which lists the bucket again."""
+        """Writes files one by one, after the stream has caught up. The first one is not timed."""
         with self._job(source):
             wait_for(f"{source} to catch up", lambda: sink.poll() == len(self._written))
             self._write(f"in/day=0/{source}-first")
@@ -160,9 +160,9 @@ class Scenario:
                 time.sleep(TIMED_PAUSE_SECONDS)
             wait_for("the timed files", lambda: sink.poll() == len(self._written))
             delays = sorted(sink.times[key] - self._written[key] for key in keys)
-            print(f"{source}: {len(keys)} new files beside {existing} in {directories} directories took {time.monotonic() - start:.0f} s "
-                  f"and {self._requests() - requests} requests; delay median {statistics.median(delays):.1f} s, "
-                  f"longest {delays[-1]:.1f} s", flush=True)
+            print(f"{source}: {len(keys)} new files beside {existing} in {directories} directories took "
+                  f"{time.monotonic() - start:.0f} s and {self._requests() - requests} requests; "
+                  f"delay median {statistics.median(delays):.1f} s, longest {delays[-1]:.1f} s", flush=True)
 
 
 if __name__ == "__main__":

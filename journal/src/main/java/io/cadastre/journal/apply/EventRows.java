@@ -7,6 +7,7 @@ import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.journal.record.proto.JournalRecord;
 import io.cadastre.journal.record.proto.JournalRecord.KindCase;
 import io.cadastre.journal.record.proto.PutEventSource;
+import io.cadastre.journal.record.proto.PutEventSourceOrBuilder;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
@@ -49,6 +50,13 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
     return all;
   }
 
+  /** The mounts that rely on a source: those that name it, and those within them. */
+  public static List<Long> mountIds(PutEventSourceOrBuilder source) {
+    return Stream.concat(
+            source.getMountIdsList().stream(), source.getCoveredMountIdsList().stream())
+        .toList();
+  }
+
   /** Whether the mounts of a source must not rely on its events. */
   public static boolean isFailing(PutEventSource source) {
     return !source.getFailure().isEmpty() || source.getInterrupted();
@@ -74,8 +82,7 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
       return true;
     }
     PutEventSource known = parse(row);
-    return isFailing(known) != isFailing(next)
-        || !known.getMountIdsList().equals(next.getMountIdsList());
+    return isFailing(known) != isFailing(next) || !mountIds(known).equals(mountIds(next));
   }
 
   @Override
@@ -98,12 +105,12 @@ public final class EventRows extends ReplicatedTable<EventRows.Mounts> {
   Mounts load(RowReader store) {
     List<PutEventSource> sources = all(store);
     return new Mounts(
-        mountIds(sources.stream()), mountIds(sources.stream().filter(EventRows::isFailing)));
+        allMountIds(sources.stream()), allMountIds(sources.stream().filter(EventRows::isFailing)));
   }
 
-  private static Set<Long> mountIds(Stream<PutEventSource> sources) {
+  private static Set<Long> allMountIds(Stream<PutEventSource> sources) {
     return sources
-        .flatMap(source -> source.getMountIdsList().stream())
+        .flatMap(source -> mountIds(source).stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 }

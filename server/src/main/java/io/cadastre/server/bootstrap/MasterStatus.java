@@ -136,7 +136,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       }
       for (EventStanding source : EventStanding.all(view)) {
         if (source.state() == EventStanding.State.FAILING) {
-          all.add(WarningCode.STORE_EVENTS_FAILING.warning(source.problem()));
+          all.add(WarningCode.STORE_EVENTS_FAILING.warning(source.failure(view)));
         }
         if (!source.readProblem().isEmpty()) {
           all.add(WarningCode.STORE_EVENTS_INCOMPLETE.warning(source.readProblem()));

@@ -18,10 +18,15 @@ import io.cadastre.server.rpc.ReplicaGrpcService;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Reads on every master: what this one asks the leader, and what it answers as leader. */
 record ReplicaParts(
-    ReplicaReads reads, ReadBarriers barriers, LeaderLink link, ReplicaGrpcService service) {
+    ReplicaReads reads,
+    ReadBarriers barriers,
+    LeaderLink link,
+    ReadIndexService readIndex,
+    ReplicaGrpcService service) {
   static ReplicaParts of(
       Configuration configuration,
       StorageParts storage,
@@ -63,6 +68,7 @@ record ReplicaParts(
             configuration.get(ConfigKeys.READ_WAIT_MAX).toMillis()),
         barriers,
         link,
+        readIndex,
         new ReplicaGrpcService(readIndex, executors.planner));
   }
 
@@ -91,6 +97,10 @@ record ReplicaParts(
     long now = System.nanoTime();
     if (leadership != null && leadership.mayServe()) {
       barriers.leads(now, leadership.clock().millis());
+    } else if (readIndex.takeTurnToReport()) {
+      // Local reads need no barrier, so none may come that carries their paths. A failure needs no
+      // handling.
+      var unused = barriers.since(now, now + TimeUnit.SECONDS.toNanos(1));
     }
     barriers.sweep();
   }

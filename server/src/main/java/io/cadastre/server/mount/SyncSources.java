@@ -9,6 +9,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,8 +107,15 @@ public final class SyncSources {
   private FeedInfo.Mount describe(AppliedView view, MountPoint mount, NamespacePath path) {
     FeedInfo.Mount.Builder described = FeedInfo.Mount.newBuilder().setPath(mount.path().toString());
     if (!mount.inactive()) {
-      EventSourceLimit.sourceOf(stores, mount)
-          .ifPresent(name -> described.addSources("store events"));
+      EventRows.Mounts events = view.image(EventRows.TABLE);
+      if (events.all().contains(mount.mountId())
+          || EventSourceLimit.sourceOf(stores, mount).isPresent()) {
+        described.addSources("store events");
+      }
+      Duration fallback = configuration.get(ConfigKeys.EVENTS_FALLBACK_INTERVAL);
+      if (events.failing().contains(mount.mountId()) && !fallback.isNegative()) {
+        described.addSources("a fallback interval of " + DurationType.text(fallback.toMillis()));
+      }
       period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_SCHEDULE)
           .ifPresent(text -> described.addSources("a sync every " + text));
       period(view, path, ConfigKeys.USER_FILE_METADATA_SYNC_INTERVAL)

@@ -34,6 +34,9 @@ final class DeliveryCheck {
   private static final String REMEDY =
       "Point the bucket's notifications at the webhook; see 'Events from MinIO and Ceph' in the manual";
 
+  private static final String UNTESTED =
+      "This check has written nothing, so write a file directly to the store, and check again";
+
   private final Leadership leadership;
   private final MountPoint mount;
   private final long beginIndex;
@@ -55,14 +58,16 @@ final class DeliveryCheck {
       run.check("delivery", deadline -> await(run.scratch(), deadline));
     } else if (webhook || source().isPresent()) {
       run.check(
-          "delivery", deadline -> received(webhook ? REMEDY : "Check the store's notifications"));
+          "delivery",
+          deadline ->
+              received((webhook ? REMEDY : "Check the store's notifications") + ". " + UNTESTED));
     }
   }
 
   private Optional<EventStanding> source() {
     try (AppliedView view = leadership.view()) {
       return EventStanding.all(view).stream()
-          .filter(source -> source.isNamedBy(mount.mountId()))
+          .filter(source -> source.serves(mount.mountId()))
           .max(Comparator.comparing(EventStanding::state));
     }
   }
@@ -71,15 +76,13 @@ final class DeliveryCheck {
     EventStanding source = source().orElse(new EventStanding(PutEventSource.getDefaultInstance()));
     return switch (source.state()) {
       case FAILING -> Finding.failed("Events do not arrive reliably: " + source.problem(), remedy);
-      case UNPROVEN ->
-          Finding.warning(
-              "The event source has reported no change yet",
-              "Write a file, and check again. " + remedy);
+      case UNPROVEN -> Finding.warning("The event source has reported no change yet", remedy);
       case WORKING ->
           Finding.ok(
               "The event source has reported "
                   + source.row().getMountedChanges()
-                  + " changes, and is not known to be failing");
+                  + (source.row().getMountedChanges() == 1 ? " change" : " changes")
+                  + ", and is not known to be failing");
     };
   }
 

@@ -48,7 +48,7 @@ final class MountReader {
       entry.setCondition("GUARDED: " + mount.guardReason());
     }
     events.stream()
-        .filter(source -> source.isNamedBy(mount.mountId()))
+        .filter(source -> source.serves(mount.mountId()))
         .max(Comparator.comparing(EventStanding::state))
         .ifPresent(source -> add(entry, source));
     mount

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 public final class ReadIndexService {
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long SAMPLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Bounds the size of a request. */
@@ -44,6 +45,7 @@ public final class ReadIndexService {
   private final ReadGate gate;
   private final SyncService sync;
   private final String groupId;
+  private volatile long nextReportNanos = System.nanoTime();
   private volatile long nextSampleNanos = System.nanoTime();
 
   /**
@@ -97,6 +99,21 @@ public final class ReadIndexService {
         .flatMap(sample -> sample.others().stream())
         .limit(MAX_SAMPLED_PATHS)
         .forEach(path -> request.addReadPaths(path.toString()));
+  }
+
+  /**
+   * On a follower: whether paths have waited so long for a barrier that they need one of their own.
+   */
+  public boolean takeTurnToReport() {
+    long now = System.nanoTime();
+    boolean due =
+        now - nextSampleNanos >= REPORT_PAUSE_NANOS
+            && now - nextReportNanos >= 0
+            && !sync.readPaths().isEmpty();
+    if (due) {
+      nextReportNanos = now + REPORT_PAUSE_NANOS;
+    }
+    return due;
   }
 
   private void noteReadPaths(Leadership leadership, BarrierRequest request) {

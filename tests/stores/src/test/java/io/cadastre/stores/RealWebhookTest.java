@@ -46,6 +46,9 @@ class RealWebhookTest {
       Map.of(
           "cadastre.master.http.enabled",
           "true",
+          // A sample would find the object that has no event.
+          "cadastre.master.ufs.events.sample.interval",
+          "0",
           "cadastre.master.metadata.sync.invalidated.rate",
           "1000");
 

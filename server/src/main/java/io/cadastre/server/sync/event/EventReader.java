@@ -105,6 +105,9 @@ final class EventReader implements LeaderTask, AutoCloseable {
       if (known == null) {
         known = stored(leadership);
         position = known.getPosition();
+        try (AppliedView view = leadership.view()) {
+          monitor.resume(view, known);
+        }
       }
       long wait =
           Math.min(
@@ -222,6 +225,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
     long now = leadership.clock().millis();
     PutEventSource.Builder next =
         named()
+            .clearCoveredMountIds()
+            .addAllCoveredMountIds(places.covered())
             .setPosition(batch.position())
             .setChanges(known.getChanges() + batch.changes().size())
             .setWarning(events.warning().or(this::secretsProblem).orElse(""))
@@ -269,7 +274,8 @@ final class EventReader implements LeaderTask, AutoCloseable {
             || known.getEvidenceMillis() != next.getEvidenceMillis()
             || known.getMissed() != next.getMissed()
             || !known.getWarning().equals(next.getWarning())
-            || !known.getMountIdsList().equals(next.getMountIdsList());
+            || known.getSuspectIndex() != next.getSuspectIndex()
+            || !EventRows.mountIds(known).equals(EventRows.mountIds(next));
     if (!news && now - known.getClusterMillis() < POSITION_MILLIS) {
       judged.run();
       return true;

@@ -174,8 +174,7 @@ public final class EventSources implements LeaderTask {
 
   private Reading read(Leadership leadership, StoreEvents events, List<MountPoint> mounts) {
     EventAudit audit = new EventAudit(sync, settings.auditInterval(), mounts);
-    SourceMonitor monitor =
-        new SourceMonitor(mounts, sync.unreported(leadership), settings.maxDelay());
+    SourceMonitor monitor = new SourceMonitor(sync.unreported(leadership), settings.maxDelay());
     EventReader reader =
         new EventReader(
             stores,

@@ -4,6 +4,7 @@ import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.PutEventSource;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The journaled state of an event source, which is the same on every master. Immutable. */
 public record EventStanding(PutEventSource row) {
@@ -25,8 +26,9 @@ public record EventStanding(PutEventSource row) {
     return EventRows.all(view).stream().map(EventStanding::new).toList();
   }
 
-  public boolean isNamedBy(long mountId) {
-    return row.getMountIdsList().contains(mountId);
+  /** Whether a mount gets its events from this source. */
+  public boolean serves(long mountId) {
+    return EventRows.mountIds(row).contains(mountId);
   }
 
   public State state() {
@@ -49,7 +51,17 @@ public record EventStanding(PutEventSource row) {
         + row.getFailure()
         + (row.getDeliveredMillis() > row.getEvidenceMillis()
             ? ". Events have arrived since, so the warning ends unless more changes are missed"
-            : ". Check the store's notifications, and test them with `cadastre fs check-mount --test-writes`");
+            : ". Check the store's notifications, and then write an object to the store, or run `cadastre fs check-mount --test-writes` on a writable mount");
+  }
+
+  /** The {@link #problem} of a failing source, with its mounts. */
+  public String failure(AppliedView view) {
+    return problem()
+        + ". Unless the fallback is turned off, these mounts sync at an interval meanwhile: "
+        + view.mounts().all().stream()
+            .filter(mount -> serves(mount.mountId()))
+            .map(mount -> mount.path().toString())
+            .collect(Collectors.joining(", "));
   }
 
   /** Why the source cannot be read, or may be incomplete; empty if there is no such reason. */

@@ -13,6 +13,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.effects.ChangedPlaces;
+import io.cadastre.server.mount.EventSourceLimit;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -43,6 +44,7 @@ final class MountedPlaces {
   private final Map<String, String> realms = new HashMap<>();
   private final Map<NamespacePath, StorePlace> roots = new LinkedHashMap<>();
   private final List<StoreChanged> everything = new ArrayList<>();
+  private List<Long> covered = List.of();
   private MountTable known;
 
   /**
@@ -79,9 +81,35 @@ final class MountedPlaces {
         }
       }
     }
+    List<StorePlace> reported =
+        everything.stream().map(root -> new StorePlace(root.getRealm(), root.getPath())).toList();
+    covered =
+        view.mounts().all().stream()
+            .filter(
+                mount ->
+                    !named.contains(mount.mountId())
+                        && !mount.inactive()
+                        && roots.containsKey(mount.path()))
+            .filter(mount -> EventSourceLimit.sourceOf(stores, mount).isEmpty())
+            .filter(
+                mount -> reported.stream().anyMatch(root -> holds(root, roots.get(mount.path()))))
+            .map(MountPoint::mountId)
+            .toList();
     boolean all = everything.size() == named.size();
     known = all ? view.mounts() : null;
     return all;
+  }
+
+  private static boolean holds(StorePlace outer, StorePlace inner) {
+    return outer.intersects(inner) && outer.path().length() <= inner.path().length();
+  }
+
+  /**
+   * The ids of the mounts without a source of their own, which lie within one that names this
+   * source.
+   */
+  List<Long> covered() {
+    return covered;
   }
 
   /** All that is mounted by those who name the source. */

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -30,14 +31,23 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
   /** The entries that a page of a listing is assumed to hold, with room for new ones. */
   private static final int PAGE_ENTRIES = 900;
 
-  /** The samples of one round, most important first. Subtrees and other paths take turns. */
+  /**
+   * The samples of one round, most important first. Subtrees and other paths take turns, and of the
+   * latter the least recently listed come first.
+   */
   List<Sample> of(ReadPaths.Sample read, int requests) {
     List<Sample> subtrees = new ArrayList<>();
     for (NamespacePath path : shuffled(read.subtrees()).stream().limit(requests).toList()) {
       subtree(path, requests, subtrees);
     }
     List<Sample> others =
-        shuffled(read.others()).stream().flatMap(path -> around(path, requests).stream()).toList();
+        shuffled(read.others()).stream()
+            .flatMap(path -> around(path, requests).stream())
+            .map(sample -> Map.entry(sample, listedMillis(sample)))
+            .sorted(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .toList();
+    together(others, requests).ifPresent(sample -> subtrees.add(0, sample));
     Set<Sample> all = new LinkedHashSet<>();
     for (int i = 0; i < Math.max(subtrees.size(), others.size()); i++) {
       subtrees.stream().skip(i).findFirst().ifPresent(all::add);
@@ -59,6 +69,28 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
                               ? Optional.empty()
                               : Optional.of(way.get(random.nextInt(way.size())));
                         }));
+  }
+
+  /** A sample that leaves no mark takes its turn by chance. */
+  private long listedMillis(Sample sample) {
+    return directory(sample.path())
+        .filter(unused -> sample.depth() == SyncDepth.CHILDREN && sample.after().isEmpty())
+        .map(found -> freshness.marks().listedMillis(view, found, mount.path(), SyncDepth.CHILDREN))
+        .orElseGet(() -> random.nextBoolean() ? 0 : Long.MAX_VALUE);
+  }
+
+  /** One flat listing instead of more samples than a round can take. */
+  private Optional<Sample> together(List<Sample> samples, int requests) {
+    if (samples.size() <= requests) {
+      return Optional.empty();
+    }
+    NamespacePath top = samples.get(0).path();
+    for (Sample sample : samples) {
+      while (!top.isPrefixOf(sample.path())) {
+        top = top.parent();
+      }
+    }
+    return directory(top).flatMap(found -> whole(found, requests));
   }
 
   private List<NamespacePath> shuffled(List<NamespacePath> paths) {

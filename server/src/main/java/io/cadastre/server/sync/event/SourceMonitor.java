@@ -3,7 +3,9 @@ package io.cadastre.server.sync.event;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
 import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.StoreChanged;
@@ -16,6 +18,7 @@ import io.cadastre.ufs.spi.StorePlace;
 import io.cadastre.ufs.spi.UfsPath;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -43,7 +46,6 @@ final class SourceMonitor {
   /** The first notification that was refused after the last delivery. */
   private record Refusal(String reason, long millis) {}
 
-  private final List<MountPoint> mounts;
   private final UnreportedChanges unreported;
   private final long delayMillis;
   private final AtomicReference<Refusal> refusal = new AtomicReference<>();
@@ -53,8 +55,8 @@ final class SourceMonitor {
    */
   private long behindMillis;
 
-  SourceMonitor(List<MountPoint> mounts, UnreportedChanges unreported, Duration maxDelay) {
-    this.mounts = mounts;
+  SourceMonitor(UnreportedChanges unreported, Duration maxDelay) {
+
     this.unreported = unreported;
     this.delayMillis = maxDelay.toMillis();
   }
@@ -62,6 +64,21 @@ final class SourceMonitor {
   /** The longest allowed time between two calls of {@link #update}. */
   long pauseMillis() {
     return delayMillis / 4;
+  }
+
+  /** Takes over the change that still waited for its event under the previous leader. */
+  void resume(AppliedView view, PutEventSource row) {
+    if (!row.getSuspectPath().isEmpty()) {
+      NamespacePath path = NamespacePath.of(row.getSuspectPath());
+      view.mounts()
+          .resolve(path)
+          .map(found -> found.mount().mountId())
+          .filter(EventRows.mountIds(row)::contains)
+          .ifPresent(
+              id ->
+                  unreported.add(
+                      id, new Change(path, row.getSuspectIndex(), row.getSuspectMillis())));
+    }
   }
 
   /** A notification was refused. Thread-safe. */
@@ -103,6 +120,9 @@ final class SourceMonitor {
     }
     behindMillis = !isBehind ? 0 : behindMillis == 0 ? nowMillis : behindMillis;
     boolean isExcused = isBehind && nowMillis - behindMillis < delayMillis;
+    List<MountPoint> mounts =
+        EventRows.mountIds(row).stream().flatMap(id -> view.mounts().byId(id).stream()).toList();
+    keepNewest(row, mounts, isExcused ? Long.MIN_VALUE : nowMillis - delayMillis);
     List<Change> missed = new ArrayList<>();
     for (MountPoint mount : isExcused ? List.<MountPoint>of() : mounts) {
       missed.addAll(overdue(view, mount, batch, nowMillis, judged));
@@ -132,6 +152,20 @@ final class SourceMonitor {
     return () -> judged.forEach(Runnable::run);
   }
 
+  /** If the source has stopped, no event explains the newest change. */
+  private void keepNewest(PutEventSource.Builder row, List<MountPoint> mounts, long afterMillis) {
+    row.clearSuspectPath().clearSuspectIndex().clearSuspectMillis();
+    mounts.stream()
+        .flatMap(mount -> unreported.of(mount.mountId()).stream())
+        .filter(change -> change.millis() > afterMillis)
+        .max(Comparator.comparingLong(Change::stateIndex))
+        .ifPresent(
+            change ->
+                row.setSuspectPath(change.path().toString())
+                    .setSuspectIndex(change.stateIndex())
+                    .setSuspectMillis(change.millis()));
+  }
+
   /** Records evidence from this time that the source loses changes. */
   void fail(PutEventSource.Builder row, String reason, long millis) {
     if (row.getFailure().isEmpty()) {
@@ -155,8 +189,7 @@ final class SourceMonitor {
       long nowMillis,
       List<Runnable> judged) {
     long overdueMillis = nowMillis - delayMillis;
-    if (!unreported.hasAny(mount.mountId(), overdueMillis)
-        || view.mounts().byId(mount.mountId()).isEmpty()) {
+    if (!unreported.hasAny(mount.mountId(), overdueMillis)) {
       return List.of();
     }
     List<Change> found = unreported.of(mount.mountId());

@@ -47,13 +47,19 @@ public final class Webhooks {
       mount = view.mounts().at(path).orElseThrow(() -> wrongSecret(path));
     }
     EventReader reader = readers.get(mount.mountId());
-    if (!WebhookSecrets.read(mount.options()).accepts(request.getSecret())) {
+    WebhookSecrets secrets = WebhookSecrets.read(mount.options());
+    if (!secrets.accepts(request.getSecret())) {
       // A request that does not even name the bucket is not from its store.
       if (reader != null
           && mount.options().stream()
               .anyMatch(option -> option.name().equals(MountOption.WEBHOOK_SECRET))
           && body.contains('"' + UfsLocation.parse(mount.storeUri()).authority() + '"')) {
-        reader.refused("the store sends a wrong secret", leadership.clock().millis());
+        reader.refused(
+            secrets
+                .problem()
+                .map(MetadataException::getMessage)
+                .orElse("the store sends a wrong secret"),
+            leadership.clock().millis());
       }
       throw wrongSecret(path);
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public final class ReadPaths {
-  private static final int SLOTS = 32;
+  private static final int SLOTS = 256;
 
   /** The paths of recursive reads and watchers, and those of all other reads. */
   public record Sample(List<NamespacePath> subtrees, List<NamespacePath> others) {}
@@ -55,6 +55,10 @@ public final class ReadPaths {
     if (slots.get(slot) == null) {
       slots.set(slot, path);
     }
+  }
+
+  public boolean isEmpty() {
+    return mounts.isEmpty();
   }
 
   /** Returns the samples by mount id, and starts new ones. */

@@ -14,6 +14,9 @@ import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.FileStatus;
 import io.cadastre.core.api.proto.MountEntry;
 import io.cadastre.core.path.NamespacePath;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.apply.EventRows;
+import io.cadastre.journal.record.proto.PutEventSource;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.spi.StoreEvents.Scope;
 import io.cadastre.ufs.spi.UfsException;
@@ -40,13 +43,15 @@ class FailingEventsTest {
   private TestMaster master;
   private MetadataClient client;
 
+  private String maxDelay = "200ms";
+
   private void start(String sampleInterval, String fallbackInterval) {
     store.write("a/file", 1);
     store.write("b/file", 1);
     master =
         TestMaster.in(directory)
             .withInMemoryJournal()
-            .with(PREFIX + "max.delay", "200ms")
+            .with(PREFIX + "max.delay", maxDelay)
             .with(PREFIX + "sample.requests", "1")
             .with(PREFIX + "sample.interval", sampleInterval)
             .with(PREFIX + "fallback.interval", fallbackInterval)
@@ -115,6 +120,59 @@ class FailingEventsTest {
     store.events().stayBehind();
     missAChange("a/late");
     assertThat(mount().getEvents().getMissed()).isEqualTo(1);
+  }
+
+  @Test
+  void aMountWithinAnotherIsVerifiedAndFallsBackToo() {
+    start("0", "0");
+    client.mount("/second", store.uri(), MountOptions.DEFAULT.withShared(true));
+    await()
+        .until(
+            () ->
+                client.listMounts().value().getMountsList().stream()
+                    .allMatch(MountEntry::hasEvents));
+    assertThat(isListed("/second/a/file")).isTrue();
+    assertThat(isListed("/second/b/file")).isTrue();
+
+    store.write("a/silent", 1);
+    client.getStatus("/second/a/silent", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+    awaitState("failing");
+
+    store.write("b/silent", 1);
+    assertThat(isListed("/second/b/silent")).isTrue();
+  }
+
+  @Test
+  void aChangeThatWaitsForItsEventOutlastsTheLeader() {
+    maxDelay = "2s";
+    start("0", "0");
+    store.write("a/silent", 1);
+    client.getStatus("/m/a/silent", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+    await()
+        .until(
+            () -> {
+              try (AppliedView view = master.view()) {
+                PutEventSource row = EventRows.all(view).get(0);
+                return row.getSuspectPath().equals("/m/a/silent") || row.getMissed() > 0;
+              }
+            });
+
+    master.restart();
+    client = master.client();
+
+    awaitState("failing");
+  }
+
+  @Test
+  void samplesReachEveryDirectoryThatIsRead() {
+    IntStream.range(0, 40).forEach(i -> store.write("t/" + i + "/file", 1));
+    start("10ms", "-1");
+    store.write("t/17/silent", 1);
+
+    await()
+        .until(
+            () ->
+                IntStream.range(0, 40).filter(i -> isListed("/m/t/" + i + "/silent")).count() == 1);
   }
 
   @Test

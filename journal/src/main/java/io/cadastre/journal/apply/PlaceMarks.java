@@ -106,7 +106,8 @@ final class PlaceMarks {
     long directory = rootId;
     for (int i = 0; i < names.length; i++) {
       byte[] name = names[i].getBytes(StandardCharsets.UTF_8);
-      byte[] row = batch.get(Family.CHILDREN, KeyLayout.child(directory, name));
+      // The sync that follows updates the last row.
+      byte[] row = batch.getOften(Family.CHILDREN, KeyLayout.child(directory, name));
       boolean isDirectory = row != null && InodeRow.isDirectory(row);
       boolean last = i == names.length - 1;
       if (last || !isDirectory) {

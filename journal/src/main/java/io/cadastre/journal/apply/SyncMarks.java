@@ -302,11 +302,11 @@ final class SyncMarks {
   }
 
   private boolean isThere(long id) {
-    return batch.get(Family.DIRECTORIES, KeyLayout.id(id)) != null;
+    return batch.getOften(Family.DIRECTORIES, KeyLayout.id(id)) != null;
   }
 
   private SyncRow row(long id) {
-    return SyncRow.decode(batch.get(Family.SYNC, KeyLayout.id(id)));
+    return SyncRow.decode(batch.getOften(Family.SYNC, KeyLayout.id(id)));
   }
 
   private void put(long id, SyncRow row) {

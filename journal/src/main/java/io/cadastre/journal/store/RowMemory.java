@@ -48,7 +48,7 @@ final class RowMemory {
 
   /** The row, or null if it is not kept. */
   byte[] get(byte[] key) {
-    return rows.get(Key.of(key));
+    return rows.isEmpty() ? null : rows.get(Key.of(key));
   }
 
   /** Keeps a row that was read. */

@@ -88,15 +88,13 @@ public final class StoreBatch {
     if (isInRange(family, key)) {
       return null;
     }
-    if (!often) {
-      return store.get(family, key);
-    }
+
     byte[] kept = memory.get(family).get(key);
     if (kept != null) {
       return kept;
     }
     byte[] stored = store.get(family, key);
-    if (stored != null) {
+    if (often && stored != null) {
       memory.get(family).keep(key, stored);
     }
     return stored;

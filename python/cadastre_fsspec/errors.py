@@ -29,7 +29,7 @@ class Refusal(NamedTuple):
     text: str
     retry: str
     outcome: str
-    progress_id: str = ""  # Set while the change is still running. It differs whenever the change has advanced.
+    progress_id: str = ""  # Set while a change or a sync is still running. It differs whenever that has advanced.
     excluded: str = ""  # The mount's exclusions, if they have caused the error or may have.
 
     @staticmethod

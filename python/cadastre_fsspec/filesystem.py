@@ -33,7 +33,7 @@ from .newfile import NewCompressedFile, NewFile, NewTextFile
 from .options import warn_of_bare_number, warn_of_unknown
 from .pairing import local, pair_copies, pair_moves
 from .paths import PathLike, Paths, normalize, topmost
-from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern
+from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, name_prefix
 from .plans import Pairs
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile, is_object
@@ -170,7 +170,7 @@ class CadastreFileSystem(AbstractFileSystem):
         if kwargs.get("refresh"):
             self.invalidate_cache(path)
         fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
-        found = self._find(path, maxdepth, withdirs, fields, directory_steps(kwargs.get("_pattern", ""), path))
+        found = self._find(path, maxdepth, withdirs, fields, kwargs.get("_pattern", ""))
         return found if detail else list(found)
 
     def glob(self, path: PathLike, *args: Any, **kwargs: Any) -> Any:
@@ -190,11 +190,11 @@ class CadastreFileSystem(AbstractFileSystem):
                 raise
             return sorted(found)
 
-    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, steps: Sequence[str] = ()) -> dict[str, Entry]:
+    def _find(self, path: str, maxdepth: Optional[int], withdirs: bool, fields: str, pattern: str = "") -> dict[str, Entry]:
         try:
             found = [self._lookups.full_status(path)] if withdirs else []
             if not found or found[0]["type"] == "directory":
-                found += self._lookups.below(path, maxdepth, fields, steps)
+                found += self._lookups.below(path, maxdepth, fields, directory_steps(pattern, path), name_prefix(pattern, path))
         except FileNotFoundError:
             return {}
         except NotADirectoryError:

@@ -58,7 +58,7 @@ class Listing:
         self.complete = False
 
     def resume_query(self) -> dict[str, str]:
-        return {"after": self.entries[-1]["path"]} if self.entries else {}  # Unlike startAfter, this does not sync again.
+        return {"after": self.entries[-1]["path"], "sync-interval": "-1"} if self.entries else {}  # It has synced when it began.
 
     def read(self, response: HTTPResponse) -> None:
         """Adds the entries of a response. Raises Interrupted if the connection broke after some, else the error itself."""

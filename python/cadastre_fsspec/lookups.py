@@ -79,8 +79,8 @@ class Lookups:
             if len(wanted) >= _MIN_BATCH_PATHS:
                 call.statuses.update(self._namespace.statuses(wanted))
 
-    def children(self, path: str, recursive: bool, fields: str, effect: Optional[Headers] = None) -> list[Entry]:
-        """As `Namespace.children`. A running call keeps the statuses of the entries."""
+    def children(self, path: str, recursive: bool, fields: str, effect: Optional[Headers] = None, prefix: str = "") -> list[Entry]:
+        """As `Namespace.children`. A running call keeps the statuses of the entries. A cache ignores `prefix`."""
         if self._cache:
             if not recursive and (listing := self._cache.get(path)) is not None:
                 return [entry.copy() for entry in listing]
@@ -90,20 +90,23 @@ class Lookups:
             return entries
         call = self._namespace.calls.running()
         wanted = _READ_FIELDS if call and fields == NAME_FIELDS else fields
-        entries = self._namespace.children(path, recursive, wanted, effect=effect)
+        entries = self._namespace.children(path, recursive, wanted, effect=effect, prefix=prefix)
         if call and fields in ("", NAME_FIELDS):
             uris = self._namespace.mounts().find_uris([entry["name"] for entry in entries])
             call.statuses.update((entry["name"], entry | {"storeUri": uri or ""}) for entry, uri in zip(entries, uris))
         return entries
 
-    def below(self, directory: str, maxdepth: Optional[int], fields: str, steps: Sequence[str]) -> list[Entry]:
-        """Enters only the directories that match `steps`, which has one pattern for each level."""
+    def below(self, directory: str, maxdepth: Optional[int], fields: str, steps: Sequence[str], prefix: str = "") -> list[Entry]:
+        """Enters only the directories that match `steps`, which has one pattern for each level.
+
+        Entries of the directory itself may be left out unless their names begin with `prefix`.
+        """
         if maxdepth == 1 or maxdepth is None and not steps:
-            return self.children(directory, maxdepth is None, fields)
-        entries = self.children(directory, False, fields)
+            return self.children(directory, maxdepth is None, fields, prefix=prefix if maxdepth else "")
+        entries = self.children(directory, False, fields, prefix=prefix)
         directories = [entry["name"] for entry in entries if entry["type"] == "directory"]
         entered = [child for child in directories if may_enter(child, steps)]
-        if entered == directories and (partitions := self._partitions(directory, entered, fields)):
+        if not prefix and entered == directories and (partitions := self._partitions(directory, entered, fields)):
             return partitions
         # As in fsspec's `walk`. A listing without a depth is complete, or it fails.
         skipped = (FileNotFoundError, NotADirectoryError, *([PermissionError] if maxdepth else []))

@@ -76,15 +76,18 @@ class Masters:
             yield self._ask(target, None, headers, lambda response: cast(HTTPResponse, response), owner)
 
     def post(self, route: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
-        """Sends a change, which takes effect at most once. The timeout restarts whenever a master reports that it has advanced."""
-        progress = f"{max(1000, round(self._timeout * 1000 / _REPORTS_PER_TIMEOUT))}ms"
+        """Sends a change, which takes effect at most once."""
         with this_process().operation_ids.change() as operation:
-            headers = headers | operation | {"Content-Type": "application/json", "Cadastre-Progress": progress}
+            headers = headers | operation | {"Content-Type": "application/json"}
             return self._ask(route, json.dumps(body).encode(), headers, json.load)
 
     def _ask(self, route: str, data: Optional[bytes], headers: dict[str, str], read: Callable[[Any], T],
              owner: Optional[ExitStack] = None) -> T:
-        """Tries one master after the other, for as long as their errors advise it. A change has an operation id."""
+        """Tries one master after the other, for as long as their errors advise it. A change has an operation id.
+
+        The timeout restarts whenever a master reports that a change or a sync has advanced.
+        """
+        headers = headers | {"Cadastre-Progress": f"{max(1000, round(self._timeout * 1000 / _REPORTS_PER_TIMEOUT))}ms"}
         try:
             headers = headers | self._identity.headers() | self.extra_headers()
         except (OSError, UnicodeError) as error:
@@ -109,7 +112,7 @@ class Masters:
             except _Refused as refused:
                 sent = True
                 refusal = refused.refusal
-                if refusal.retry not in ("elsewhere", "later"):
+                if refusal.retry not in ("elsewhere", "later") or refusal.progress_id and not change:
                     self._routing.served(master)
                 elif not change:  # A refused change says nothing about this master: any other would forward it to the leader.
                     self._routing.failed(master)
@@ -129,6 +132,7 @@ class Masters:
                 refusal = Refusal("", why, "elsewhere", "unknown")
             if refusal.progress_id not in ("", progress_id):
                 progress_id = refusal.progress_id
+                headers = headers | {"Cadastre-Progress-Id": progress_id}
                 end = time.monotonic() + self._timeout
                 continue
             limited += refusal.retry == "limited"

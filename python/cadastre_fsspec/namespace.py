@@ -4,6 +4,7 @@ import json
 import posixpath
 from contextlib import contextmanager, suppress
 from typing import Any, Callable, Iterator, Optional, Sequence
+from urllib.parse import quote
 
 from .calls import Calls
 from .errors import Interrupted, NoAnswer, Refusal, code_of, is_partly_done
@@ -146,12 +147,16 @@ class Namespace:
         return str(entry["type"]) if entry else ""
 
     def children(self, path: str, recursive: bool = False, fields: str = "", fresh: bool = False,
-                 effect: Optional[Headers] = None) -> list[Entry]:
-        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields."""
+                 effect: Optional[Headers] = None, prefix: str = "") -> list[Entry]:
+        """The entries of a directory, including incomplete files. A file lists itself. Without `fields`, they have all fields.
+
+        Masters before 0.4.0 ignore `prefix`, and return the other names too.
+        """
         query = {"path": path, **self._query, **({"recursive": "true"} if recursive else {})}
         query |= {"sync-interval": "0"} if fresh else {}
         effect = self.savings.of_listing(path, recursive) | (effect or {})
         headers = self._list_headers | ({"Cadastre-Fields": fields} if fields else {}) | effect
+        headers |= {"Cadastre-Prefix": quote(prefix, errors="replace")} if prefix else {}
         listing = Listing(path)
         while not listing.complete:
             with suppress(Interrupted):

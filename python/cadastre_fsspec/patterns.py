@@ -41,6 +41,12 @@ def directory_steps(pattern: str, root: str) -> list[str]:
     return steps
 
 
+def name_prefix(pattern: str, root: str) -> str:
+    """The text with which the entries of `root` must begin that lead to a match."""
+    top = root.rstrip("/") + "/"
+    return re.split(r"[*?[/]", pattern[len(top):])[0] if pattern.startswith(top) else ""
+
+
 def may_enter(directory: str, steps: Sequence[str]) -> bool:
     return not steps or fnmatchcase(directory.rpartition("/")[2], steps[0])
 

@@ -22,12 +22,18 @@ class LeaderStream<Q, T> implements AutoCloseable {
   private final MethodDescriptor<Q, T> method;
   private Leader source;
   private ServerStream<Q, T> stream;
+  private String progressId = "";
 
   LeaderStream(CallEngine engine, CallSettings settings, MethodDescriptor<Q, T> method) {
     engine.refuseOnLoop();
     this.engine = engine;
     this.settings = settings;
     this.method = method;
+  }
+
+  /** That of the last report of a sync that the request waits for; empty if there was none. */
+  final String progressId() {
+    return progressId;
   }
 
   final boolean isOpen() {
@@ -102,6 +108,20 @@ class LeaderStream<Q, T> implements AutoCloseable {
       try {
         return attempt.apply(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
       } catch (MetadataException e) {
+        if (e.code() == ErrorCode.DEADLINE_EXCEEDED
+            && e.context().containsKey(ErrorInfos.PROGRESS_ID)) {
+          // A master reports only a sync that has advanced, so the timeout restarts.
+          close();
+          progressId = e.context().get(ErrorInfos.PROGRESS_ID);
+          end = System.nanoTime() + settings.timeout().toNanos();
+          engine
+              .settings()
+              .retry()
+              .waiting()
+              .listener()
+              .running(e.context().get(ErrorInfos.PROGRESS));
+          continue;
+        }
         storeErrors = RetryPolicy.countStoreError(storeErrors, e);
         boolean again = repeats.test(e, failed(e, storeErrors));
         long pause = backoff.backoff(attempts, 1);

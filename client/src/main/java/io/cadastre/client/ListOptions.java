@@ -24,6 +24,8 @@ import java.util.OptionalLong;
  * @param startAfter begins after this entry, which need not exist: a path below the directory,
  *     absolute or relative; empty to begin at the first entry. The listing syncs like any other. It
  *     fails with UNSUPPORTED if a master of an earlier release sends the entries before it
+ * @param prefix lists only the entries whose names begin with this text, and syncs only those of a
+ *     large directory; not with {@code recursive}
  */
 public record ListOptions(
     ReadOptions read,
@@ -34,7 +36,8 @@ public record ListOptions(
     boolean allowNewerView,
     boolean totals,
     OptionalLong skipOlderThanMillis,
-    String startAfter) {
+    String startAfter,
+    String prefix) {
   public static final ListOptions DEFAULT =
       new ListOptions(ReadOptions.DEFAULT, false, 0, 0, ByteString.EMPTY, false);
 
@@ -42,6 +45,31 @@ public record ListOptions(
     Checks.require(pageEntries >= 0, "pageEntries", "0 (the master's choice) or more expected");
     Checks.require(limit >= 0, "limit", "0 (no limit) or more expected");
     Checks.require(startAfter != null, "startAfter", "a path or an empty string expected");
+    Checks.require(prefix != null, "prefix", "the start of a name or an empty string expected");
+  }
+
+  /** A listing of all names. */
+  public ListOptions(
+      ReadOptions read,
+      boolean recursive,
+      int pageEntries,
+      long limit,
+      ByteString resumeToken,
+      boolean allowNewerView,
+      boolean totals,
+      OptionalLong skipOlderThanMillis,
+      String startAfter) {
+    this(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis,
+        startAfter,
+        "");
   }
 
   /** A listing that begins at the first entry or at a token. */
@@ -95,7 +123,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withRecursive(boolean newRecursive) {
@@ -108,7 +137,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withPageEntries(int newPageEntries) {
@@ -121,7 +151,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withLimit(long newLimit) {
@@ -134,7 +165,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withResumeToken(ByteString newToken) {
@@ -147,7 +179,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withAllowNewerView(boolean newAllow) {
@@ -160,7 +193,8 @@ public record ListOptions(
         newAllow,
         totals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withTotals(boolean newTotals) {
@@ -173,7 +207,8 @@ public record ListOptions(
         allowNewerView,
         newTotals,
         skipOlderThanMillis,
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withSkipOlderThanMillis(long millis) {
@@ -186,7 +221,8 @@ public record ListOptions(
         allowNewerView,
         totals,
         OptionalLong.of(millis),
-        startAfter);
+        startAfter,
+        prefix);
   }
 
   public ListOptions withStartAfter(String newStartAfter) {
@@ -199,6 +235,21 @@ public record ListOptions(
         allowNewerView,
         totals,
         skipOlderThanMillis,
-        newStartAfter);
+        newStartAfter,
+        prefix);
+  }
+
+  public ListOptions withPrefix(String newPrefix) {
+    return new ListOptions(
+        read,
+        recursive,
+        pageEntries,
+        limit,
+        resumeToken,
+        allowNewerView,
+        totals,
+        skipOlderThanMillis,
+        startAfter,
+        newPrefix);
   }
 }

@@ -22,9 +22,10 @@ import java.util.Optional;
  * thread-safe. Closing the stream before its end stops the listing on the master.
  *
  * <p>If a page does not arrive within the call's timeout, the listing fails with DEADLINE_EXCEEDED.
- * If the stream breaks, the listing resumes after the last page that was read. If its view is gone,
- * it fails with VIEW_EXPIRED, unless {@link ListOptions#allowNewerView} is set. An error closes the
- * stream; pass the last page's token to a new listing to resume.
+ * The timeout restarts while the listing's sync advances. If the stream breaks, the listing resumes
+ * after the last page that was read. If its view is gone, it fails with VIEW_EXPIRED, unless {@link
+ * ListOptions#allowNewerView} is set. An error closes the stream; pass the last page's token to a
+ * new listing to resume.
  */
 public final class ListStream implements Iterator<Page>, AutoCloseable {
   private final CallEngine engine;
@@ -118,6 +119,11 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
       throw ErrorInfos.toException(page.getError());
     }
     List<FileStatus> entries = FrameReader.entries(page);
+    if (!options.prefix().isEmpty()) {
+      // A master of an earlier release ignores the prefix.
+      entries =
+          entries.stream().filter(entry -> entry.getName().startsWith(options.prefix())).toList();
+    }
     checkStart(entries);
     Served served = Served.of(page.getServed(), "");
     engine.saw(page.getServed(), call);
@@ -148,7 +154,8 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
             .setPath(path)
             .setCaller(call.caller())
             .setRecursive(options.recursive())
-            .setSync(options.read().toProto())
+            .setSync(PendingCall.withProgress(options.read().toProto(), call, stream.progressId()))
+            .setNamePrefix(options.prefix())
             .setReadLevel(options.read().readLevel())
             .setBoundMillis(options.read().boundMillis())
             .setAnyMaster(stream.anyMaster())

@@ -5,6 +5,7 @@ import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.ReadLevel;
+import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.MetadataException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -89,10 +90,15 @@ final class PendingCall<T> {
   /** Whether a master should report the progress of this call, which is then sent again. */
   boolean followsProgress() {
     return settings.retries()
-        && (operation.request().hasRename() || operation.request().hasDelete());
+        && (operation.request().hasRename()
+            || operation.request().hasDelete()
+            || operation.request().hasCount());
   }
 
-  /** A master has reported that the change is running. If it has advanced, the timeout restarts. */
+  /**
+   * A master has reported that the change or sync is running. If it has advanced, the timeout
+   * restarts.
+   */
   void running(String id, long nowNanos) {
     attempts = 0;
     storeErrors = 0;
@@ -100,6 +106,16 @@ final class PendingCall<T> {
       progressId = id;
       deadlineNanos = nowNanos + settings.timeout().toNanos();
     }
+  }
+
+  /** Asks for reports of a long sync, and resumes the wait of the last report. */
+  static SyncOptions withProgress(SyncOptions sync, CallSettings settings, String progressId) {
+    long millis =
+        Math.max(
+            1, Math.min(settings.timeout().toMillis() / REPORTS_PER_TIMEOUT, Integer.MAX_VALUE));
+    return settings.retries()
+        ? sync.toBuilder().setProgressMillis((int) millis).setProgressId(progressId).build()
+        : sync;
   }
 
   /** The error of a call whose time is up. */
@@ -136,6 +152,11 @@ final class PendingCall<T> {
     }
     if (settings.caller() != frameCaller && !settings.caller().equals(frameCaller)) {
       request.setCaller(settings.caller());
+    }
+    if (request.hasCount() && followsProgress()) {
+      request
+          .getCountBuilder()
+          .setSync(withProgress(request.getCount().getSync(), settings, progressId));
     }
     if (id != null) {
       if (!maybeExecuted) {

@@ -24,8 +24,9 @@ public record Waiting(Duration patience, Listener listener) {
     void noLeaderYet(boolean answered, boolean refused);
 
     /**
-     * A rename or recursive delete is still running in its store. Called about once a second, on
-     * the client's I/O thread.
+     * A rename or recursive delete is still running in its store, or a listing or count still waits
+     * for its sync. Called about once a second for a change, and four times in each timeout for a
+     * sync. It must not block.
      *
      * @param progress one line for a user
      */

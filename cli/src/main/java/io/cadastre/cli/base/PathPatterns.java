@@ -2,6 +2,7 @@ package io.cadastre.cli.base;
 
 import io.cadastre.cli.format.Glob;
 import io.cadastre.client.Answer;
+import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Page;
@@ -71,7 +72,7 @@ public final class PathPatterns {
         NamespacePath child = directory.child(name);
         boolean brackets = name.indexOf('[') >= 0;
         if (isPattern(name) || (brackets && !exists(client, child))) {
-          addMatches(client, next, directory, glob(name), last);
+          addMatches(client, next, directory, name, last);
         } else if (brackets || !last || exists(client, child)) {
           next.add(child);
         }
@@ -97,12 +98,16 @@ public final class PathPatterns {
       MetadataClient client,
       List<NamespacePath> found,
       NamespacePath directory,
-      Glob glob,
+      String name,
       boolean last) {
+    Glob glob = glob(name);
     if (!PathKind.isDirectory(client, directory)) {
       return;
     }
-    try (ListStream pages = client.list(directory.toString())) {
+    try (ListStream pages =
+        client.list(
+            directory.toString(),
+            ListOptions.DEFAULT.withPrefix(name.split("[*?\\[\\\\]", 2)[0]))) {
       while (pages.hasNext()) {
         Page page = pages.next();
         for (FileStatus entry : page.entries()) {

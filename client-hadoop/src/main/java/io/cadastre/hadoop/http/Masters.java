@@ -120,7 +120,7 @@ public final class Masters {
   public Map<String, Object> post(String route, Map<String, ?> body) throws IOException {
     Map<String, String> headers = headers();
     headers.put("Content-Type", "application/json");
-    headers.put("Cadastre-Progress", Math.max(1_000, timeoutMillis / REPORTS_PER_TIMEOUT) + "ms");
+
     long sequence = operationIds.open(headers);
     try {
       byte[] json = Json.write(body).getBytes(StandardCharsets.UTF_8);
@@ -134,6 +134,9 @@ public final class Masters {
     long start = System.nanoTime();
     epochs.survey();
     request.headers().putAll(syncHeaders);
+    request
+        .headers()
+        .put("Cadastre-Progress", Math.max(1_000, timeoutMillis / REPORTS_PER_TIMEOUT) + "ms");
     savings.report(request.headers());
     List<Integer> order = routing.order(request.isChange());
     int limitedAnswers = 0;
@@ -151,6 +154,7 @@ public final class Masters {
       String reported = failure instanceof Refusal ? ((Refusal) failure).progressId() : null;
       if (reported != null && !reported.equals(progressId)) {
         progressId = reported;
+        request.headers().put("Cadastre-Progress-Id", reported);
         start = System.nanoTime();
         // The same master again.
         attempt--;

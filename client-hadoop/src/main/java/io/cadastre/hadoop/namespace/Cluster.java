@@ -256,8 +256,9 @@ public final class Cluster {
       parameters.put("recursive", "true");
     }
     if (after != null) {
-      // Unlike startAfter, this does not sync again.
+      // The listing has synced when it began.
       parameters.put("after", after.path());
+      parameters.put("sync-interval", "-1");
     }
     return parameters;
   }

@@ -17,6 +17,7 @@ public final class AppliedChanges {
   private final List<Edge> directoryEdges = new ArrayList<>();
   private final List<Edge> invalidBelow = new ArrayList<>();
   private final List<Edge> arrivedBelow = new ArrayList<>();
+  private final List<Edge> removed = new ArrayList<>();
   private final Set<Long> directories = new HashSet<>();
   private final Set<Long> markedParents = new HashSet<>();
   private boolean mountsChanged;
@@ -42,6 +43,10 @@ public final class AppliedChanges {
 
   void arrivedBelow(long parentId, byte[] name) {
     arrivedBelow.add(new Edge(parentId, name));
+  }
+
+  void removed(long parentId, byte[] name) {
+    removed.add(new Edge(parentId, name));
   }
 
   void directory(long id) {
@@ -85,6 +90,11 @@ public final class AppliedChanges {
   /** Edges of directories that were removed or renamed, or whose attributes changed. */
   public List<Edge> directoryEdges() {
     return directoryEdges;
+  }
+
+  /** Edges of the entries that were deleted, detached or renamed. */
+  public List<Edge> removed() {
+    return removed;
   }
 
   /** Edges of the directories in or below which something has become invalid or outdated. */

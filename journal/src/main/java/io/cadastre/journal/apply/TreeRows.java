@@ -160,7 +160,7 @@ final class TreeRows {
       forgetDirectory(delete.getId());
       changes.get().directoryEdge(delete.getParentId(), name);
     }
-    removeFromDirectory(delete.getParentId(), delete.getParentMillis());
+    removeFromDirectory(delete.getParentId(), name, delete.getParentMillis());
   }
 
   void rename(RenameInode rename) {
@@ -184,7 +184,8 @@ final class TreeRows {
     for (TreeObserver observer : observers) {
       observer.moved(from, moved, to, row);
     }
-    removeFromDirectory(rename.getFromParentId(), rename.getParentMillis());
+    removeFromDirectory(
+        rename.getFromParentId(), rename.getFromName().toByteArray(), rename.getParentMillis());
     addToDirectory(rename.getToParentId(), 1, rename.getParentMillis());
     if (InodeRow.isDirectory(row)) {
       DirectoryRow old = directory(rename.getId());
@@ -235,7 +236,7 @@ final class TreeRows {
     unlink(key, row);
     markDetached(detach.getId());
     state.detachIndex = state.stateIndex();
-    removeFromDirectory(detach.getParentId(), detach.getParentMillis());
+    removeFromDirectory(detach.getParentId(), name, detach.getParentMillis());
     changes.get().directoryEdge(detach.getParentId(), name);
   }
 
@@ -304,7 +305,8 @@ final class TreeRows {
     }
   }
 
-  private void removeFromDirectory(long id, long millis) {
+  private void removeFromDirectory(long id, byte[] name, long millis) {
+    changes.get().removed(id, name);
     addToDirectory(id, -1, millis);
     deltas.get(id).removalIndex = state.stateIndex();
   }

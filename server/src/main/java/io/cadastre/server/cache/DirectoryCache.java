@@ -110,6 +110,7 @@ public final class DirectoryCache implements AppliedListener {
     for (long id : changes.directories()) {
       facts.invalidate(id, stateIndex);
     }
+    facts.removed().add(changes.removed(), changes.beginIndex(), stateIndex);
     facts.invalidBelow().add(changes.invalidBelow(), changes.beginIndex(), stateIndex);
     facts.arrivedBelow().add(changes.arrivedBelow(), changes.beginIndex(), stateIndex);
     for (long id : changes.markedParents()) {

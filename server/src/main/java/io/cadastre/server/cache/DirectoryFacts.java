@@ -54,6 +54,7 @@ public final class DirectoryFacts {
   private final InvalidationTable invalidations;
   private final SubdirectoryIndex invalidBelow;
   private final SubdirectoryIndex arrivedBelow;
+  private final RemovedNames removed = new RemovedNames();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
 
@@ -145,6 +146,10 @@ public final class DirectoryFacts {
   /** See {@link AppliedChanges#invalidBelow()}. */
   public SubdirectoryIndex invalidBelow() {
     return invalidBelow;
+  }
+
+  public RemovedNames removed() {
+    return removed;
   }
 
   /** See {@link AppliedChanges#arrivedBelow()}. */

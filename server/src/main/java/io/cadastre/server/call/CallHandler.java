@@ -143,7 +143,8 @@ public final class CallHandler {
       if (error.code().fault() == ErrorCode.Fault.BUG) {
         LOG.error("A call failed with an internal error: {}", request.getOpCase(), failure);
       }
-      if (request.getProgressMillis() != 0 && error.context().containsKey(ErrorInfos.PROGRESS)) {
+      if ((request.getProgressMillis() != 0 || request.hasCount())
+          && error.context().containsKey(ErrorInfos.PROGRESS)) {
         result = "RUNNING";
       } else {
         result = error.code().name();

@@ -23,6 +23,7 @@ import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.effects.SkippedEntries;
+import io.cadastre.server.namespace.listing.ListScope;
 import io.cadastre.server.namespace.listing.ListService;
 import io.cadastre.server.namespace.listing.Listing;
 import io.cadastre.server.namespace.listing.ReadableTotals;
@@ -228,21 +229,11 @@ public final class NamespaceReads {
             : wanted;
     NamespacePath path = NamespacePath.of(request.getPath());
     Recency recency = Recency.of(request);
-    // A resumed listing was synced when it began.
     ReadNeed need =
-        request.getResumeToken().isEmpty()
-            ? new ReadNeed(
-                recency,
-                caller.share(),
-                new Query(
-                    path,
-                    request.getRecursive() || request.getTotals()
-                        ? SyncDepth.ALL
-                        : SyncDepth.CHILDREN,
-                    request.getSync()),
-                arrivalNanos,
-                deadlineNanos)
-            : ReadNeed.ofState(recency, arrivalNanos, deadlineNanos);
+        ListScope.of(request, path)
+            .toSync()
+            .map(query -> new ReadNeed(recency, caller.share(), query, arrivalNanos, deadlineNanos))
+            .orElseGet(() -> ReadNeed.ofState(recency, arrivalNanos, deadlineNanos));
     Executor turns = caller.share().on(scans);
     boolean tables =
         request.getRecursive() && need.depth() == SyncDepth.ALL && need.sync().getFreshTables();

@@ -19,6 +19,7 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
@@ -160,10 +161,17 @@ public final class ReadIndexService {
                         leadership,
                         new User(request.getUser(), request.getSuperuser()),
                         new Query(
-                            NamespacePath.of(request.getPath()),
-                            SyncDepth.valueOf(request.getDepth().name()),
-                            request.getSync(),
-                            !request.getSkipUploads()),
+                                NamespacePath.of(request.getPath()),
+                                SyncDepth.valueOf(request.getDepth().name()),
+                                request.getSync(),
+                                !request.getSkipUploads())
+                            .within(
+                                new Window(
+                                    request.getWindowAfter(),
+                                    request.getWindowPrefix(),
+                                    request.getWindowEntries() == 0
+                                        ? Long.MAX_VALUE
+                                        : request.getWindowEntries())),
                         deadline)
                     .thenCompose(
                         checked ->
@@ -189,7 +197,8 @@ public final class ReadIndexService {
           .addCoveredBuilder()
           .setPath(coverage.path().toString())
           .setStateIndex(coverage.index())
-          .setDirectoryId(coverage.directoryId());
+          .setDirectoryId(coverage.directoryId())
+          .setUpTo(coverage.upTo());
     }
     return response
         .setStateIndex(journal.engine().published().stateIndex())

@@ -12,6 +12,7 @@ import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.transaction.Leadership;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.server.transaction.ReadGate;
@@ -88,7 +89,7 @@ public final class ReplicaReads {
     AppliedView view = view(need.recency());
     boolean covered = false;
     try {
-      covered = sync.covers(pass.leadership(), view, pass.covered(), need.depth());
+      covered = sync.covers(pass.leadership(), view, pass.covered(), need.query());
       return covered ? Optional.of(view) : Optional.empty();
     } finally {
       if (!covered) {
@@ -234,10 +235,14 @@ public final class ReplicaReads {
 
   private static CompareRequest question(ReadNeed need) {
     long left = TimeUnit.NANOSECONDS.toMillis(need.deadlineNanos() - System.nanoTime());
+    Window window = need.query().window();
     return CompareRequest.newBuilder()
         .setPath(need.path().toString())
         .setDepth(CompareRequest.Depth.valueOf(need.depth().name()))
         .setSync(need.sync())
+        .setWindowAfter(window.after())
+        .setWindowPrefix(window.prefix())
+        .setWindowEntries(window.entries() == Long.MAX_VALUE ? 0 : window.entries())
         .setSkipUploads(!need.query().uploads())
         .setUser(need.user().name())
         .setSuperuser(need.user().operator())
@@ -265,7 +270,10 @@ public final class ReplicaReads {
             .map(
                 one ->
                     new Coverage(
-                        NamespacePath.of(one.getPath()), one.getStateIndex(), one.getDirectoryId()))
+                        NamespacePath.of(one.getPath()),
+                        one.getStateIndex(),
+                        one.getDirectoryId(),
+                        one.getUpTo()))
             .toList();
     return Verdict.answer(answer.getStaleReason(), covered);
   }
@@ -275,7 +283,9 @@ public final class ReplicaReads {
       return pass(need, checked(need, answer));
     }
     MetadataException cause = MetadataExceptions.unwrap(failure);
-    boolean contented = need.recency().isLocal() || need.sync().getAllowStale();
+    boolean contented =
+        (need.recency().isLocal() || need.sync().getAllowStale())
+            && !cause.context().containsKey(ErrorInfos.PROGRESS_ID);
     ErrorCode.Fault fault = cause.code().fault();
     if (contented && (fault == ErrorCode.Fault.CLUSTER || fault == ErrorCode.Fault.STORE)) {
       return pass(need, Verdict.answer(cause.getMessage(), List.of()));

@@ -14,6 +14,7 @@ import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.freshness.Verdict.Due;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.pool.InTurn;
 import io.cadastre.server.sync.pool.MountAnswers;
 import io.cadastre.server.sync.pool.StoreWaiters;
@@ -28,9 +29,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -45,13 +49,14 @@ final class AccessSync {
       AncestorSyncs ancestors,
       ReadAhead readAhead,
       StoreWaiters waiters,
+      PaidLoads paid,
       int concurrency) {}
 
   private final Parts parts;
   private final Leadership leadership;
   private final User user;
   private final Query query;
-  private final SharedRuns.Wait wait;
+  private volatile SharedRuns.Wait wait;
   private final Freshness freshness;
 
   private final How.Origin origin;
@@ -63,6 +68,11 @@ final class AccessSync {
   private Map<Query, Boolean> synced = Map.of();
   private Map<Query, Verdict> results = Map.of();
   private String staleAncestors = "";
+
+  /** The runs that the access waits for, and the responses of those that have ended. */
+  private final Set<SharedRuns.Key> awaited = ConcurrentHashMap.newKeySet();
+
+  private final AtomicLong endedResponses = new AtomicLong();
 
   /**
    * @param untilNanos when the caller stops waiting for the store
@@ -80,7 +90,22 @@ final class AccessSync {
     this.freshness = change ? cached.withoutAbsentPaths() : cached;
     this.origin = change ? How.Origin.CHANGE : How.Origin.ACCESS;
     this.checksAncestors = !change;
-    this.readsAhead = !change;
+    this.readsAhead = !change && query.window().equals(Window.WHOLE);
+  }
+
+  /** How far the syncs of an access have come. */
+  record Progress(long responses, long entries) {}
+
+  /** The caller waits until this time. Thread-safe. */
+  Progress keepWaiting(long untilNanos) {
+    wait = new SharedRuns.Wait(wait.sinceMillis(), untilNanos);
+    List<SyncProgress> runs =
+        awaited.stream()
+            .flatMap(key -> parts.queue().keepWaiting(key, untilNanos).stream())
+            .toList();
+    return new Progress(
+        endedResponses.get() + runs.stream().mapToLong(SyncProgress::responses).sum(),
+        runs.stream().mapToLong(SyncProgress::entries).sum());
   }
 
   /** Completes when nothing that the access shows is due. */
@@ -182,14 +207,25 @@ final class AccessSync {
             read.path(),
             read.depth(),
             due.refresh(),
-            options.build());
+            options.build(),
+            due.query().window(),
+            due.query().maxEntries());
+    awaited.add(key);
     return ask(
         read.mount().mount(),
         () ->
             parts
                 .queue()
                 .share(leadership, user, key, wait, all -> request(due, all))
-                .thenApply(progress -> Verdict.answer(staleReason(progress), progress.covered())));
+                .whenComplete((progress, failure) -> awaited.remove(key))
+                .thenApply(
+                    progress -> {
+                      endedResponses.addAndGet(progress.responses());
+                      if (!due.query().window().equals(Window.WHOLE)) {
+                        parts.paid().afterWindow(leadership, read, progress);
+                      }
+                      return Verdict.answer(staleReason(progress), progress.covered());
+                    }));
   }
 
   private SyncRequest request(Due due, SharedRuns.Wait callers) {
@@ -205,7 +241,12 @@ final class AccessSync {
               due.refresh() ? SyncMode.COMPARE : SyncMode.LOAD,
               false,
               callers.untilNanos()),
-          demand);
+          demand,
+          run ->
+              (origin == How.Origin.ACCESS ? run.outlivingCallers() : run)
+                  .limitedToEntries(due.query().maxEntries())
+                  .run(),
+          due.query().window());
     }
   }
 

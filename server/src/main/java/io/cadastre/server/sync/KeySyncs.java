@@ -1,19 +1,21 @@
 package io.cadastre.server.sync;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.keys.KeyAccess;
 import io.cadastre.server.sync.keys.KeyFreshness;
 import io.cadastre.server.sync.keys.KeyWalk;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the syncs that let pages of keys be served. A page waits briefly for small directories.
- * Anything larger is compared in the background, once as many pages have gone to the store as the
- * comparison is expected to take. So a large directory that keeps changing is not listed after
- * every write. Thread-safe; used on the leader.
+ * Anything larger is compared in the background, as {@link PaidLoads} allows. Thread-safe; used on
+ * the leader.
  */
 public final class KeySyncs {
   private static final Logger LOG = LoggerFactory.getLogger(KeySyncs.class);
@@ -43,15 +44,13 @@ public final class KeySyncs {
   /** Leaves the other threads for recursive runs to loads and reads. */
   private static final int MAX_SUBTREES = 2;
 
-  private static final int MAX_COUNTED_PATHS = 10_000;
-
   private final SyncService sync;
   private final SyncQueue queue;
   private final Set<NamespacePath> subtrees = ConcurrentHashMap.newKeySet();
-  private final Cache<NamespacePath, Long> forwardedPages =
-      Caffeine.newBuilder().maximumSize(MAX_COUNTED_PATHS).executor(Runnable::run).build();
+  private final PaidLoads paid;
 
-  KeySyncs(SyncService sync, SyncQueue queue) {
+  KeySyncs(SyncService sync, SyncQueue queue, PaidLoads paid) {
+    this.paid = paid;
     this.sync = sync;
     this.queue = queue;
   }
@@ -83,9 +82,12 @@ public final class KeySyncs {
       Leadership leadership, User user, List<KeyFreshness.Due> due, boolean flat) {
     NamespacePath top = due.get(0).path().commonAncestor(due.get(due.size() - 1).path());
     long keys = keys(leadership, top);
-    if (flat && isSmall(keys)) {
+    if (flat && PaidLoads.isSmall(keys)) {
       SyncOptions options = due.get(0).options();
-      return sync(leadership, user, new Query(top, SyncDepth.ALL, options));
+      return sync(
+          leadership,
+          user,
+          new Query(top, SyncDepth.ALL, options).limitedTo(paid.pay(top, keys, false)));
     }
     long dueKeys = due.stream().mapToLong(directory -> keys(leadership, directory.path())).sum();
     if (due.size() > KeyWalk.MAX_DUE || (due.size() > 1 && 2 * dueKeys > KeyLimits.MAX_KEYS)) {
@@ -95,12 +97,16 @@ public final class KeySyncs {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     boolean waits = true;
     for (KeyFreshness.Due directory : due) {
-      waits &= isSmall(directory.entries());
-      if (isWorthListing(directory.path(), directory.entries())) {
-        boolean whole = flat && isSmall(keys(leadership, directory.path()));
+      waits &= PaidLoads.isSmall(directory.entries());
+      long entries = pay(leadership, directory.path(), SyncDepth.CHILDREN, directory.entries());
+      if (entries > 0) {
+        boolean whole = flat && PaidLoads.isSmall(keys(leadership, directory.path()));
         Query query =
             new Query(
-                directory.path(), whole ? SyncDepth.ALL : SyncDepth.CHILDREN, directory.options());
+                    directory.path(),
+                    whole ? SyncDepth.ALL : SyncDepth.CHILDREN,
+                    directory.options())
+                .limitedTo(entries);
         all = all.thenCombine(sync(leadership, user, query), Boolean::logicalAnd);
       }
     }
@@ -133,11 +139,15 @@ public final class KeySyncs {
   }
 
   private void subtree(Leadership leadership, NamespacePath top, long keys) {
+    long entries;
     synchronized (subtrees) {
       if (subtrees.size() >= MAX_SUBTREES
           || subtrees.stream().anyMatch(running -> running.isPrefixOf(top))
-          || queue.running(top, SyncDepth.ALL).isPresent()
-          || !isWorthListing(top, keys)) {
+          || queue.running(top, SyncDepth.ALL).isPresent()) {
+        return;
+      }
+      entries = pay(leadership, top, SyncDepth.ALL, keys);
+      if (entries == 0) {
         return;
       }
       subtrees.add(top);
@@ -145,8 +155,16 @@ public final class KeySyncs {
     var unused =
         start(
                 top,
-                () ->
-                    sync.loads().subtree(leadership, top, SyncContext.How.Origin.KEY_PAGES).done())
+                () -> {
+                  queue.admit();
+                  try (AppliedView view = leadership.view()) {
+                    return queue.submit(
+                        leadership,
+                        User.ADMINISTRATION,
+                        PaidLoads.request(mountOf(view, top), top, SyncDepth.ALL, entries),
+                        new SyncProgress());
+                  }
+                })
             .thenRun(() -> subtrees.remove(top));
   }
 
@@ -164,19 +182,27 @@ public final class KeySyncs {
             });
   }
 
-  private static boolean isSmall(long keys) {
-    return keys < 2L * KeyLimits.MAX_KEYS;
+  /** Counts a page that could not be served; see {@link PaidLoads#pay}. */
+  private long pay(Leadership leadership, NamespacePath path, SyncDepth depth, long keys) {
+    Freshness freshness = sync.freshness(leadership);
+    try (AppliedView view = leadership.view()) {
+      boolean loaded =
+          freshness
+              .rules()
+              .directory(view, path)
+              .filter(
+                  found ->
+                      freshness.marks().wasLoaded(view, found, mountOf(view, path).path(), depth))
+              .isPresent();
+      return paid.pay(path, keys, loaded);
+    }
   }
 
-  /** Counts a page that could not be served. */
-  private boolean isWorthListing(NamespacePath path, long keys) {
-    if (isSmall(keys)) {
-      return true;
-    }
-    boolean worth = forwardedPages.asMap().merge(path, 1L, Long::sum) >= keys / KeyLimits.MAX_KEYS;
-    if (worth) {
-      forwardedPages.invalidate(path);
-    }
-    return worth;
+  private static MountPoint mountOf(AppliedView view, NamespacePath path) {
+    return view.mounts()
+        .resolve(path)
+        .orElseThrow(
+            () -> new MetadataException(ErrorCode.BUSY, "The mounts have changed: " + path))
+        .mount();
   }
 }

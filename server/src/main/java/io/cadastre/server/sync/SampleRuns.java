@@ -4,6 +4,7 @@ import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncProgress;
@@ -22,9 +23,13 @@ public final class SampleRuns {
   /**
    * What one run compares.
    *
-   * @param after if not empty, the run only searches the directory for a new entry after this name
+   * @param window the part of a large directory
    */
-  public record Sample(NamespacePath path, SyncDepth depth, String after) {}
+  public record Sample(NamespacePath path, SyncDepth depth, Window window) {
+    public Sample(NamespacePath path, SyncDepth depth) {
+      this(path, depth, Window.WHOLE);
+    }
+  }
 
   SampleRuns(SyncQueue queue) {
     this.queue = queue;
@@ -38,13 +43,15 @@ public final class SampleRuns {
   public CompletableFuture<SyncProgress> start(
       Leadership leadership, MountPoint mount, Sample sample, int pages) {
     queue.admit();
-    SyncRequest.Job job =
-        sample.after().isEmpty()
-            ? run -> run.limitedTo(pages).run()
-            : run -> run.findNewEntry(sample.after());
     SyncRequest request =
         new SyncRequest(
-            mount, sample.path(), sample.depth(), How.background(How.Origin.SAMPLE), LISTINGS, job);
+            mount,
+            sample.path(),
+            sample.depth(),
+            How.background(How.Origin.SAMPLE),
+            LISTINGS,
+            run -> run.limitedTo(pages).run(),
+            sample.window());
     return queue.submitThrottled(leadership, request, new SyncProgress(), SyncPace.Throttle.NONE);
   }
 }

@@ -3,6 +3,7 @@ package io.cadastre.server.sync;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.run.SyncProgress;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +26,17 @@ final class SharedRuns {
    *     permissions
    */
   record Key(
-      long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {}
+      long mountId,
+      NamespacePath path,
+      SyncDepth depth,
+      boolean refresh,
+      SyncOptions options,
+      Window window,
+      long maxEntries) {
+    Key(long mountId, NamespacePath path, SyncDepth depth, boolean refresh, SyncOptions options) {
+      this(mountId, path, depth, refresh, options, Window.WHOLE, Long.MAX_VALUE);
+    }
+  }
 
   /**
    * When a caller began, in cluster time, and when it stops waiting, by {@link System#nanoTime}. A
@@ -41,24 +52,51 @@ final class SharedRuns {
 
   interface Starter extends Function<Wait, CompletableFuture<SyncProgress>> {}
 
-  private record Run(Wait callers, Starter starter, CompletableFuture<SyncProgress> outcome) {}
+  private record Run(
+      Wait callers,
+      SyncProgress progress,
+      Starter starter,
+      CompletableFuture<SyncProgress> outcome) {}
 
   // Guarded by this.
   private final Map<Key, Run> running = new HashMap<>();
   private final Map<Key, Run> next = new HashMap<>();
 
-  /** The outcome of a run that begins after this call. */
-  CompletableFuture<SyncProgress> join(Key key, Wait wait, Starter starter) {
-    Run run = new Run(wait, starter, new CompletableFuture<>());
+  /**
+   * The outcome of a run that begins after this call.
+   *
+   * @param progress that of the run which the starter starts
+   */
+  CompletableFuture<SyncProgress> join(Key key, Wait wait, SyncProgress progress, Starter starter) {
+    Run run = new Run(wait, progress, starter, new CompletableFuture<>());
     synchronized (this) {
       if (running.putIfAbsent(key, run) != null) {
+        // The caller may be a retry, which the marks of the running run will serve.
+        running.get(key).progress().waitUntil(wait.untilNanos());
         return next.merge(
-                key, run, (old, unused) -> new Run(old.callers().and(wait), starter, old.outcome()))
+                key,
+                run,
+                (old, unused) -> new Run(old.callers().and(wait), progress, starter, old.outcome()))
             .outcome();
       }
     }
     start(key, run);
     return run.outcome();
+  }
+
+  /** A caller waits for longer. Returns the progress of the run that has begun, if there is one. */
+  synchronized Optional<SyncProgress> keepWaiting(Key key, long untilNanos) {
+    next.computeIfPresent(
+        key,
+        (unused, run) ->
+            new Run(
+                run.callers().and(new Wait(0, untilNanos)),
+                run.progress(),
+                run.starter(),
+                run.outcome()));
+    Optional<SyncProgress> begun = Optional.ofNullable(running.get(key)).map(Run::progress);
+    begun.ifPresent(progress -> progress.waitUntil(untilNanos));
+    return begun;
   }
 
   synchronized Optional<CompletableFuture<?>> running(Predicate<Key> wanted) {

@@ -115,8 +115,14 @@ final class SyncQueue {
       SharedRuns.Key key,
       SharedRuns.Wait wait,
       Function<SharedRuns.Wait, SyncRequest> request) {
+    SyncProgress progress = new SyncProgress();
     return shared.join(
-        key, wait, all -> submit(leadership, user, request.apply(all), new SyncProgress()));
+        key, wait, progress, all -> submit(leadership, user, request.apply(all), progress));
+  }
+
+  /** See {@link SharedRuns#keepWaiting}. */
+  Optional<SyncProgress> keepWaiting(SharedRuns.Key key, long untilNanos) {
+    return shared.keepWaiting(key, untilNanos);
   }
 
   /** The end of a shared run that has begun, and covers this path to this depth. */
@@ -270,7 +276,7 @@ final class SyncQueue {
               leadership,
               progress,
               settings.retryMillis(),
-              request.how().deadlineNanos(),
+              () -> progress.callersDeadline(request.how().deadlineNanos()),
               metrics.retries);
       SyncContext context =
           new SyncContext(
@@ -297,7 +303,11 @@ final class SyncQueue {
           .job()
           .run(
               new SyncRun(
-                  context, new SyncTarget(mount, store, request.path()), request.depth(), demand));
+                  context,
+                  new SyncTarget(mount, store, request.path()),
+                  request.depth(),
+                  request.window(),
+                  demand));
       kinds.put(mount.mountId(), StoreKind.of(store));
       if (context.ranOutOfTime()) {
         // The store is not to blame for a call that has spent its time on something else.
@@ -305,7 +315,8 @@ final class SyncQueue {
             ErrorCode.DEADLINE_EXCEEDED,
             "The call's time ran out while "
                 + request.path()
-                + " was synced; retry with a longer timeout");
+                + " was synced; retry with a longer timeout. The last request: "
+                + progress.firstFailure());
       }
     }
   }

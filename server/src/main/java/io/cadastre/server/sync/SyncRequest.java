@@ -5,6 +5,7 @@ import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.engine.SyncRun;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.run.SyncContext.How;
 import io.cadastre.server.sync.run.SyncMode;
 import io.cadastre.ufs.spi.UnderFileSystem;
@@ -15,9 +16,20 @@ import io.cadastre.ufs.spi.UnderFileSystem;
  * @param job what the run does on its thread
  */
 record SyncRequest(
-    MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand, Job job) {
+    MountPoint mount,
+    NamespacePath path,
+    SyncDepth depth,
+    How how,
+    Demand demand,
+    Job job,
+    Window window) {
   interface Job {
     void run(SyncRun run) throws InterruptedException;
+  }
+
+  SyncRequest(
+      MountPoint mount, NamespacePath path, SyncDepth depth, How how, Demand demand, Job job) {
+    this(mount, path, depth, how, demand, job, Window.WHOLE);
   }
 
   /** The comparison of a path, down to a depth. */

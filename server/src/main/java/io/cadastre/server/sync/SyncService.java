@@ -13,7 +13,6 @@ import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.ReadPaths;
-import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.SyncRules;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.pool.ListingsAhead;
@@ -38,6 +37,7 @@ public final class SyncService {
   private final SyncPace pace;
   private final AncestorSyncs ancestors;
   private final AccessSync.Parts access;
+  private final WaitingReads waiting;
   private final Loads loads;
   private final KeySyncs keys;
   private final SyncSettings settings;
@@ -83,11 +83,19 @@ public final class SyncService {
     this.ancestors = new AncestorSyncs(stores, queue, memory);
     ReadAhead readAhead =
         new ReadAhead(queue, configuration.get(ConfigKeys.SYNC_READ_AHEAD), metrics);
+    PaidLoads paid = new PaidLoads(queue, memory);
     this.access =
         new AccessSync.Parts(
-            memory, queue, ancestors, readAhead, new StoreWaiters(waiters), settings.concurrency());
+            memory,
+            queue,
+            ancestors,
+            readAhead,
+            new StoreWaiters(waiters),
+            paid,
+            settings.concurrency());
+    this.waiting = new WaitingReads(access);
     this.loads = new Loads(queue, memory, settings);
-    this.keys = new KeySyncs(this, queue);
+    this.keys = new KeySyncs(this, queue, paid);
     metrics.gauge(
         MetricNames.SYNC_MARKS_WAITING,
         () -> memory.current().map(term -> term.buffer().waiting()).orElse(0));
@@ -166,9 +174,7 @@ public final class SyncService {
    */
   public CompletableFuture<Verdict> beforeRead(
       Leadership leadership, User user, Query query, long deadlineNanos) {
-    long now = System.nanoTime();
-    long untilNanos = now + (deadlineNanos - now) / (query.options().getAllowStale() ? 2 : 1);
-    return new AccessSync(access, leadership, user, query, untilNanos, false).next();
+    return waiting.await(leadership, user, query, deadlineNanos);
   }
 
   /**
@@ -193,9 +199,9 @@ public final class SyncService {
    * @param leadership null on a follower
    */
   public boolean covers(
-      Leadership leadership, AppliedView view, List<Coverage> covered, SyncDepth depth) {
+      Leadership leadership, AppliedView view, List<Coverage> covered, Query query) {
     for (Coverage coverage : covered) {
-      if (!freshness(leadership).holds(view, coverage, depth)) {
+      if (!freshness(leadership).holds(view, coverage, query)) {
         return memory.failpoints().skips(Failpoints.Point.SYNC_ANSWER);
       }
     }

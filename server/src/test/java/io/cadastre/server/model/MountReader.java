@@ -20,6 +20,7 @@ import io.cadastre.server.model.FreshnessOracle.Tolerance;
 import io.cadastre.server.model.Invariants.Invariant;
 import io.cadastre.server.model.SharedStore.Mount;
 import io.cadastre.ufs.spi.UfsPath;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +42,9 @@ final class MountReader {
     STAT,
     LIST,
     LIST_RECURSIVE,
-    COUNT
+    COUNT,
+    /** A listing with a start and a limit, or with a prefix. */
+    WINDOW
   }
 
   private final World world;
@@ -86,7 +89,10 @@ final class MountReader {
     }
     Request request =
         dice.oneOf(
-            Request.STAT, Request.LIST, Request.LIST_RECURSIVE, dice.oneOf(Request.values()));
+            Request.STAT,
+            Request.LIST,
+            Request.LIST_RECURSIVE,
+            dice.oneOf(Request.WINDOW, dice.oneOf(Request.values())));
     String path =
         request == Request.STAT && dice.chance(70)
             ? store.paths.file()
@@ -168,6 +174,7 @@ final class MountReader {
                       .withRecursive(request == Request.LIST_RECURSIVE);
               yield list(client, mount, path, options, shown, what);
             }
+            case WINDOW -> window(client, mount, path, intervalMillis, shown, what);
             case COUNT -> {
               count(client, mount, path, judgment, what);
               yield false;
@@ -227,7 +234,7 @@ final class MountReader {
   private static List<String> covered(Request request, String path) {
     return switch (request) {
       case STAT -> List.of(path);
-      case LIST -> TablePaths.withChildren(path);
+      case LIST, WINDOW -> TablePaths.withChildren(path);
       case LIST_RECURSIVE, COUNT -> TablePaths.subtree(path);
     };
   }
@@ -271,6 +278,62 @@ final class MountReader {
     shown.put(path, StoreValue.DIRECTORY);
     shown.putAll(entries);
     return isJudged(served, what + ": " + entries);
+  }
+
+  /** Leaves only the paths that the response covers. */
+  private boolean window(
+      MetadataClient client,
+      Mount mount,
+      String path,
+      long intervalMillis,
+      Map<String, StoreValue> shown,
+      String what) {
+    List<String> names =
+        TablePaths.withChildren(path).stream()
+            .filter(child -> !child.equals(path))
+            .map(UfsPath::name)
+            .toList();
+    String name = names.isEmpty() ? "" : dice.from(names);
+    boolean byPrefix = dice.chance(30) && !name.isEmpty();
+    ListOptions all = ListOptions.DEFAULT.withRead(options(intervalMillis));
+    ListOptions options =
+        byPrefix
+            ? all.withPrefix(name.substring(0, 1))
+            : all.withStartAfter(dice.oneOf("", name)).withLimit(dice.below(3));
+    Map<String, StoreValue> entries = new TreeMap<>();
+    boolean judged =
+        list(
+            client,
+            mount,
+            path,
+            options,
+            entries,
+            what
+                + " after '"
+                + options.startAfter()
+                + "' with prefix '"
+                + options.prefix()
+                + "' and limit "
+                + options.limit());
+    StoreValue own = entries.remove(path);
+    String end =
+        options.limit() > 0 && entries.size() == options.limit()
+            ? Collections.max(entries.keySet())
+            : null;
+    shown
+        .keySet()
+        .removeIf(
+            child ->
+                !UfsPath.name(child).startsWith(options.prefix())
+                    || UfsPath.name(child).compareTo(options.startAfter()) <= 0
+                    || (end != null && child.compareTo(end) > 0));
+    shown.putAll(entries);
+    shown.remove(path);
+    // The listing of a file can be empty too.
+    if (own.isFile()) {
+      shown.put(path, own);
+    }
+    return judged;
   }
 
   private static String pathOf(Mount mount, String listed, FileStatus entry) {

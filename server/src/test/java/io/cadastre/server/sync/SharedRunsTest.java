@@ -29,6 +29,7 @@ class SharedRunsTest {
     return shared.join(
         which,
         new SharedRuns.Wait(100 - deadlineNanos, deadlineNanos),
+        new SyncProgress(),
         until -> {
           deadlines.add(until.untilNanos());
           beginnings.add(until.sinceMillis());
@@ -75,6 +76,7 @@ class SharedRunsTest {
             shared.join(
                 key,
                 new SharedRuns.Wait(0, 0),
+                new SyncProgress(),
                 until -> {
                   throw new IllegalStateException("full");
                 }))

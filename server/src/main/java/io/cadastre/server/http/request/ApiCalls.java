@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  * passes a successful response to its consumer on the same loop, and responds to a failure itself.
  */
 public final class ApiCalls {
-  /** After how long to report the progress of a change that runs in steps. */
-  private static final String PROGRESS = "Cadastre-Progress";
+  /** After how long to report the progress of a change that runs in steps, or of a sync. */
+  static final String PROGRESS = "Cadastre-Progress";
 
   private final Calls calls;
   private final LeaderCalls leader;
@@ -111,7 +111,7 @@ public final class ApiCalls {
     new Call(exchange, operation, then, exchange::fail, id).attempt();
   }
 
-  private static int progressMillis(String text) {
+  static int progressMillis(String text) {
     return (int) Math.min(DurationType.read(text, PROGRESS).toMillis(), Integer.MAX_VALUE);
   }
 

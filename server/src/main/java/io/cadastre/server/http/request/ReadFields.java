@@ -95,4 +95,15 @@ public final class ReadFields {
         .map(millis -> (int) Math.max(1, Math.min(Integer.MAX_VALUE, millis)))
         .orElse(0);
   }
+
+  /** As {@link #sync}, for a read whose sync can outlast a call. */
+  public static SyncOptions longSync(ApiExchange exchange) {
+    SyncOptions.Builder sync = sync(exchange).toBuilder();
+    exchange
+        .header(ApiCalls.PROGRESS)
+        .map(ApiCalls::progressMillis)
+        .ifPresent(sync::setProgressMillis);
+    exchange.header(ApiCalls.PROGRESS + "-Id").ifPresent(sync::setProgressId);
+    return sync.build();
+  }
 }

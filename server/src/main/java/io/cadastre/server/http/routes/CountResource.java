@@ -25,7 +25,7 @@ record CountResource(ApiCalls calls) implements Route.Resource {
     Count count =
         Count.newBuilder()
             .setPath(path.toString())
-            .setSync(ReadFields.sync(exchange))
+            .setSync(ReadFields.longSync(exchange))
             .setLargest(LargestEntries.checkLimit(arguments.number("largest").orElse(0L)))
             .setSkipUnreadable(arguments.flag("skipUnreadable"))
             .setSkipSync(arguments.flag("skipSync"))

@@ -83,8 +83,11 @@ final class FileRoutes {
                 optional(
                     "after",
                     Field.Type.TEXT,
-                    "Like `startAfter`, but resumes a listing that has synced already, and"
-                        + " does not sync again."),
+                    "Like `startAfter`, but resumes a listing. A recursive one does not sync again."),
+                optional(
+                    "prefix",
+                    Field.Type.TEXT,
+                    "Only the entries whose names begin with this text. Not with `recursive`."),
                 optional(
                     "fields",
                     Field.Type.TEXT,

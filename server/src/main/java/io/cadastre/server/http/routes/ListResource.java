@@ -14,6 +14,8 @@ import io.cadastre.server.http.request.ApiExchange;
 import io.cadastre.server.http.request.Arguments;
 import io.cadastre.server.http.request.ReadFields;
 import io.cadastre.server.http.request.Route;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,6 +27,11 @@ import java.util.stream.Stream;
 final class ListResource implements Route.Resource {
   /** Selects fields like the parameter, which masters of earlier releases refuse. */
   static final String FIELDS_HEADER = "Cadastre-Fields";
+
+  /**
+   * Like the parameter {@code prefix}, but percent-encoded. Masters of earlier releases ignore it.
+   */
+  private static final String PREFIX_HEADER = "Cadastre-Prefix";
 
   private static final Pattern NOT_ACCEPTABLE = Pattern.compile("\\s*[qQ]=0(\\.0*)?\\s*");
 
@@ -93,7 +100,8 @@ final class ListResource implements Route.Resource {
             .setPath(path.toString())
             .setCaller(exchange.caller())
             .setRecursive(arguments.flag("recursive"))
-            .setSync(ReadFields.sync(exchange))
+            .setSync(ReadFields.longSync(exchange))
+            .setNamePrefix(prefix(exchange))
             .setLimit(arguments.count("limit").orElse(0L))
             .setReadLevel(level.level())
             .setBoundMillis(level.boundMillis())
@@ -115,11 +123,23 @@ final class ListResource implements Route.Resource {
               ListToken.newBuilder()
                   .setPath(path.toString())
                   .setRecursive(request.getRecursive())
+                  .setUnsynced(!request.getRecursive())
                   .setAfter(below(path, after, "after"))
                   .build()
                   .toByteString());
     }
     return request.build();
+  }
+
+  private static String prefix(ApiExchange exchange) {
+    try {
+      return exchange
+          .header(PREFIX_HEADER)
+          .map(text -> URLDecoder.decode(text, StandardCharsets.UTF_8))
+          .orElse(exchange.arguments().text("prefix"));
+    } catch (IllegalArgumentException e) {
+      throw MetadataException.invalid(PREFIX_HEADER, "expected percent-encoded text");
+    }
   }
 
   /** Returns the path relative to the directory. It may be given as absolute or relative. */

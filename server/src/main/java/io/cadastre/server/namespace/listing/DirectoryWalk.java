@@ -36,6 +36,8 @@ public final class DirectoryWalk {
   /** Whether the last entry that was taken is a directory whose contents come next. */
   private boolean entering;
 
+  private String namePrefix = "";
+
   private static final class Level {
     final long directoryId;
     final String prefix;
@@ -87,6 +89,12 @@ public final class DirectoryWalk {
     return this;
   }
 
+  /** Walks only the names that begin with a prefix. The walk must not be recursive. */
+  DirectoryWalk named(String prefix) {
+    namePrefix = prefix;
+    return this;
+  }
+
   /** Walks one file of the top directory. */
   DirectoryWalk onlyFile(String name, byte[] row) {
     levels.push(new Level(0, "", ""));
@@ -115,7 +123,14 @@ public final class DirectoryWalk {
       Level level = levels.element();
       EntryBlock block = level.block;
       if (block != null && level.next < block.count()) {
-        return slice(block, level.next, (int) Math.min(wanted, block.count() - level.next));
+        int size = countNamed(level, (int) Math.min(wanted, block.count() - level.next));
+        if (size > 0) {
+          return slice(block, level.next, size);
+        }
+        if (NamespacePath.compareNames(block.names().get(level.next++), namePrefix) > 0) {
+          levels.pop();
+        }
+        continue;
       }
       if (block != null && block.isLast()) {
         levels.pop();
@@ -126,6 +141,15 @@ public final class DirectoryWalk {
       }
     }
     return null;
+  }
+
+  /** How many of the next entries have the prefix. */
+  private int countNamed(Level level, int limit) {
+    int count = namePrefix.isEmpty() ? limit : 0;
+    while (count < limit && level.block.names().get(level.next + count).startsWith(namePrefix)) {
+      count++;
+    }
+    return count;
   }
 
   private BlockSlice slice(EntryBlock block, int from, int size) {

@@ -1,7 +1,6 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
@@ -13,7 +12,6 @@ import io.cadastre.core.inode.InodeAccess;
 import io.cadastre.core.inode.proto.InodeBody;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.path.NamespacePath;
-import io.cadastre.core.path.StartAfter;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.access.PathResolver;
@@ -21,6 +19,7 @@ import io.cadastre.server.access.Permissions;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.balance.ServedReads;
+import io.cadastre.server.sync.freshness.Window;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -125,9 +124,10 @@ public final class ListService {
             "page_entries",
             "expected 1 to " + MAX_PAGE_ENTRIES + ", or 0 for the server's default");
       }
-      ListToken token = token(request, path);
+      ListScope listed = ListScope.of(request, path);
+      ListToken token = listed.token();
       Optional<ListViews.Lease> earlier =
-          token.getViewId() != 0 && token.getNode().equals(node)
+          token.getViewId() != 0 && listed.isSynced() && token.getNode().equals(node)
               ? views.resume(token.getViewId(), slot)
               : Optional.empty();
       boolean resumed = !request.getResumeToken().isEmpty();
@@ -185,6 +185,8 @@ public final class ListService {
             .setViewId(lease.id())
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
+            .setSyncedEntries(new ListScope(request, path, token).syncedEntries())
+            .setNamePrefix(request.getNamePrefix())
             .setTotals(totals)
             .setSent(token.getSent());
     NamespacePath top = directory ? path : path.parent();
@@ -195,7 +197,8 @@ public final class ListService {
         skipped -> {
           DirectoryWalk walk = new DirectoryWalk(scope, skipped);
           if (directory) {
-            return walk.in(body.getId(), token.getAfter(), true);
+            return walk.named(request.getNamePrefix())
+                .in(body.getId(), Window.start(token.getAfter(), request.getNamePrefix()), true);
           }
           return token.getAfter().isEmpty() ? walk.onlyFile(path.name(), resolution.row()) : walk;
         };
@@ -209,7 +212,7 @@ public final class ListService {
             new CurrentAccess(newest, resolver, caller),
             counted,
             path,
-            token.getAfter().isEmpty()),
+            token.getAfter().isEmpty() && request.getNamePrefix().isEmpty()),
         request,
         next,
         served.toBuilder()
@@ -220,27 +223,5 @@ public final class ListService {
         top,
         newerView,
         request.getPageEntries() > 0 ? request.getPageEntries() : pageEntries);
-  }
-
-  private static ListToken token(ListRequest request, NamespacePath path) {
-    if (request.getResumeToken().isEmpty()) {
-      if (request.getStartAfter().isEmpty()) {
-        return ListToken.getDefaultInstance();
-      }
-      NamespacePath after = StartAfter.resolve(path, request.getStartAfter(), "start_after");
-      return ListToken.newBuilder().setAfter(after.relativeTo(path)).build();
-    }
-    try {
-      ListToken token = ListToken.parseFrom(request.getResumeToken());
-      if (!token.getPath().equals(path.toString())
-          || token.getRecursive() != request.getRecursive()
-          || token.getAfter().isEmpty()
-          || token.getSent() < 0) {
-        throw MetadataException.invalid("resume_token", "it belongs to another listing");
-      }
-      return token;
-    } catch (InvalidProtocolBufferException e) {
-      throw MetadataException.invalid("resume_token", "it is damaged");
-    }
   }
 }

@@ -5,20 +5,18 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
-import io.cadastre.journal.store.Family;
-import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.Overrides;
-import io.cadastre.server.mount.NameState;
-import io.cadastre.server.mount.NameStates;
 import io.cadastre.server.sync.compare.EntryCounter;
 import io.cadastre.server.sync.freshness.ComparedDirectories;
 import io.cadastre.server.sync.freshness.Coverage;
 import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Gaps;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.ledger.Ledger;
 import io.cadastre.server.sync.plan.Planner;
+import io.cadastre.server.sync.plan.WindowListing;
 import io.cadastre.server.sync.reconcile.InvalidEntries;
 import io.cadastre.server.sync.reconcile.PathSync;
 import io.cadastre.server.sync.reconcile.PermissionSync;
@@ -32,8 +30,6 @@ import io.cadastre.server.sync.source.Page;
 import io.cadastre.server.sync.write.PlaceCheck;
 import io.cadastre.server.transaction.SteppedIntent;
 import io.cadastre.ufs.spi.UfsException;
-import io.cadastre.ufs.spi.UfsListing;
-import io.cadastre.ufs.spi.UfsStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -42,7 +38,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** One sync, from its first request to its marks. Used by one thread, which helpers join. */
 public final class SyncRun {
-  /** Passes over {@link Gaps} in a run that no access waits for. The next read closes the rest. */
+  /**
+   * Passes over {@link Gaps} in a run that no access waits for, or after its first caller's
+   * deadline. The next read closes the rest.
+   */
   private static final int MAX_BACKGROUND_PASSES = 3;
 
   /** The listings that are open at a time. {@link ListingsAhead} bounds their prefetched pages. */
@@ -51,6 +50,7 @@ public final class SyncRun {
   final SyncTarget target;
   final WorkQueue queue;
   final Planner planner;
+  final WindowListing window;
   private final Crew crew;
   private final SyncContext context;
   private final SyncDepth depth;
@@ -63,12 +63,18 @@ public final class SyncRun {
 
   private final AtomicLong pagesLeft = new AtomicLong(Long.MAX_VALUE);
 
+  private final AtomicLong entriesLeft = new AtomicLong(Long.MAX_VALUE);
+
+  /** Whether the run has reached one of those limits. */
+  private volatile boolean spent;
+
   /** The requests and comparisons of a run. */
   private interface Comparison {
     void run() throws InterruptedException;
   }
 
-  public SyncRun(SyncContext context, SyncTarget target, SyncDepth depth, Demand demand) {
+  public SyncRun(
+      SyncContext context, SyncTarget target, SyncDepth depth, Window window, Demand demand) {
     this.context = context;
     this.target = target;
     this.depth = depth;
@@ -80,7 +86,8 @@ public final class SyncRun {
     }
     context.run().listsAll = isRecursive() && demand == Demand.EVERYTHING;
     this.queue = new WorkQueue(context, this::maxOpen);
-    this.planner = new Planner(context, ledger, target, demand, isRecursive(), queue);
+    this.window = new WindowListing(context, ledger, target, window, queue);
+    this.planner = new Planner(context, ledger, target, demand, isRecursive(), this.window, queue);
     this.crew =
         new Crew(
             context.pool(), target.mount().mountId(), queue, this::maxHelpers, this::newWorker);
@@ -132,6 +139,18 @@ public final class SyncRun {
     return this;
   }
 
+  /** For a read, whose retry can use what the run has done. */
+  public SyncRun outlivingCallers() {
+    context.run().outlivesCallers = depth != SyncDepth.SELF;
+    return this;
+  }
+
+  /** As {@link #limitedTo}, for about this many entries. */
+  public SyncRun limitedToEntries(long entries) {
+    entriesLeft.set(entries);
+    return this;
+  }
+
   /**
    * Compares subdirectories of the run's path by one range, but not the entries beside them.
    *
@@ -170,52 +189,6 @@ public final class SyncRun {
   }
 
   /**
-   * Lists one page of the run's directory after a name, and compares the first entry that is not
-   * known.
-   */
-  public void findNewEntry(String after) throws InterruptedException {
-    run(
-        () -> {
-          List<UfsStatus> page;
-          context.progress().add(Count.LISTINGS);
-          try (UfsListing listing =
-              target.store().list(target.storePath(), after, context.storeDeadline())) {
-            page = listing.next(context.storeDeadline()).entries();
-          }
-          Optional<NamespacePath> unknown;
-          try (AppliedView view = context.leadership().view()) {
-            unknown =
-                context
-                    .directory(view, target.path())
-                    .flatMap(
-                        directory -> {
-                          NameStates.Directory names =
-                              context.namesIn(view, target, directory.id());
-                          return page.stream()
-                              .filter(
-                                  status ->
-                                      names
-                                              .entry(
-                                                  status.name(),
-                                                  status,
-                                                  view.get(
-                                                      Family.CHILDREN,
-                                                      KeyLayout.child(
-                                                          directory.id(), status.name())))
-                                              .state()
-                                          == NameState.NOT_LOADED)
-                              .findFirst()
-                              .map(status -> target.path().child(status.name()));
-                        });
-          }
-          if (unknown.isPresent()) {
-            own.lookups.run(target.at(unknown.get()));
-            ledger.finishDeletes(own.writer, false);
-          }
-        });
-  }
-
-  /**
    * The invalid entries of a directory were looked up, which may have shown that it needs a
    * listing.
    */
@@ -235,8 +208,15 @@ public final class SyncRun {
   }
 
   /** Counts a page after which more follow. */
-  boolean wantsMore() {
-    return pagesLeft.decrementAndGet() > 0;
+  boolean wantsMore(Page page) {
+    if (pagesLeft.decrementAndGet() <= 0 || entriesLeft.addAndGet(-page.entries().size()) <= 0) {
+      spent = true;
+    }
+    return !spent;
+  }
+
+  boolean isSpent() {
+    return spent;
   }
 
   /** Reports a failure in the progress. */
@@ -280,7 +260,12 @@ public final class SyncRun {
         own.reconciler.compareIfKept(target, topId.get(), nothing);
       }
       work(isRecursive());
-      covered = new Coverage(target.path(), closeGaps(topId.get(), nothing.index()), topId.get());
+      while (ledger.isWhole() && context.unsettled().isEmpty() && window.resume()) {
+        work(false);
+      }
+      long complete =
+          window.hasBegun() || spent ? nothing.index() : closeGaps(topId.get(), nothing.index());
+      covered = new Coverage(target.path(), complete, topId.get(), window.upTo());
       if (isRecursive()) {
         ledger.markSubtree(topId.get(), covered.index());
       }
@@ -373,9 +358,9 @@ public final class SyncRun {
       }
       Optional<NamespacePath> returned =
           Optional.ofNullable(context.run().returned.getAndSet(null));
-      if (context.how().onAccess()
-          ? System.nanoTime() - context.how().deadlineNanos() >= 0
-          : pass == MAX_BACKGROUND_PASSES) {
+      if (pass >= MAX_BACKGROUND_PASSES
+          && (!context.how().onAccess()
+              || System.nanoTime() - context.how().deadlineNanos() >= 0)) {
         returned.ifPresent(context::failReplaced);
         break;
       }

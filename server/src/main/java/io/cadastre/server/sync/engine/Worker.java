@@ -42,6 +42,8 @@ final class Worker {
     try {
       if (context.progress().isCancelled() || !context.isOnMount(run.target)) {
         ledger.distrust();
+      } else if (run.isSpent()) {
+        abandon(task.scan());
       } else if (planning) {
         plan(path);
       } else {
@@ -96,7 +98,8 @@ final class Worker {
       reconciler.settleIfDue();
       return true;
     }
-    if (!page.last()) {
+    boolean last = run.window.endsWith(scan, page) || page.last();
+    if (!last) {
       scan.divide(page.upTo());
     }
     if (response.rest() != null) {
@@ -108,14 +111,23 @@ final class Worker {
       throw new InterruptedException("the leader's term has ended");
     }
     writer.rest();
-    if (!page.last() && !run.wantsMore()) {
-      scan.abandon();
-      if (run.isRecursive()) { // The subtree must get no mark.
-        context.unsettled().add(scan.topId());
-      }
-
+    if (!last && !run.wantsMore(page)) {
+      abandon(scan);
       return false;
     }
-    return !page.last();
+    return !last;
+  }
+
+  /**
+   * @param scan null for a directory that was not planned
+   */
+  private void abandon(Scan scan) {
+    if (scan != null) {
+      scan.abandon();
+    }
+    if (run.isRecursive()) {
+      // The subtree must get no mark.
+      context.unsettled().add(scan == null ? 0 : scan.topId());
+    }
   }
 }

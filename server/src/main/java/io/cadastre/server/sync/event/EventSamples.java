@@ -1,13 +1,18 @@
 package io.cadastre.server.sync.event;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.EventRows;
 import io.cadastre.server.sync.SampleRuns.Sample;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.freshness.ReadPaths;
+import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.run.Count;
+import io.cadastre.server.sync.run.SyncProgress;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import java.time.Duration;
@@ -27,6 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventSamples implements LeaderTask {
   private static final Logger LOG = LoggerFactory.getLogger(EventSamples.class);
+
+  private static final int MAX_POSITIONS = 1_000;
+
+  /** How far the samples have come in large directories. */
+  private final Cache<NamespacePath, String> positions =
+      Caffeine.newBuilder().maximumSize(MAX_POSITIONS).executor(Runnable::run).build();
 
   private final SyncService sync;
   private final Duration interval;
@@ -66,13 +77,26 @@ public final class EventSamples implements LeaderTask {
             rounds.put(
                 id,
                 read.containsKey(id)
-                    ? run(leadership, mount, picker.of(read.get(id), requests).iterator(), requests)
+                    ? run(
+                        leadership,
+                        mount,
+                        picker
+                            .of(read.get(id), requests, path -> positions.get(path, unused -> ""))
+                            .iterator(),
+                        requests)
                     : run(leadership, mount, picker.any().stream().iterator(), 1));
           }
         }
       }
     }
     return TimeUnit.DAYS.toMillis(1);
+  }
+
+  private SyncProgress advance(Sample sample, SyncProgress ended) {
+    if (!sample.window().equals(Window.WHOLE) && sample.window().entries() > 1) {
+      ended.covered().forEach(covered -> positions.put(sample.path(), covered.upTo()));
+    }
+    return ended;
   }
 
   /** Runs one sample after the other, until the requests are spent or the store fails. */
@@ -82,12 +106,18 @@ public final class EventSamples implements LeaderTask {
       return CompletableFuture.completedFuture(null);
     }
     return CompletableFuture.completedFuture(samples.next())
-        .thenCompose(sample -> sync.samples().start(leadership, mount, sample, (int) left))
+        .thenCompose(
+            sample ->
+                sync.samples()
+                    .start(leadership, mount, sample, (int) left)
+                    .thenApply(ended -> advance(sample, ended)))
         .thenCompose(
             ended -> {
               boolean storeFails =
                   ended.isBlocked() && ended.blockedCode() != ErrorCode.STORE_REFUSED;
-              long spent = Math.max(1, ended.sum(Count.LISTINGS) + ended.sum(Count.LOOKUPS));
+              long spent =
+                  Math.max(
+                      1, Math.max(ended.responses(), ended.sum(Count.LISTINGS, Count.LOOKUPS)));
               return run(leadership, mount, samples, storeFails ? 0 : left - spent);
             })
         .exceptionally(

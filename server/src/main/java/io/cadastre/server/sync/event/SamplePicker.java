@@ -13,6 +13,7 @@ import io.cadastre.server.sync.SampleRuns.Sample;
 import io.cadastre.server.sync.freshness.Freshness;
 import io.cadastre.server.sync.freshness.ReadPaths;
 import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Chooses what a sample compares on one mount. It chooses only what is loaded, and reads few rows
@@ -34,8 +36,10 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
   /**
    * The samples of one round, most important first. Subtrees and other paths take turns, and of the
    * latter the least recently listed come first.
+   *
+   * @param positions the name after which the comparison of a large directory continues
    */
-  List<Sample> of(ReadPaths.Sample read, int requests) {
+  List<Sample> of(ReadPaths.Sample read, int requests, Function<NamespacePath, String> positions) {
     List<Sample> subtrees = new ArrayList<>();
     for (NamespacePath path : shuffled(read.subtrees()).stream().limit(requests).toList()) {
       subtree(path, requests, subtrees);
@@ -53,6 +57,21 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
       subtrees.stream().skip(i).findFirst().ifPresent(all::add);
       others.stream().skip(i).findFirst().ifPresent(all::add);
     }
+    // The end of a large directory has the newest names. What is left of the budget goes to its
+    // other entries.
+    others.stream()
+        .filter(sample -> !sample.window().equals(Window.WHOLE))
+        .distinct()
+        .forEach(
+            large ->
+                all.add(
+                    new Sample(
+                        large.path(),
+                        SyncDepth.CHILDREN,
+                        new Window(
+                            positions.apply(large.path()),
+                            "",
+                            (long) PAGE_ENTRIES * Math.max(1, requests / 2)))));
     return List.copyOf(all);
   }
 
@@ -74,7 +93,8 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
   /** A sample that leaves no mark takes its turn by chance. */
   private long listedMillis(Sample sample) {
     return directory(sample.path())
-        .filter(unused -> sample.depth() == SyncDepth.CHILDREN && sample.after().isEmpty())
+        .filter(
+            unused -> sample.depth() == SyncDepth.CHILDREN && sample.window().equals(Window.WHOLE))
         .map(found -> freshness.marks().listedMillis(view, found, mount.path(), SyncDepth.CHILDREN))
         .orElseGet(() -> random.nextBoolean() ? 0 : Long.MAX_VALUE);
   }
@@ -124,7 +144,7 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
     }
     TotalsRow totals = view.totals(top.id());
     return totals.files() + totals.directories() <= (long) PAGE_ENTRIES * Math.max(1, pages / 2)
-        ? Optional.of(new Sample(top.path(), SyncDepth.ALL, ""))
+        ? Optional.of(new Sample(top.path(), SyncDepth.ALL))
         : Optional.empty();
   }
 
@@ -156,7 +176,7 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
     }
     return listing.or(
         () ->
-            Optional.of(new Sample(path, SyncDepth.SELF, ""))
+            Optional.of(new Sample(path, SyncDepth.SELF))
                 .filter(unused -> isOnMount(path) && freshness.isAnswered(view, path)));
   }
 
@@ -169,7 +189,7 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
         new Sample(
             directory.path(),
             SyncDepth.CHILDREN,
-            isLarge ? entry(directory.id(), true).orElse("") : ""));
+            isLarge ? new Window(entry(directory.id(), true).orElse(""), "", 1) : Window.WHOLE));
   }
 
   private Optional<Resolution> directory(NamespacePath path) {

@@ -14,8 +14,14 @@ import io.cadastre.server.cache.Overrides;
  *
  * @param index the state index up to which renames, arrivals and evidence were taken into account
  * @param directoryId the directory that was listed at the path; 0 if there was none
+ * @param upTo the last name that was compared, if the sync has stopped there for a {@link Window};
+ *     otherwise empty
  */
-public record Coverage(NamespacePath path, long index, long directoryId) {
+public record Coverage(NamespacePath path, long index, long directoryId, String upTo) {
+  public Coverage(NamespacePath path, long index, long directoryId) {
+    this(path, index, directoryId, "");
+  }
+
   /** A sync that has covered nothing, because its directory was replaced meanwhile. */
   public static Coverage none(NamespacePath path) {
     return new Coverage(path, 0, 0);

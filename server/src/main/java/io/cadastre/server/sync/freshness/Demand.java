@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.freshness;
 
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.access.Resolution;
 import java.util.List;
@@ -11,6 +12,27 @@ public interface Demand {
   Demand EVERYTHING = (view, directory) -> Need.LISTING;
 
   Need of(AppliedView view, Resolution directory);
+
+  /** Whether the load type of this directory, or of one below it, may forbid loading it. */
+  default boolean leavesUnloaded(NamespacePath directory) {
+    return false;
+  }
+
+  /** The same demand, with the directories whose policies forbid loading them. */
+  default Demand leavingUnloaded(List<NamespacePath> unloaded) {
+    return new Demand() {
+      @Override
+      public Need of(AppliedView view, Resolution directory) {
+        return Demand.this.of(view, directory);
+      }
+
+      @Override
+      public boolean leavesUnloaded(NamespacePath directory) {
+        return unloaded.stream()
+            .anyMatch(top -> top.isPrefixOf(directory) || directory.isPrefixOf(top));
+      }
+    };
+  }
 
   /** How much of a directory is fresh. */
   enum Fresh {
@@ -34,6 +56,11 @@ public interface Demand {
     public Need(Fresh fresh, long millis, List<String> invalid) {
       this(fresh, millis, invalid, Optional.empty());
     }
+
+    /** In place of the time of a mark: the directory has none, and is to stay unloaded. */
+    public static final long UNLOADED_MILLIS = -1;
+
+    static final Need UNLOADED = new Need(Fresh.LISTING, UNLOADED_MILLIS, List.of());
 
     static final Need LISTING = new Need(Fresh.NOTHING, 0, List.of());
 

@@ -53,7 +53,16 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
    * @param synced the scopes that this call has synced, and whether that was more than a load
    */
   public Verdict check(AppliedView view, Query query, long nowMillis, Map<Query, Boolean> synced) {
-    Query top = query.uploads() ? query : new Query(query.path(), query.depth(), query.options());
+    Query top =
+        query.uploads()
+            ? query
+            : new Query(
+                query.path(),
+                query.depth(),
+                query.options(),
+                true,
+                query.window(),
+                query.maxEntries());
     Verdict own = checkScope(view, top, nowMillis, synced);
     if (query.depth() == SyncDepth.SELF) {
       return own;
@@ -255,10 +264,13 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
         : List.of(new Coverage(read.path(), view.stateIndex(), id));
   }
 
-  /** Whether a read of this depth may be answered from a view. */
-  public boolean holds(AppliedView view, Coverage coverage, SyncDepth depth) {
-    return coverage.index() == view.stateIndex()
-        || coverage.holds(view, marks, rules.resolve(view, coverage.path()).orElse(null), depth);
+  /** Whether a read may be answered from a view. */
+  public boolean holds(AppliedView view, Coverage coverage, Query query) {
+    return (coverage.index() == view.stateIndex()
+            || coverage.holds(
+                view, marks, rules.resolve(view, coverage.path()).orElse(null), query.depth()))
+        && (coverage.upTo().isEmpty()
+            || query.window().isWithin(view, coverage.directoryId(), coverage.upTo()));
   }
 
   /** The state of a path that a read has resolved in this view. */
@@ -322,20 +334,29 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
             && !rules.hasLongerIntervalBelow(view, read)
             && valid.wasLoaded(view, read.target(), read.mountPoint(), SyncDepth.ALL)
             && covering(view, read, SyncDepth.ALL).isOld(read.interval(), nowMillis);
-    return (current, directory) -> {
-      NamespacePath path = directory.path();
-      if (rules.loadType(current, path, read.options()) == LoadType.ALWAYS) {
-        return Demand.Need.LISTING;
-      }
-      long interval = rules.interval(current, path, read.options());
-      long age = early && interval > 0 ? interval / 2 : interval;
-      return valid.need(
-          current,
-          directory,
-          read.mountPoint(),
-          recursive && !rules.differsBelow(current, path, read.options()),
-          mark -> !mark.isOld(age, nowMillis));
-    };
+    List<NamespacePath> unloaded =
+        recursive ? rules.neverLoadedBelow(view, read.path(), read.options()) : List.of();
+    Demand due =
+        (current, directory) -> {
+          NamespacePath path = directory.path();
+          if (!unloaded.isEmpty()
+              && rules.isNeverLoaded(current, path, read.options())
+              && !valid.isListed(current, directory.id())) {
+            return Demand.Need.UNLOADED;
+          }
+          if (rules.loadType(current, path, read.options()) == LoadType.ALWAYS) {
+            return Demand.Need.LISTING;
+          }
+          long interval = rules.interval(current, path, read.options());
+          long age = early && interval > 0 ? interval / 2 : interval;
+          return valid.need(
+              current,
+              directory,
+              read.mountPoint(),
+              recursive && !rules.differsBelow(current, path, read.options()),
+              mark -> !mark.isOld(age, nowMillis));
+        };
+    return unloaded.isEmpty() ? due : due.leavingUnloaded(unloaded);
   }
 
   /**

@@ -182,6 +182,17 @@ public final class SyncRules {
     return policiesBelow(view, path, options).findAny().isPresent();
   }
 
+  /** The policies below a path that keep their directories from being loaded or synced. */
+  List<NamespacePath> neverLoadedBelow(AppliedView view, NamespacePath path, SyncOptions options) {
+    return policiesBelow(view, path, options)
+        .filter(below -> isNeverLoaded(view, below, options))
+        .toList();
+  }
+
+  boolean isNeverLoaded(AppliedView view, NamespacePath path, SyncOptions options) {
+    return loadType(view, path, options) == LoadType.NEVER && interval(view, path, options) < 0;
+  }
+
   /** Whether a policy below a path limits the age of its directories. */
   boolean hasIntervalBelow(AppliedView view, NamespacePath path, SyncOptions options) {
     return policiesBelow(view, path, options)

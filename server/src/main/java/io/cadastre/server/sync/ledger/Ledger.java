@@ -11,6 +11,7 @@ import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.effects.KeyLeases;
 import io.cadastre.server.effects.SkippedEntries;
 import io.cadastre.server.sync.compare.SyncDecision;
+import io.cadastre.server.sync.freshness.Demand;
 import io.cadastre.server.sync.freshness.Marks;
 import io.cadastre.server.sync.run.Count;
 import io.cadastre.server.sync.run.RunState;
@@ -266,6 +267,7 @@ public final class Ledger implements AutoCloseable {
   public void markSubtree(long topId, long complete) {
     RunState run = context.run();
     if (isWhole()
+        && oldestSkipped.get() != Demand.Need.UNLOADED_MILLIS
         && context.unsettled().isEmpty()
         && mayMark(target.path(), topId, run.beginIndex())) {
       // Each skipped mark, even an old one, was found to be valid after the run began.

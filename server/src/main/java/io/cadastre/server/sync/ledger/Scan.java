@@ -29,6 +29,8 @@ public final class Scan {
   private final Map<String, Cut> cuts = new HashMap<>();
   private ScanPosition position;
 
+  private volatile boolean partial;
+
   /** A directory that spans pages. The first page that needs it decides about its own entry. */
   public static final class Cut {
     private final Listed sum;
@@ -85,6 +87,15 @@ public final class Scan {
 
   public boolean comparesTop() {
     return comparesTop;
+  }
+
+  /** The scan covers only some entries of its directory, which therefore gets no mark. */
+  public void setPartial() {
+    partial = true;
+  }
+
+  public boolean isPartial() {
+    return partial;
   }
 
   /** The keys of the directories that contain a key, from the top. */
@@ -155,6 +166,9 @@ public final class Scan {
   private void release(Cut cut, long index, long millis) {
     cut.sum.requested(index, millis);
     if (--cut.holds == 0) {
+      if (partial) {
+        cut.sum.setIncomplete();
+      }
       if (cut.sum.path != null) {
         ledger.listed(cut.sum);
       }

@@ -53,6 +53,7 @@ public final class Planner {
   private final boolean flat;
   private final int pageKeys;
   private final Work work;
+  private final WindowListing window;
   private final AtomicBoolean first = new AtomicBoolean(true);
 
   /** Receives the work of a run. */
@@ -69,7 +70,9 @@ public final class Planner {
       SyncTarget target,
       Demand demand,
       boolean recursive,
+      WindowListing window,
       Work work) {
+    this.window = window;
     this.context = context;
     this.ledger = ledger;
     this.target = target;
@@ -118,7 +121,13 @@ public final class Planner {
       }
       id = found == null ? Reconciler.NOT_THERE : found.id();
       Demand.Need need = found == null ? null : demand.of(view, found);
-      if (need == null || !flat || !((top && isResumed()) || isMostlyDue(view, found, need))) {
+      if (top && need != null && need.listing() && window.begin(view, found)) {
+        return List.of();
+      }
+      if (need == null
+          || !flat
+          || demand.leavesUnloaded(path)
+          || !((top && isResumed()) || isMostlyDue(view, found, need))) {
         return planEntries(
             view, new Scan(ledger, directory, id, true, List.of(KeyRange.ALL)), need);
       }
@@ -297,6 +306,12 @@ public final class Planner {
           isWanted ? subdirectory(view, parent.top().path(), child).orElse(null) : null;
       long keys =
           sized && (found != null || cutter.isOpen()) ? RangeCutter.keys(view, target, child) : 0;
+      // No range may pass through a directory that is to stay unloaded.
+      if (child.directory()
+          && NameStates.fits(parent.top().path(), child.name())
+          && demand.leavesUnloaded(parent.top().path().child(child.name()))) {
+        keys = pageKeys + 1L;
+      }
       if (found != null
           && sized
           && keys <= pageKeys

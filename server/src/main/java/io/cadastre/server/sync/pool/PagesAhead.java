@@ -20,6 +20,11 @@ public final class PagesAhead<P> implements AutoCloseable {
 
     boolean isLast(P page);
 
+    /** Whether the next page is requested before the reader asks for it. */
+    default boolean prefetches() {
+      return true;
+    }
+
     void close();
   }
 
@@ -125,7 +130,9 @@ public final class PagesAhead<P> implements AutoCloseable {
     release();
     if (!source.isLast(page)) {
       next = new FutureTask<>(this::fetch);
-      ahead();
+      if (source.prefetches()) {
+        ahead();
+      }
     }
     return page;
   }

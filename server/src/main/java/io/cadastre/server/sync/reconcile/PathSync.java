@@ -28,7 +28,8 @@ import java.util.Optional;
 
 /**
  * Compares one path with its store by lookups: the missing directories above it, top down, then the
- * path itself. A failed lookup is reported in the progress, and causes no change.
+ * path itself. A read of a bucket looks up the path first, which may spare the other lookups. A
+ * failed lookup is reported in the progress, and causes no change.
  */
 public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   /** What the store has at the path. */
@@ -57,7 +58,33 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       long index,
       StoreChanged.File file,
       boolean invalid,
-      boolean leased) {}
+      boolean leased) {
+    private Known asOf(Early response) {
+      return new Known(resolution, response.millis(), response.index(), file, invalid, leased);
+    }
+  }
+
+  /**
+   * The lookup of a path that was sent before those of its missing ancestors, with the time and
+   * state index before it.
+   */
+  private record Early(StoreLookup lookup, long millis, long index) {
+    /** What it says about one component; empty if that needs a lookup of its own. */
+    Optional<StoreLookup> about(String name, boolean last, Known known) {
+      if (lookup instanceof StoreLookup.Unknown) {
+        return Optional.of(lookup);
+      }
+      if (known.resolution().exists()) {
+        return Optional.empty();
+      }
+      if (last) {
+        return Optional.of(lookup);
+      }
+      return lookup instanceof StoreLookup.Present
+          ? Optional.of(StoreLookup.present(UfsStatus.impliedDirectory(name)))
+          : Optional.empty();
+    }
+  }
 
   public Outcome run(SyncTarget target) throws InterruptedException {
     return run(target, Pending.Source.LOOKUP, true);
@@ -79,6 +106,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       throws InterruptedException {
     NamespacePath path = target.path();
     Outcome outcome = Outcome.DIRECTORY;
+    Early early = null;
     for (int depth = target.mount().path().depth() + 1;
         depth <= path.depth() && outcome != Outcome.UNKNOWN;
         depth++) {
@@ -87,8 +115,20 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       if (known == null) {
         return Outcome.ABSENT;
       }
-      if (depth == path.depth() || !known.resolution().isDirectory()) {
-        StoreLookup lookup = request(part, known.file());
+      boolean last = depth == path.depth();
+      if (last || !known.resolution().isDirectory()) {
+        if (early == null && !last && mayProveAncestors(target, known)) {
+          early = new Early(context.lookupWithRetries(target), known.millis(), known.index());
+        }
+        Optional<StoreLookup> proven =
+            early == null ? Optional.empty() : early.about(part.path().name(), last, known);
+        known = proven.isPresent() ? known.asOf(early) : known;
+        StoreLookup lookup =
+            proven.isPresent()
+                ? proven.get()
+                : request(
+                    part,
+                    last && source == Pending.Source.LOOKUP ? expected(part, known) : known.file());
         outcome = outcome(part, lookup);
         if (outcome != Outcome.UNKNOWN && (comparesDirectory || outcome != Outcome.DIRECTORY)) {
           Runnable mark = compare(part, known, lookup, source);
@@ -99,6 +139,36 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
       }
     }
     return target.isRoot() ? root(target) : outcome;
+  }
+
+  /**
+   * In a bucket, a key proves the directories above it. A change is usually about a path that is
+   * absent.
+   */
+  private boolean mayProveAncestors(SyncTarget target, Known firstMissing) {
+    return !target.store().supportsDirectories()
+        && !firstMissing.resolution().exists()
+        && context.how().origin() == SyncContext.How.Origin.ACCESS;
+  }
+
+  /**
+   * A known file that nothing has overridden is probably still a file, so a read of it tries the
+   * cheap lookup first.
+   */
+  private StoreChanged.File expected(SyncTarget target, Known known) {
+    Resolution entry = known.resolution();
+    if (context.how().origin() != SyncContext.How.Origin.ACCESS
+        || !target.mount().isBucket()
+        || !entry.exists()
+        || entry.isDirectory()
+        || known.leased()) {
+      return StoreChanged.File.NONE;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      return context.freshness().isAnswered(view, target.path())
+          ? StoreChanged.File.WRITTEN
+          : StoreChanged.File.NONE;
+    }
   }
 
   /**

@@ -363,7 +363,7 @@ final class SpanJoin {
   }
 
   private Pending.Source source() {
-    if (!whole) {
+    if (!whole || directory.scan().isPartial()) {
       return Pending.Source.LOOKUP;
     }
     return span.page().flat() ? Pending.Source.SUBTREE_LISTING : Pending.Source.LISTING;

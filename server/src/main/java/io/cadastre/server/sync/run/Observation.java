@@ -122,6 +122,17 @@ public final class Observation {
         || at(key).map(status -> row != null && isSame.test(status)).orElse(row == null);
   }
 
+  /** False if this response certainly says nothing about a path, or about anything below it. */
+  public boolean mayConcern(NamespacePath path) {
+    if (!flat || path.depth() <= directory.depth() || !directory.isPrefixOf(path)) {
+      return true;
+    }
+    String key = path.relativeTo(directory);
+    // '0' follows '/', so all keys at and below the path precede this end.
+    return NamespacePath.compareNames(from, key + '0') < 0
+        && (to == null || NamespacePath.compareNames(key, to) <= 0);
+  }
+
   private boolean covers(String key) {
     return NamespacePath.compareNames(from, key) <= 0
         && (to == null || NamespacePath.compareNames(key, to) <= 0);

@@ -160,7 +160,9 @@ public final class Observations {
           break;
         }
         // A listing says nothing about the paths of a mount inside it.
-        if (!received.run.id().equals(run) && received.run.mountId() == own.mountId()) {
+        if (!received.run.id().equals(run)
+            && received.run.mountId() == own.mountId()
+            && received.observation.mayConcern(directory)) {
           found.add(received.observation);
         }
       }

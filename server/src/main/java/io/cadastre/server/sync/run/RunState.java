@@ -22,8 +22,11 @@ public final class RunState {
    */
   public volatile boolean displaced;
 
-  /** A request was left too little of the caller's time for a healthy store to respond. */
-  volatile boolean rushed;
+  /**
+   * Whether the run continues for {@link SyncContext#GRACE} after its callers, once the store has
+   * responded.
+   */
+  public volatile boolean outlivesCallers;
 
   /** The last directory that was absent and then present, and so has to be compared again. */
   public final AtomicReference<NamespacePath> returned = new AtomicReference<>();

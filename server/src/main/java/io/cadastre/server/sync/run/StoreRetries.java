@@ -12,6 +12,7 @@ import io.cadastre.ufs.spi.UfsException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,7 @@ public final class StoreRetries {
   private final Leadership leadership;
   private final SyncProgress progress;
   private final long fullTimeoutNanos;
-  private final long deadlineNanos;
+  private final LongSupplier deadlineNanos;
   private final Counter retried;
   private final AtomicBoolean logged = new AtomicBoolean();
   private final AtomicInteger failing = new AtomicInteger();
@@ -51,7 +52,7 @@ public final class StoreRetries {
       Leadership leadership,
       SyncProgress progress,
       long timeoutMillis,
-      long deadlineNanos,
+      LongSupplier deadlineNanos,
       Counter retried) {
     this.leadership = leadership;
     this.progress = progress;
@@ -135,7 +136,7 @@ public final class StoreRetries {
       }
       nextNanos = now + BACKOFF.nanos(retries++);
       // The other half is left for the caller to get the store's error, or stale data, in time.
-      long allowed = Math.min(timeoutNanos, (deadlineNanos - firstFailureNanos) / 2);
+      long allowed = Math.min(timeoutNanos, (deadlineNanos.getAsLong() - firstFailureNanos) / 2);
       if (!cause.retryable() || nextNanos - firstFailureNanos > allowed || !isWanted()) {
         reset();
         throw cause;

@@ -26,6 +26,7 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -63,6 +64,12 @@ public record SyncContext(
     UnreportedChanges unreported,
     RunState run,
     Failpoints failpoints) {
+  /**
+   * For how long the sync of a listing continues after its last caller, so that a retry can join
+   * it.
+   */
+  public static final Duration GRACE = Duration.ofMinutes(1);
+
   /** A store that does not respond within less time is not at fault. */
   private static final long FAIR_REQUEST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -82,8 +89,8 @@ public record SyncContext(
       ACCESS(RequestCause.READ),
       /** The same for a mutation. */
       CHANGE(RequestCause.CHANGE),
-      /** Pages of keys, which go to the store until the run has ended. */
-      KEY_PAGES(RequestCause.READ),
+      /** Reads of a part of the path, which go to the store until the run has ended. */
+      PAID_LOAD(RequestCause.READ),
       /** A command or a task. */
       LOAD(RequestCause.COMMAND),
       SCHEDULE(RequestCause.SCHEDULE),
@@ -124,7 +131,7 @@ public record SyncContext(
 
     /** Whether the run's requests count as the cost of a read. */
     public boolean isForCaller() {
-      return onAccess() || origin == Origin.KEY_PAGES;
+      return onAccess() || origin == Origin.PAID_LOAD;
     }
   }
 
@@ -200,12 +207,17 @@ public record SyncContext(
     }
   }
 
-  /** Whether the store seemed to fail only because the caller's time was over. */
+  /** Whether the store may have failed only because the callers' time was over. */
   public boolean ranOutOfTime() {
-    return run.rushed
-        && progress.isBlocked()
+    return progress.isBlocked()
         && progress.blockedCode() == ErrorCode.STORE_UNAVAILABLE
-        && System.nanoTime() - how.deadlineNanos() >= 0;
+        && deadlineNanos() - System.nanoTime() < FAIR_REQUEST_NANOS;
+  }
+
+  /** When the run's last request must have ended. */
+  private long deadlineNanos() {
+    long callers = progress.callersDeadline(how.deadlineNanos());
+    return run.outlivesCallers && progress.responses() > 0 ? callers + GRACE.toNanos() : callers;
   }
 
   /** Shows a response to the other runs. Call it before comparing the response with any row. */
@@ -215,10 +227,7 @@ public record SyncContext(
 
   /** Deadline of one request to a store. */
   public StoreDeadline storeDeadline() {
-    if (how.deadlineNanos() - System.nanoTime() < FAIR_REQUEST_NANOS) {
-      run.rushed = true;
-    }
-    return stores.deadline(how.deadlineNanos()).withCause(how.origin().cause);
+    return stores.deadline(deadlineNanos()).withCause(how.origin().cause);
   }
 
   /**
@@ -298,7 +307,11 @@ public record SyncContext(
     }
     progress.add(Count.LOOKUPS);
     try {
-      return request.get();
+      StoreLookup lookup = request.get();
+      if (!(lookup instanceof StoreLookup.Unknown)) {
+        progress.responded();
+      }
+      return lookup;
     } catch (UfsException e) {
       return StoreLookup.unknown(e);
     }

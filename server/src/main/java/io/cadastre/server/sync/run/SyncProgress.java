@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,6 +43,8 @@ public final class SyncProgress {
 
   private final List<LongAdder> counts =
       Stream.generate(LongAdder::new).limit(Count.values().length).toList();
+  private final LongAdder responses = new LongAdder();
+  private volatile OptionalLong callersNanos = OptionalLong.empty();
   private final AtomicLong lastQueued = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private final List<SyncFailure> failures = new ArrayList<>();
@@ -102,6 +105,26 @@ public final class SyncProgress {
 
   public long sum(Count... wanted) {
     return Stream.of(wanted).mapToLong(count -> counts.get(count.ordinal()).sum()).sum();
+  }
+
+  /** The store has returned a page or the result of a lookup. */
+  public void responded() {
+    responses.increment();
+  }
+
+  public long responses() {
+    return responses.sum();
+  }
+
+  /** A caller waits for the run until this time, by {@link System#nanoTime}. */
+  public synchronized void waitUntil(long nanos) {
+    callersNanos = OptionalLong.of(callersDeadline(nanos));
+  }
+
+  /** The later of this deadline and that of the callers who have joined since. */
+  public long callersDeadline(long nanos) {
+    long joined = callersNanos.orElse(nanos);
+    return joined - nanos > 0 ? joined : nanos;
   }
 
   /** Returns the progress of one of several runs that serve the same request. */

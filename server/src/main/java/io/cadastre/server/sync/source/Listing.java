@@ -30,6 +30,7 @@ public final class Listing implements AutoCloseable {
   private final RangeSplitter.Part part;
   private final StoreRetries.Attempts attempts;
   private PagesAhead<Response> pages;
+  private boolean prefetches = true;
 
   // Written by the thread that requests a page, and read by the one that requests the next.
   private final Stretch stretch = new Stretch();
@@ -50,7 +51,13 @@ public final class Listing implements AutoCloseable {
 
   /** Lists the entries of a directory. */
   public Listing(SyncContext context, SyncTarget directory) {
-    this(context, directory, KeyRange.ALL, null);
+    this(context, directory, "", true);
+  }
+
+  /** Lists the entries of a directory after a name. */
+  public Listing(SyncContext context, SyncTarget directory, String after, boolean prefetches) {
+    this(context, directory, new KeyRange(after, null), null);
+    this.prefetches = prefetches;
   }
 
   /** Lists a range of the keys below a directory. */
@@ -118,8 +125,15 @@ public final class Listing implements AutoCloseable {
         keys = top.store().listFlat(top.storePath(), start, endAt, context.storeDeadline());
       } else {
         context.progress().add(Count.LISTINGS);
-        directory = top.store().list(top.storePath(), null, context.storeDeadline());
+        directory =
+            top.store()
+                .list(top.storePath(), after.isEmpty() ? null : after, context.storeDeadline());
       }
+    }
+
+    @Override
+    public boolean prefetches() {
+      return prefetches;
     }
 
     @Override
@@ -220,6 +234,7 @@ public final class Listing implements AutoCloseable {
       try {
         Response response = pages.next();
         attempts.reset();
+        context.progress().responded();
         return response;
       } catch (UfsException e) {
         if (!isFlat()) {

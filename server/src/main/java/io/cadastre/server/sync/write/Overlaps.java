@@ -59,7 +59,7 @@ final class Overlaps {
     NamespacePath subject = observation.subject();
     for (LockedPaths held : context.leadership().locks().heldByOthers(subject, context.run())) {
       for (NamespacePath locked : held.request().exclusiveAround(subject)) {
-        if (subject.isPrefixOf(locked) || held.hasOwner()) {
+        if (observation.mayConcern(locked) && (subject.isPrefixOf(locked) || held.hasOwner())) {
           SyncTarget entry = any.at(subject.isPrefixOf(locked) ? locked : subject);
           check(entry, held.hasOwner(), observation, index, conflicts);
         }

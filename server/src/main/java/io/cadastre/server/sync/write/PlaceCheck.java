@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.write;
 
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.store.DirectoryRow;
 import io.cadastre.journal.store.Family;
@@ -7,6 +8,7 @@ import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowReader;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.cache.DirectoryEntry;
+import io.cadastre.server.cache.RemovedNames;
 import io.cadastre.server.lock.LockRequest;
 import io.cadastre.server.lock.LockedPaths;
 import io.cadastre.server.sync.run.SyncContext;
@@ -23,8 +25,15 @@ public final class PlaceCheck {
   private long checkedDirectory = -1;
   private long checkedListing = -1;
 
-  /** Negative until it is needed. */
-  private long checkedRemoval;
+  /** Null until it is needed. */
+  private Loss checkedLoss;
+
+  /** What a directory may have lost since a listing. */
+  private enum Loss {
+    NONE,
+    ENTRIES,
+    DIRECTORY
+  }
 
   PlaceCheck(SyncContext context) {
     this.context = context;
@@ -44,7 +53,7 @@ public final class PlaceCheck {
       checkedIndex = view.stateIndex();
       checkedDirectory = pending.directoryId();
       checkedListing = pending.listingIndex();
-      checkedRemoval = -1;
+      checkedLoss = null;
     } else {
       context.run().displaced = true;
     }
@@ -109,12 +118,28 @@ public final class PlaceCheck {
     return true;
   }
 
-  /** Whether the directory of the last checked entry has lost an entry since its listing. */
-  boolean lostAnEntry(AppliedView view, Pending pending) {
-    if (checkedRemoval < 0) {
-      checkedRemoval = removalIndex(view, pending.directoryId());
+  /**
+   * Whether this entry, which must be in the directory of the last checked one, may have been
+   * removed since its listing, alone or with a directory above it.
+   */
+  boolean mayHaveLeft(AppliedView view, Pending pending) {
+    RemovedNames removed = context.marks().facts().removed();
+    long index = pending.listingIndex();
+    if (checkedLoss == null) {
+      checkedLoss = removalIndex(view, pending.directoryId()) <= index ? Loss.NONE : Loss.ENTRIES;
+      if (checkedLoss == Loss.ENTRIES) {
+        NamespacePath path = pending.directory().path();
+        List<DirectoryEntry> above = context.freshness().rules().require(view, path).directories();
+        for (int depth = 0; depth < path.depth(); depth++) {
+          if (removed.mayHaveLeft(above.get(depth).id(), path.component(depth), index)) {
+            checkedLoss = Loss.DIRECTORY;
+          }
+        }
+      }
     }
-    return checkedRemoval > pending.listingIndex();
+    return checkedLoss == Loss.DIRECTORY
+        || (checkedLoss == Loss.ENTRIES
+            && removed.mayHaveLeft(pending.directoryId(), pending.decision().name(), index));
   }
 
   private static long reparentIndex(RowReader rows, long directoryId) {

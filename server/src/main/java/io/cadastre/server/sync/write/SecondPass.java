@@ -21,9 +21,12 @@ import io.cadastre.server.sync.run.SyncContext;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -33,8 +36,8 @@ import java.util.function.Consumer;
 /**
  * Settles the entries whose order is in doubt, by a new lookup under the entry's lock. That lookup
  * is newer than everything that was compared or written before the lock. Entries whose locks are
- * free are journaled in batches. Each of the others waits for its lock while no other lock is held.
- * Used by one thread.
+ * free share their requests, and are journaled in batches. Each of the others waits for its lock
+ * while no other lock is held. Used by one thread.
  */
 final class SecondPass {
   /** How long an entry stays locked while other entries are looked up for the same batch. */
@@ -51,6 +54,9 @@ final class SecondPass {
   private final Set<Long> directories = new HashSet<>();
   private final List<Pending> kept = new ArrayList<>();
   private long heldSinceNanos;
+
+  /** A lookup, and the state index before it. */
+  private record Response(StoreLookup lookup, long index) {}
 
   SecondPass(
       SyncContext context,
@@ -72,28 +78,29 @@ final class SecondPass {
     List<Pending> locked = new ArrayList<>();
     boolean done = false;
     try {
-      for (Pending pending : entries) {
-        Optional<LockedPaths> locks =
-            context
-                .leadership()
-                .locks()
-                .tryAcquire(LockRequest.forWrite(pending.path()), context.run());
-        if (locks.isPresent()) {
-          decide(pending, locks.get());
-        } else {
-          locked.add(pending);
+      for (int from = 0; from < entries.size(); from += SharedLookups.MAX_ENTRIES) {
+        for (Pending pending :
+            settleTogether(
+                entries.subList(
+                    from, Math.min(entries.size(), from + SharedLookups.MAX_ENTRIES)))) {
+          Optional<LockedPaths> locks = tryLock(pending);
+          if (locks.isPresent()) {
+            decide(pending, locks.get(), Optional.empty());
+          } else {
+            locked.add(pending);
+          }
+          if (isFull()) {
+            send();
+          }
         }
-        if (isFull()) {
-          send();
-        }
+        send();
       }
-      send();
       // The batches that were just sent may hold the locks of the remaining entries.
       inFlight.drain();
       for (Pending pending : locked) {
         Optional<LockedPaths> locks = await(pending);
         if (locks.isPresent()) {
-          decide(pending, locks.get());
+          decide(pending, locks.get(), Optional.empty());
           send();
         }
       }
@@ -108,6 +115,54 @@ final class SecondPass {
       records.clear();
       directories.clear();
     }
+  }
+
+  private Optional<LockedPaths> tryLock(Pending pending) {
+    return context
+        .leadership()
+        .locks()
+        .tryAcquire(LockRequest.forWrite(pending.path()), context.run());
+  }
+
+  /** Settles the entries that one shared request covers, and returns the others. */
+  private List<Pending> settleTogether(List<Pending> entries) throws InterruptedException {
+    if (entries.size() < SharedLookups.MIN_ENTRIES) {
+      return entries;
+    }
+    List<Pending> others = new ArrayList<>();
+    Deque<Map.Entry<Pending, LockedPaths>> taken = new ArrayDeque<>();
+    try {
+      for (Pending pending : entries) {
+        tryLock(pending)
+            .ifPresentOrElse(
+                locks -> taken.add(Map.entry(pending, locks)), () -> others.add(pending));
+      }
+      long index = context.stateIndex();
+      Map<NamespacePath, StoreLookup> found =
+          new SharedLookups(context)
+              .of(
+                  taken.stream()
+                      .map(Map.Entry::getKey)
+                      .filter(pending -> !agrees(pending))
+                      .toList());
+      while (!taken.isEmpty()) {
+        Map.Entry<Pending, LockedPaths> next = taken.remove();
+        StoreLookup lookup = found.get(next.getKey().path());
+        if (lookup == null) {
+          next.getValue().close();
+          others.add(next.getKey());
+        } else {
+          decide(next.getKey(), next.getValue(), Optional.of(new Response(lookup, index)));
+        }
+        if (records.size() >= context.settings().batchRecords() / 2) {
+          send();
+        }
+      }
+    } finally {
+      taken.forEach(open -> open.getValue().close());
+    }
+    send();
+    return others;
   }
 
   /** Returns the removals of directories that had to stay, each once. */
@@ -153,7 +208,10 @@ final class SecondPass {
     }
   }
 
-  private void decide(Pending pending, LockedPaths locks) {
+  /**
+   * @param shared a response to a request that was sent under the lock
+   */
+  private void decide(Pending pending, LockedPaths locks, Optional<Response> shared) {
     if (held.isEmpty()) {
       heldSinceNanos = System.nanoTime();
     }
@@ -162,7 +220,7 @@ final class SecondPass {
       if (agrees(pending)) {
         context.progress().add(Count.SKIPPED);
       } else {
-        made = freshly(pending);
+        made = freshly(pending, shared.orElseGet(() -> lookUp(pending)));
       }
     } finally {
       if (made.isEmpty()) {
@@ -184,11 +242,16 @@ final class SecondPass {
     }
   }
 
-  /** Decides again from one lookup made under the entry's lock. */
-  private List<JournalRecord> freshly(Pending pending) {
-    NamespacePath path = pending.path();
+  private Response lookUp(Pending pending) {
     long index = context.stateIndex();
-    StoreLookup lookup = context.lookup(pending.directory().at(path));
+    return new Response(context.lookup(pending.directory().at(pending.path())), index);
+  }
+
+  /** Decides again from a lookup made under the entry's lock. */
+  private List<JournalRecord> freshly(Pending pending, Response response) {
+    NamespacePath path = pending.path();
+    long index = response.index();
+    StoreLookup lookup = response.lookup();
     if (lookup instanceof StoreLookup.Unknown unknown) {
       context.unsettled().add(pending.directoryId());
       context.fail(path, unknown);

@@ -325,7 +325,7 @@ public final class SyncWriter extends Decisions {
       byte[] key = KeyLayout.child(pending.directoryId(), pending.decision().name());
       if (!absent.isAbsent(key)) {
         recheckMade(view, pending, view.get(Family.CHILDREN, key));
-      } else if (places.lostAnEntry(view, pending) || disputed.test(pending, null)) {
+      } else if (places.mayHaveLeft(view, pending) || disputed.test(pending, null)) {
         busy.add(pending);
       } else {
         creates.add(pending);

@@ -43,6 +43,7 @@ class FailingEventsTest {
   private TestMaster master;
   private MetadataClient client;
 
+  private String sampleRequests = "1";
   private String maxDelay = "200ms";
 
   private void start(String sampleInterval, String fallbackInterval) {
@@ -52,7 +53,7 @@ class FailingEventsTest {
         TestMaster.in(directory)
             .withInMemoryJournal()
             .with(PREFIX + "max.delay", maxDelay)
-            .with(PREFIX + "sample.requests", "1")
+            .with(PREFIX + "sample.requests", sampleRequests)
             .with(PREFIX + "sample.interval", sampleInterval)
             .with(PREFIX + "fallback.interval", fallbackInterval)
             .start();
@@ -204,6 +205,17 @@ class FailingEventsTest {
 
     await().until(() -> isListed("/m/landing/g"));
     awaitState("failing");
+  }
+
+  @Test
+  void samplesWorkTheirWayThroughALargeDirectory() {
+    IntStream.range(0, 4_000).forEach(i -> store.write("landing/f" + i, 1));
+    store.setPageEntries(1_000);
+    sampleRequests = "3";
+    start("10ms", "-1");
+    store.write("landing/f7a", 1);
+
+    await().until(() -> isListed("/m/landing/f7a"));
   }
 
   @Test

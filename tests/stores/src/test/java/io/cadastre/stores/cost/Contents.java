@@ -82,16 +82,6 @@ final class Contents {
     return children(directory).filter(Entry::isDirectory).map(Entry::path);
   }
 
-  /** The number of subtrees below a directory that a later snapshot lacks. */
-  long directoriesMissingIn(Contents later, String directory) {
-    return subtree(directory)
-        .filter(Entry::isDirectory)
-        .map(Entry::path)
-        .filter(path -> !later.entries.containsKey(path + "/"))
-        .filter(path -> later.entries.containsKey(Lake.directoryOf(path)))
-        .count();
-  }
-
   long bytes(String directory) {
     return files(directory).mapToLong(Entry::size).sum();
   }

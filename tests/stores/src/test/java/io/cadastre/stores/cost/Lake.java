@@ -1,8 +1,10 @@
 package io.cadastre.stores.cost;
 
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
+import io.cadastre.client.ReadOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -226,7 +228,16 @@ final class Lake implements AutoCloseable {
         write(prefix + directory + "late-" + random.nextInt(100));
         testbed.bucket.write(prefix + directory + "_SUCCESS", new byte[0]);
       }
-      default -> removeDirectory(directory);
+      default -> {
+        // A table's retention drops many partitions together.
+        int share = random.nextBoolean() ? 0 : 1 + random.nextInt(50);
+        removeDirectory(directory);
+        files.stream()
+            .map(Lake::directoryOf)
+            .distinct()
+            .filter(other -> expires(other) && random.nextInt(100) < share)
+            .forEach(this::removeDirectory);
+      }
     }
   }
 
@@ -281,14 +292,34 @@ final class Lake implements AutoCloseable {
   }
 
   /**
-   * The requests that deletions add to a read: a sync confirms each deleted directory with a
-   * lookup, and plans its listings from the size that it knows.
+   * The pages that deletions add to a read, because a sync plans its listings from the size that it
+   * knows.
    */
   long costOfDeletions(String directory) {
     return synced == null
         ? 0
-        : synced.directoriesMissingIn(contents, directory)
-            + Math.max(0, synced.pagesOfSubtree(directory) - contents.pagesOfSubtree(directory));
+        : Math.max(0, synced.pagesOfSubtree(directory) - contents.pagesOfSubtree(directory));
+  }
+
+  /**
+   * Adds a file to a directory, which a client deletes or renames during the next page of a
+   * listing.
+   */
+  void changeDuringRead(String directory) {
+    String file = directory + "/_lock-" + random.nextInt(1_000_000);
+    write(prefixOf(directory) + file.substring(directory.length() + 1));
+    testbed.client.getStatus(file, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+    changed = true;
+    testbed.duringNextPage(
+        random.nextBoolean()
+            ? () -> testbed.client.delete(file, DeleteOptions.DEFAULT)
+            : () -> testbed.client.rename(file, file + "-moved", false));
+  }
+
+  /** Ends {@link #changeDuringRead}, whether or not the read has listed anything. */
+  void endChange() {
+    testbed.duringNextPage(null);
+    contents = new Contents(testbed.bucket, mounts);
   }
 
   /** Whether another program has changed the lake while it was prepared. */

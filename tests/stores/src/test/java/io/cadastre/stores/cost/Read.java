@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.ToLongBiFunction;
@@ -58,6 +59,18 @@ record Read(
 
   static final Read RECURSIVE_LISTING =
       recursive("recursive listing", Contents::subtree, (lake, at) -> list(lake, at, true));
+
+  /**
+   * The reads that show the state after their sync, so that a change during it has a known effect.
+   */
+  static final Set<String> OF_ONE_STATE =
+      Set.of(
+          "recursive listing",
+          "fs count",
+          "fs du",
+          "fs inventory",
+          "Hadoop listFiles",
+          "Hadoop getContentSummary");
 
   /** The reads of the clients that run in this process. */
   static final List<Read> ON_THE_JVM =

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * On random lakes, every read is correct and sends at most twice the requests of a good client of
- * the bucket, plus 10. Directories that another program has deleted add {@link
- * Lake#costOfDeletions}. A fresh read sends none.
+ * the bucket, plus 10. Keys that another program has deleted add {@link Lake#costOfDeletions}. A
+ * fresh read sends none.
  *
  * <p>A seed sends four reads, each twice, through the Java client, the command line, the Hadoop
  * client or the gateway. One lake of 20 is also read from Python. The seed draws:
@@ -39,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>no sync interval or one minute, and {@code s3.ranges} on or auto;
  *   <li>below the path, a policy, another mount, or up to 30 abandoned uploads;
  *   <li>the state before a read: unloaded, partly loaded, due, partly fresh, or fresh. A due lake
- *       may have outside changes.
+ *       may have outside changes, such as many dropped directories. In every second lake, a client
+ *       deletes or renames a file during a recursive read.
  * </ul>
  *
  * <p>A bare client needs one request per 1,000 keys of each mount for a recursive read, and one per
@@ -55,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  *       has its own limit. So has each listing through the gateway, unless the lake was synced just
  *       before.
  *   <li>After an outside change, the repetition may sync what the first read has outdated.
- *   <li>Each directory that another program has deleted adds one lookup and its former pages.
+ *   <li>The keys that another program has deleted add their former pages.
  *   <li>The command line may look up a pattern as a literal name.
  * </ul>
  */
@@ -142,6 +143,9 @@ class ReadCostTest {
       throws Exception {
     String what = "%s of %s, %s (%s)".formatted(read.name(), directory, state, lake);
     long bare = read.bare().applyAsLong(lake.contents(), directory);
+    if (Read.OF_ONE_STATE.contains(read.name()) && state != State.FRESH && seed % 2 == 0) {
+      lake.changeDuringRead(directory);
+    }
     List<Request> first = measure(seed, what, lake, read, directory);
     List<Request> second = measure(seed, "repeated " + what, lake, read, directory);
 
@@ -175,6 +179,7 @@ class ReadCostTest {
     List<Object> answer = new ArrayList<>();
     List<Request> requests =
         lake.testbed.requestsOf(() -> answer.addAll(read.call().run(lake, directory)));
+    lake.endChange();
     if (VERBOSE) {
       System.out.printf("TRACE %s: %d requests%n", what, requests.size());
       requests.forEach(request -> System.out.println("TRACE   " + describe(request)));

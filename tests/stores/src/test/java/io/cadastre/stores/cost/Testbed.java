@@ -26,11 +26,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -51,6 +56,7 @@ final class Testbed implements AutoCloseable {
   private final Path directory;
   private final MemoryS3 server = new MemoryS3(bucket);
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+  private final AtomicReference<Runnable> duringNextPage = new AtomicReference<>();
   private final TestMaster master;
 
   /** The options with which masters and gateways reach the bucket. */
@@ -82,7 +88,11 @@ final class Testbed implements AutoCloseable {
         (request, store) -> {
           requests.add(request);
           rounds.awaitTurn(request);
-          return store.get();
+          var response = store.get();
+          if (isPage(request)) {
+            Optional.ofNullable(duringNextPage.getAndSet(null)).ifPresent(this::runUncounted);
+          }
+          return response;
         });
     master =
         TestMaster.in(directory.resolve("master"))
@@ -114,6 +124,25 @@ final class Testbed implements AutoCloseable {
         path,
         "s3://" + BUCKET + "/" + prefix,
         MountOptions.DEFAULT.withWritable(true).withProperties(options));
+  }
+
+  private static boolean isPage(Request request) {
+    return request.query().getOrDefault("max-keys", "").equals("1000");
+  }
+
+  /**
+   * Holds the response to the next page of a listing during a change of one key, whose own requests
+   * are not counted.
+   */
+  void duringNextPage(Runnable change) {
+    duringNextPage.set(change);
+  }
+
+  private void runUncounted(Runnable change) {
+    Set<Request> before = Collections.newSetFromMap(new IdentityHashMap<>());
+    before.addAll(requests);
+    change.run();
+    requests.removeIf(request -> !before.contains(request) && !isPage(request));
   }
 
   /** Makes a whole subtree fresh. */

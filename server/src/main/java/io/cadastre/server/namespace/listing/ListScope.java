@@ -1,0 +1,87 @@
+package io.cadastre.server.namespace.listing;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.api.proto.ListRequest;
+import io.cadastre.core.api.proto.ListToken;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
+import io.cadastre.core.path.StartAfter;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.SyncDepth;
+import io.cadastre.server.sync.freshness.Window;
+import java.util.Optional;
+
+/**
+ * Where a listing begins, and what it must sync first. Immutable.
+ *
+ * @param token the request's, or the position of a new listing
+ */
+public record ListScope(ListRequest request, NamespacePath path, ListToken token) {
+  /**
+   * @throws MetadataException INVALID_ARGUMENT
+   */
+  public static ListScope of(ListRequest request, NamespacePath path) {
+    if (!request.getNamePrefix().isEmpty()
+        && (request.getRecursive() || request.getNamePrefix().contains("/"))) {
+      throw MetadataException.invalid(
+          "prefix",
+          "expected the start of a name without a slash, in a listing that is not recursive");
+    }
+    return new ListScope(request, path, token(request, path));
+  }
+
+  /** Whether the sync of an earlier request has covered what this one shows. */
+  boolean isSynced() {
+    long covered = token.getSyncedEntries();
+    return !request.getResumeToken().isEmpty()
+        && !token.getUnsynced()
+        && (covered == 0 || (request.getLimit() > 0 && request.getLimit() <= covered));
+  }
+
+  /** What is synced if it is due; empty if an earlier request has done that. */
+  public Optional<Query> toSync() {
+    if (isSynced()) {
+      return Optional.empty();
+    }
+    if (request.getRecursive() || request.getTotals()) {
+      return Optional.of(new Query(path, SyncDepth.ALL, request.getSync()));
+    }
+    // Of a path below an entry, only the first name is a position in this directory.
+    String after = token.getAfter().split("/", 2)[0];
+    long left = request.getLimit() > 0 ? Math.max(1, request.getLimit() - token.getSent()) : 0;
+    return Optional.of(
+        new Query(path, SyncDepth.CHILDREN, request.getSync())
+            .within(Window.of(after, request.getNamePrefix(), left)));
+  }
+
+  /** See {@code ListToken.synced_entries}. */
+  long syncedEntries() {
+    if (isSynced()) {
+      return token.getSyncedEntries();
+    }
+    return request.getRecursive() || request.getTotals() ? 0 : Math.max(0, request.getLimit());
+  }
+
+  private static ListToken token(ListRequest request, NamespacePath path) {
+    if (request.getResumeToken().isEmpty()) {
+      if (request.getStartAfter().isEmpty()) {
+        return ListToken.getDefaultInstance();
+      }
+      NamespacePath after = StartAfter.resolve(path, request.getStartAfter(), "start_after");
+      return ListToken.newBuilder().setAfter(after.relativeTo(path)).build();
+    }
+    try {
+      ListToken token = ListToken.parseFrom(request.getResumeToken());
+      if (!token.getPath().equals(path.toString())
+          || token.getRecursive() != request.getRecursive()
+          || !request.getNamePrefix().startsWith(token.getNamePrefix())
+          || token.getAfter().isEmpty()
+          || token.getSent() < 0) {
+        throw MetadataException.invalid("resume_token", "it belongs to another listing");
+      }
+      return token;
+    } catch (InvalidProtocolBufferException e) {
+      throw MetadataException.invalid("resume_token", "it is damaged");
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.cadastre.server.sync;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.admission.User;
+import io.cadastre.server.sync.freshness.Query;
+import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.transaction.Leadership;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Lets a read wait for a sync that takes longer than one call. The call ends at its deadline, or
+ * earlier with a progress id if its client asks for that. The sync continues, and a call with that
+ * id resumes the wait. So the response still shows the store as it was after the first call began.
+ * Thread-safe; used on the leader.
+ */
+final class WaitingReads {
+  /**
+   * A retry that finds no entry syncs again, which the marks make cheap unless the interval is
+   * short.
+   */
+  private static final int MAX_PAUSED = 1_000;
+
+  private static final char END_OF_READ_ID = '-';
+
+  private final AccessSync.Parts parts;
+  private final AtomicLong numbers = new AtomicLong();
+  private final Cache<String, Access> paused =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_PAUSED)
+          .expireAfterWrite(SyncContext.GRACE)
+          .executor(Runnable::run)
+          .build();
+
+  /**
+   * @param reported the store's responses at the last report
+   */
+  private record Access(
+      String id,
+      long reported,
+      Leadership leadership,
+      User user,
+      Query query,
+      AccessSync access,
+      CompletableFuture<Verdict> result) {
+    Access reportedAt(long responses) {
+      return new Access(id, responses, leadership, user, query, access, result);
+    }
+  }
+
+  WaitingReads(AccessSync.Parts parts) {
+    this.parts = parts;
+  }
+
+  CompletableFuture<Verdict> await(
+      Leadership leadership, User user, Query asked, long deadlineNanos) {
+    SyncOptions options = asked.options();
+    Query query =
+        options.getProgressMillis() == 0 && options.getProgressId().isEmpty()
+            ? asked
+            : asked.withOptions(
+                options.toBuilder().clearProgressMillis().clearProgressId().build());
+    long periodNanos =
+        TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(options.getProgressMillis()));
+    if (options.getAllowStale()) {
+      long now = System.nanoTime();
+      return new AccessSync(parts, leadership, user, query, now + (deadlineNanos - now) / 2, false)
+          .next();
+    }
+    Access earlier =
+        find(options.getProgressId())
+            .filter(read -> read.leadership() == leadership && read.user().equals(user))
+            .orElse(null);
+    if (earlier != null && earlier.query().equals(query)) {
+      paused.invalidate(earlier.id());
+      earlier.access().keepWaiting(deadlineNanos);
+      return await(earlier, periodNanos, deadlineNanos);
+    }
+    AccessSync access = new AccessSync(parts, leadership, user, query, deadlineNanos, false);
+    CompletableFuture<Verdict> result = access.next();
+    if (result.isDone()) {
+      return result;
+    }
+    String id = leadership.term() + "." + numbers.incrementAndGet();
+    // A call can have several syncs, but only one id. If each reported in turn, the call could
+    // never end.
+    return await(
+        new Access(id, 0, leadership, user, query, access, result),
+        earlier == null ? periodNanos : 0,
+        deadlineNanos);
+  }
+
+  private Optional<Access> find(String progressId) {
+    int end = progressId.indexOf(END_OF_READ_ID);
+    return end < 0
+        ? Optional.empty()
+        : Optional.ofNullable(paused.getIfPresent(progressId.substring(0, end)));
+  }
+
+  private CompletableFuture<Verdict> await(Access read, long periodNanos, long deadlineNanos) {
+    long left = deadlineNanos - System.nanoTime();
+    boolean last = periodNanos == 0 || periodNanos >= left;
+    return read.result()
+        .handle((verdict, failure) -> true)
+        .completeOnTimeout(false, last ? left : periodNanos, TimeUnit.NANOSECONDS)
+        .thenCompose(
+            ended -> {
+              if (ended) {
+                return read.result();
+              }
+              AccessSync.Progress progress = read.access().keepWaiting(deadlineNanos);
+              boolean advanced = progress.responses() > read.reported();
+              if (!advanced && !last) {
+                return await(read, periodNanos, deadlineNanos);
+              }
+              if (periodNanos > 0 && progress.responses() > 0) {
+                paused.put(read.id(), read.reportedAt(progress.responses()));
+              }
+              throw advanced ? running(read, progress, periodNanos > 0) : stalled(read);
+            });
+  }
+
+  private static MetadataException running(
+      Access read, AccessSync.Progress progress, boolean resumable) {
+    String text = progress.entries() + " entries compared";
+    MetadataException error =
+        new MetadataException(
+            ErrorCode.DEADLINE_EXCEEDED,
+            "The sync of "
+                + read.query().path()
+                + " is still running ("
+                + text
+                + "); retry, or use a longer timeout");
+    return resumable
+        ? error
+            .with(ErrorInfos.PROGRESS, text)
+            .with(ErrorInfos.PROGRESS_ID, read.id() + END_OF_READ_ID + progress.responses())
+        : error;
+  }
+
+  private static MetadataException stalled(Access read) {
+    return new MetadataException(
+        ErrorCode.DEADLINE_EXCEEDED,
+        "The call's time ran out while "
+            + read.query().path()
+            + " was synced, without a response from its store; retry with a longer timeout");
+  }
+}

@@ -257,8 +257,8 @@ public final class Cluster {
     }
     if (after != null) {
       // The listing has synced when it began.
-      parameters.put("after", after.path());
       parameters.put("sync-interval", "-1");
+      parameters.put("after", after.path());
     }
     return parameters;
   }

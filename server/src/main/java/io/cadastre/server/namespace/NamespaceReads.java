@@ -231,7 +231,7 @@ public final class NamespaceReads {
     Recency recency = Recency.of(request);
     ReadNeed need =
         ListScope.of(request, path)
-            .toSync()
+            .toSync(() -> knownEntries(path))
             .map(query -> new ReadNeed(recency, caller.share(), query, arrivalNanos, deadlineNanos))
             .orElseGet(() -> ReadNeed.ofState(recency, arrivalNanos, deadlineNanos));
     Executor turns = caller.share().on(scans);
@@ -245,6 +245,16 @@ public final class NamespaceReads {
                     .thenCompose(Function.identity())
                     .thenCompose(all -> open(request, caller, need, all))
                 : open(request, caller, need, pass));
+  }
+
+  private long knownEntries(NamespacePath directory) {
+    try (AppliedView view = replica.newestView()) {
+      return sync.freshness(null)
+          .rules()
+          .directory(view, directory)
+          .map(found -> InodeRow.childCount(found.row()))
+          .orElse(0L);
+    }
   }
 
   /** Called after the sync, so that a listing that waits for a store holds no slot. */

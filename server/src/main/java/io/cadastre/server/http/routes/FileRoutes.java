@@ -83,7 +83,7 @@ final class FileRoutes {
                 optional(
                     "after",
                     Field.Type.TEXT,
-                    "Like `startAfter`, but resumes a listing. A recursive one does not sync again."),
+                    "Like `startAfter`, but resumes a listing. It syncs again only in a large directory, and not with `recursive`."),
                 optional(
                     "prefix",
                     Field.Type.TEXT,

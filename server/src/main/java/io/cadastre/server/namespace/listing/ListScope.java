@@ -1,8 +1,10 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
+import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.path.StartAfter;
@@ -10,6 +12,7 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Window;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Where a listing begins, and what it must sync first. Immutable.
@@ -38,8 +41,12 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
         && (covered == 0 || (request.getLimit() > 0 && request.getLimit() <= covered));
   }
 
-  /** What is synced if it is due; empty if an earlier request has done that. */
-  public Optional<Query> toSync() {
+  /**
+   * What is synced if it is due; empty if an earlier request has done that.
+   *
+   * @param knownEntries supplies the number of the directory's entries
+   */
+  public Optional<Query> toSync(LongSupplier knownEntries) {
     if (isSynced()) {
       return Optional.empty();
     }
@@ -49,8 +56,13 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
     // Of a path below an entry, only the first name is a position in this directory.
     String after = token.getAfter().split("/", 2)[0];
     long left = request.getLimit() > 0 ? Math.max(1, request.getLimit() - token.getSent()) : 0;
+    // The earlier request has compared a small directory whole, unless it has left it unloaded.
+    SyncOptions options =
+        token.getUnsynced() && knownEntries.getAsLong() < KeyLimits.MAX_KEYS
+            ? request.getSync().toBuilder().setIntervalMillis(-1).build()
+            : request.getSync();
     return Optional.of(
-        new Query(path, SyncDepth.CHILDREN, request.getSync())
+        new Query(path, SyncDepth.CHILDREN, options)
             .within(Window.of(after, request.getNamePrefix(), left)));
   }
 

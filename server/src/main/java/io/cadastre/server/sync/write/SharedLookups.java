@@ -40,7 +40,7 @@ record SharedLookups(SyncContext context) {
     try {
       if (wanted.get(0).store().supportsBatches()) {
         addBatch(wanted, found);
-      } else {
+      } else if (!wanted.get(0).store().supportsFlatListing()) {
         wanted.stream()
             .collect(
                 Collectors.groupingBy(

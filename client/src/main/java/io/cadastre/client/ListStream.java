@@ -120,15 +120,25 @@ public final class ListStream implements Iterator<Page>, AutoCloseable {
     }
     List<FileStatus> entries = FrameReader.entries(page);
     if (!options.prefix().isEmpty()) {
-      // A master of an earlier release ignores the prefix.
-      entries =
-          entries.stream().filter(entry -> entry.getName().startsWith(options.prefix())).toList();
+      entries = withPrefix(entries);
     }
     checkStart(entries);
     Served served = Served.of(page.getServed(), "");
     engine.saw(page.getServed(), call);
     stream.delivered(served);
     return new Page(entries, served, page.getResumeToken(), page.getNewerView(), page.getLast());
+  }
+
+  /** A master of an earlier release ignores the prefix, and so applies a limit to all names. */
+  private List<FileStatus> withPrefix(List<FileStatus> entries) {
+    List<FileStatus> named =
+        entries.stream().filter(entry -> entry.getName().startsWith(options.prefix())).toList();
+    if (options.limit() > 0 && named.size() < entries.size()) {
+      throw new MetadataException(
+          ErrorCode.UNSUPPORTED,
+          "This master does not support a prefix with a limit; upgrade the cluster");
+    }
+    return named;
   }
 
   /** A master of an earlier release ignores the field, and begins at the first entry. */

@@ -119,6 +119,12 @@ public final class FormatVersion {
   /** From this level on, an excluded entry of a bucket keeps its permissions. */
   public static final int HIDDEN_ENTRIES = 13;
 
+  /**
+   * From this level on, every master syncs the next part of a listing, so a sync may cover only a
+   * part.
+   */
+  public static final int WINDOWS = 13;
+
   /** From this level on, a change of a store may name all entries of a directory. */
   public static final int DIRECTORY_CHANGES = 13;
 

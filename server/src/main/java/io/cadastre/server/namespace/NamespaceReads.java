@@ -231,7 +231,7 @@ public final class NamespaceReads {
     Recency recency = Recency.of(request);
     ReadNeed need =
         ListScope.of(request, path)
-            .toSync(() -> knownEntries(path))
+            .toSync(() -> wasSmall(path))
             .map(query -> new ReadNeed(recency, caller.share(), query, arrivalNanos, deadlineNanos))
             .orElseGet(() -> ReadNeed.ofState(recency, arrivalNanos, deadlineNanos));
     Executor turns = caller.share().on(scans);
@@ -247,13 +247,9 @@ public final class NamespaceReads {
                 : open(request, caller, need, pass));
   }
 
-  private long knownEntries(NamespacePath directory) {
+  private boolean wasSmall(NamespacePath directory) {
     try (AppliedView view = replica.newestView()) {
-      return sync.freshness(null)
-          .rules()
-          .directory(view, directory)
-          .map(found -> InodeRow.childCount(found.row()))
-          .orElse(0L);
+      return sync.freshness(null).hasStayedSmall(view, directory);
     }
   }
 
@@ -271,6 +267,7 @@ public final class NamespaceReads {
                     view ->
                         lists.open(
                             request,
+                            pass.covered().stream().anyMatch(covered -> !covered.upTo().isEmpty()),
                             caller,
                             slot,
                             view,
@@ -344,7 +341,7 @@ public final class NamespaceReads {
               + need.path()
               + " was synced; try again, or read a smaller subtree");
     }
-    return CompletableFuture.supplyAsync(() -> answer(need, attempt), scans)
+    return CompletableFuture.supplyAsync(() -> answer(need.withoutProgress(), attempt), scans)
         .thenCompose(Function.identity());
   }
 

@@ -26,6 +26,19 @@ public record ReadNeed(
         recency, user, new Query(other, depth(), sync()), arrivalNanos, deadlineNanos);
   }
 
+  /**
+   * For a repeated sync. If each repetition restarted the client's timeout, the read might never
+   * end.
+   */
+  public ReadNeed withoutProgress() {
+    return new ReadNeed(
+        recency,
+        user,
+        query.withOptions(sync().toBuilder().clearProgressMillis().clearProgressId().build()),
+        arrivalNanos,
+        deadlineNanos);
+  }
+
   public NamespacePath path() {
     return query == null ? null : query.path();
   }

@@ -164,7 +164,9 @@ public final class ReplicaReads {
         sync.beforeRead(leadership, need.user(), need.query(), need.deadlineNanos());
     return compared.isDone() && !compared.isCompletedExceptionally()
         ? behindTheLease(leadership, need, compared.join())
-        : compared.thenComposeAsync(checked -> behindTheLease(leadership, need, checked), planner);
+        : compared
+            .whenCompleteAsync((checked, failure) -> {}, planner)
+            .thenCompose(checked -> behindTheLease(leadership, need, checked));
   }
 
   private CompletableFuture<ReadPass> behindTheLease(

@@ -45,6 +45,7 @@ final class WaitingReads {
    */
   private record Access(
       String id,
+      int reports,
       long reported,
       Leadership leadership,
       User user,
@@ -52,7 +53,7 @@ final class WaitingReads {
       AccessSync access,
       CompletableFuture<Verdict> result) {
     Access reportedAt(long responses) {
-      return new Access(id, responses, leadership, user, query, access, result);
+      return new Access(id, reports + 1, responses, leadership, user, query, access, result);
     }
   }
 
@@ -93,7 +94,7 @@ final class WaitingReads {
     // A call can have several syncs, but only one id. If each reported in turn, the call could
     // never end.
     return await(
-        new Access(id, 0, leadership, user, query, access, result),
+        new Access(id, 0, 0, leadership, user, query, access, result),
         earlier == null ? periodNanos : 0,
         deadlineNanos);
   }
@@ -117,7 +118,9 @@ final class WaitingReads {
                 return read.result();
               }
               AccessSync.Progress progress = read.access().keepWaiting(deadlineNanos);
-              boolean advanced = progress.responses() > read.reported();
+              // The count starts again when the run that the read has waited behind ends.
+              boolean advanced =
+                  progress.responses() > 0 && progress.responses() != read.reported();
               if (!advanced && !last) {
                 return await(read, periodNanos, deadlineNanos);
               }
@@ -130,7 +133,11 @@ final class WaitingReads {
 
   private static MetadataException running(
       Access read, AccessSync.Progress progress, boolean resumable) {
-    String text = progress.entries() + " entries compared";
+    // The caller may turn out to have no right to the directory, or to its size.
+    String text =
+        read.user().operator()
+            ? progress.entries() + " entries compared"
+            : "the store is responding";
     MetadataException error =
         new MetadataException(
             ErrorCode.DEADLINE_EXCEEDED,
@@ -142,7 +149,7 @@ final class WaitingReads {
     return resumable
         ? error
             .with(ErrorInfos.PROGRESS, text)
-            .with(ErrorInfos.PROGRESS_ID, read.id() + END_OF_READ_ID + progress.responses())
+            .with(ErrorInfos.PROGRESS_ID, read.id() + END_OF_READ_ID + (read.reports() + 1))
         : error;
   }
 

@@ -127,7 +127,12 @@ class ListStreamTest {
                 slot ->
                     Optional.of(
                         lists.open(
-                            REQUEST, ADMIN, slot, master.view(), ServedAt.getDefaultInstance())))
+                            REQUEST,
+                            false,
+                            ADMIN,
+                            slot,
+                            master.view(),
+                            ServedAt.getDefaultInstance())))
             .thenApply(Optional::orElseThrow)
             .join());
   }

@@ -149,6 +149,24 @@ class SyncRulesTest {
   }
 
   @Test
+  void aKnownFileOfABucketNeedsOnlyTheCheapLookupUntilItIsGone() {
+    start(true);
+    sync.store.write("t/known", 1);
+    sync.stat("/m/t/known");
+    sync.store.write("t/known", 2);
+    long before = requests();
+
+    assertThat(sync.client.getStatus("/m/t/known", SyncFixture.AT_ONCE).value().getSize())
+        .isEqualTo(2);
+    assertThat(sync.store.fileLookups()).isEqualTo(requests() - before).isOne();
+
+    sync.store.remove("t/known");
+    sync.store.write("t/known/file", 1);
+    assertThat(sync.client.getStatus("/m/t/known", SyncFixture.AT_ONCE).value().getKind())
+        .isEqualTo(InodeKind.DIRECTORY);
+  }
+
+  @Test
   void aReadWhoseTimeRunsOutBeforeItsRequestDoesNotBlameTheStore() {
     start(false);
     long now = System.nanoTime();

@@ -1,7 +1,6 @@
 package io.cadastre.server.namespace.listing;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.ListToken;
 import io.cadastre.core.api.proto.SyncOptions;
@@ -12,7 +11,7 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Window;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * Where a listing begins, and what it must sync first. Immutable.
@@ -33,32 +32,42 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
     return new ListScope(request, path, token(request, path));
   }
 
-  /** Whether the sync of an earlier request has covered what this one shows. */
+  /**
+   * Whether the sync of an earlier request has covered what this one shows. A window holds only in
+   * its own view.
+   */
   boolean isSynced() {
     long covered = token.getSyncedEntries();
     return !request.getResumeToken().isEmpty()
         && !token.getUnsynced()
-        && (covered == 0 || (request.getLimit() > 0 && request.getLimit() <= covered));
+        && (covered == 0
+            || (request.getLimit() > 0
+                && request.getLimit() <= covered
+                && !request.getAllowNewerView()));
   }
 
   /**
    * What is synced if it is due; empty if an earlier request has done that.
    *
-   * @param knownEntries supplies the number of the directory's entries
+   * @param wasSmall whether the directory has been too small for a window ever since its last
+   *     listing
    */
-  public Optional<Query> toSync(LongSupplier knownEntries) {
+  public Optional<Query> toSync(BooleanSupplier wasSmall) {
     if (isSynced()) {
       return Optional.empty();
     }
     if (request.getRecursive() || request.getTotals()) {
       return Optional.of(new Query(path, SyncDepth.ALL, request.getSync()));
     }
+    if (isRefresh()) {
+      return Optional.of(new Query(path, SyncDepth.CHILDREN, request.getSync()));
+    }
     // Of a path below an entry, only the first name is a position in this directory.
     String after = token.getAfter().split("/", 2)[0];
     long left = request.getLimit() > 0 ? Math.max(1, request.getLimit() - token.getSent()) : 0;
     // The earlier request has compared a small directory whole, unless it has left it unloaded.
     SyncOptions options =
-        token.getUnsynced() && knownEntries.getAsLong() < KeyLimits.MAX_KEYS
+        token.getUnsynced() && wasSmall.getAsBoolean()
             ? request.getSync().toBuilder().setIntervalMillis(-1).build()
             : request.getSync();
     return Optional.of(
@@ -66,12 +75,25 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
             .within(Window.of(after, request.getNamePrefix(), left)));
   }
 
-  /** See {@code ListToken.synced_entries}. */
-  long syncedEntries() {
-    if (isSynced()) {
-      return token.getSyncedEntries();
-    }
-    return request.getRecursive() || request.getTotals() ? 0 : Math.max(0, request.getLimit());
+  /**
+   * See {@code ListToken.synced_entries}.
+   *
+   * @param partial whether this request's sync has stopped at the end of its window
+   */
+  long syncedEntries(boolean partial) {
+    return isSynced() ? token.getSyncedEntries() : partial ? request.getLimit() : 0;
+  }
+
+  /**
+   * Hadoop's client, also that of earlier releases, refreshes a whole directory with this request.
+   */
+  private boolean isRefresh() {
+    SyncOptions sync = request.getSync();
+    return request.getLimit() == 1
+        && token.getAfter().isEmpty()
+        && request.getNamePrefix().isEmpty()
+        && sync.hasIntervalMillis()
+        && sync.getIntervalMillis() == 0;
   }
 
   private static ListToken token(ListRequest request, NamespacePath path) {

@@ -107,6 +107,7 @@ public final class ListService {
   /**
    * Opens a listing.
    *
+   * @param partial whether its sync has stopped at the end of its window
    * @param slot from {@link #admit}; closed with the listing
    * @param view the newest state; this method takes ownership of it
    * @param served the origin of the view. If the listing resumes on its earlier view, only the
@@ -115,7 +116,12 @@ public final class ListService {
    *     a newer one
    */
   public Listing open(
-      ListRequest request, Caller caller, Permit slot, AppliedView view, ServedAt served) {
+      ListRequest request,
+      boolean partial,
+      Caller caller,
+      Permit slot,
+      AppliedView view,
+      ServedAt served) {
     ListViews.Lease lease = null;
     try {
       NamespacePath path = NamespacePath.of(request.getPath());
@@ -150,7 +156,15 @@ public final class ListService {
       return held.read(
           () -> {
             Resolution resolution = resolver.resolve(held.view(), path, caller);
-            return open(request, caller, path, resolution, token, held, newerView, served);
+            return open(
+                request,
+                caller,
+                path,
+                resolution,
+                token.toBuilder().setSyncedEntries(listed.syncedEntries(partial)).build(),
+                held,
+                newerView,
+                served);
           });
     } catch (RuntimeException e) {
       if (lease != null) {
@@ -185,7 +199,7 @@ public final class ListService {
             .setViewId(lease.id())
             .setPath(path.toString())
             .setRecursive(request.getRecursive())
-            .setSyncedEntries(new ListScope(request, path, token).syncedEntries())
+            .setSyncedEntries(token.getSyncedEntries())
             .setNamePrefix(request.getNamePrefix())
             .setTotals(totals)
             .setSent(token.getSent());
@@ -200,7 +214,9 @@ public final class ListService {
             return walk.named(request.getNamePrefix())
                 .in(body.getId(), Window.start(token.getAfter(), request.getNamePrefix()), true);
           }
-          return token.getAfter().isEmpty() ? walk.onlyFile(path.name(), resolution.row()) : walk;
+          return token.getAfter().isEmpty() && path.name().startsWith(request.getNamePrefix())
+              ? walk.onlyFile(path.name(), resolution.row())
+              : walk;
         };
     return new Listing(
         views,

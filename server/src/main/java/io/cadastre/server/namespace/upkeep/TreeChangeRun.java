@@ -2,6 +2,7 @@ package io.cadastre.server.namespace.upkeep;
 
 import io.cadastre.core.api.RequestDigest;
 import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.ServedAt;
 import io.cadastre.core.api.proto.SetAttributes;
@@ -56,7 +57,7 @@ final class TreeChangeRun {
 
   /** What the store cannot tell in time is left out, and said. */
   private static final SyncOptions KNOWN_AT_LEAST =
-      SyncOptions.newBuilder().setAllowStale(true).build();
+      SyncOptions.newBuilder().setAllowStale(true).setLoadType(LoadType.ONCE).build();
 
   private final Leadership leadership;
   private final TreeChanger.Parts parts;

@@ -328,7 +328,7 @@ public final class SyncRun {
         own.writer.returned(doubt.path(), known.get());
       }
     }
-    ledger.finishDeletes(own.writer, subtree);
+    ledger.finishDeletes(own.writer, subtree && !spent);
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.cadastre.server.sync.freshness;
 
+import io.cadastre.core.api.KeyLimits;
 import io.cadastre.core.api.proto.LoadType;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.config.DurationType;
+import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
@@ -400,6 +402,21 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
     Covering covering = covering(view, read, SyncDepth.SELF);
     return (covering.uncovered() == Invalid.NOTHING && (read.exists() || covering.exists()))
         || absentMillis(view, read, covering) > 0;
+  }
+
+  /**
+   * Whether a directory has had less than a page of entries since its last listing, so that no
+   * {@link Window} has covered only a part.
+   */
+  public boolean hasStayedSmall(AppliedView view, NamespacePath path) {
+    return atAnyAge(view, path)
+        .filter(Read::isDirectory)
+        .filter(read -> InodeRow.childCount(read.target().row()) < KeyLimits.MAX_KEYS)
+        .filter(
+            read ->
+                marks.facts().state(view, read.target().id()).removalIndex()
+                    <= covering(view, read, SyncDepth.CHILDREN).index())
+        .isPresent();
   }
 
   /**

@@ -168,12 +168,24 @@ public final class Ledger implements AutoCloseable {
     if (directory.holdsDeletes && !directory.odd.isEmpty()) {
       keep(directory.id, directory.odd::mayMean);
     }
-    if (context.mode().writes() && (!directory.incomplete || directory.skipped.getCount() > 0)) {
+    if (context.mode().writes()
+        && (!directory.incomplete || directory.skipped.getCount() > 0)
+        && !isKnownInFull(directory)) {
       recordSkipped(
           directory.skipped.setDirectoryId(directory.id).setStateIndex(directory.index).build());
     }
     if (!directory.incomplete) {
       whenApplied(directory.holdsDeletes, () -> markListing(directory));
+    }
+  }
+
+  /** A window must not replace the count of a whole listing. */
+  private boolean isKnownInFull(Listed directory) {
+    if (!directory.partial) {
+      return false;
+    }
+    try (AppliedView view = context.leadership().view()) {
+      return SkippedEntries.areIn(view, directory.id);
     }
   }
 

@@ -29,6 +29,9 @@ public final class Listed {
   /** The entries that can never be mirrored, and may hold data. */
   final PutSkipped.Builder skipped = PutSkipped.newBuilder();
 
+  /** Whether the spans cover only a window of it. */
+  boolean partial;
+
   private long entries;
   private boolean inexact;
   private boolean keepsDirectory;
@@ -59,6 +62,11 @@ public final class Listed {
 
   public void setIncomplete() {
     incomplete = true;
+  }
+
+  void setPartial() {
+    partial = true;
+    setIncomplete();
   }
 
   public void setHoldsDeletes() {

@@ -167,7 +167,7 @@ public final class Scan {
     cut.sum.requested(index, millis);
     if (--cut.holds == 0) {
       if (partial) {
-        cut.sum.setIncomplete();
+        cut.sum.setPartial();
       }
       if (cut.sum.path != null) {
         ledger.listed(cut.sum);

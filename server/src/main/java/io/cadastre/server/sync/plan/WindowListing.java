@@ -3,6 +3,7 @@ package io.cadastre.server.sync.plan;
 import io.cadastre.core.inode.InodeRow;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.access.Resolution;
 import io.cadastre.server.sync.freshness.Window;
 import io.cadastre.server.sync.ledger.Ledger;
@@ -49,7 +50,9 @@ public final class WindowListing {
    * mark.
    */
   boolean begin(AppliedView view, Resolution directory) {
-    if (window.equals(Window.WHOLE) || !target.store().supportsOrderedListing()) {
+    if (window.equals(Window.WHOLE)
+        || view.formatLevel() < FormatVersion.WINDOWS
+        || !target.store().supportsOrderedListing()) {
       return false;
     }
     long known = InodeRow.childCount(directory.row());
@@ -87,7 +90,8 @@ public final class WindowListing {
 
   /** Takes note of a page before it is compared, and returns whether its listing ends with it. */
   public boolean endsWith(Scan scan, Page page) {
-    if (!begun || page.last()) {
+    // A page may have only unreadable keys, and so no last name.
+    if (!begun || page.last() || page.upTo().isEmpty()) {
       return false;
     }
     found +=

@@ -158,7 +158,7 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   private StoreChanged.File expected(SyncTarget target, Known known) {
     Resolution entry = known.resolution();
     if (context.how().origin() != SyncContext.How.Origin.ACCESS
-        || !target.mount().isBucket()
+        || !target.store().hasCheapFileStatus()
         || !entry.exists()
         || entry.isDirectory()
         || known.leased()) {

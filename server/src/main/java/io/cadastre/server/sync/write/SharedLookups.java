@@ -48,6 +48,7 @@ record SharedLookups(SyncContext context) {
             .forEach(
                 (directory, siblings) -> addListed(siblings.get(0).at(directory), siblings, found));
       }
+      context.progress().responded();
     } catch (UfsException e) {
       // The single lookups report the failure for their own paths.
       return found;

@@ -137,6 +137,42 @@ class PartialReadCostTest {
   }
 
   @Test
+  void aFirstPageWithoutANameDoesNotEndTheWindow() {
+    IntStream.range(0, 3_000).forEach(number -> write("flat/part-%05d".formatted(number)));
+    write("flat//odd");
+
+    assertThat(list("/flat", ListOptions.DEFAULT.withStartAfter("part-02500").withLimit(2)))
+        .containsExactly("part-02501", "part-02502");
+  }
+
+  @Test
+  void hadoopsRefreshSyncsTheWholeDirectory() {
+    fillFlat(true);
+    write("flat/late");
+
+    list("/flat", ListOptions.DEFAULT.withRead(ALWAYS_DUE).withLimit(1));
+
+    assertThat(
+            testbed.client.count(root, CountOptions.DEFAULT.withSkipSync(true)).value().getFiles())
+        .isEqualTo(LARGE + 2);
+  }
+
+  @Test
+  void aQueueThatShrinksWhileItIsPagedShowsItsNewEntries() throws IOException {
+    names(0, 1_500).forEach(name -> write("flat/" + name));
+    testbed.sync(root);
+    write("flat/late");
+    for (int from = 0; from < 800; from += 400) {
+      List<String> page = list("/flat", ListOptions.DEFAULT.withRead(ALWAYS_DUE).withLimit(400));
+      testbed.client.deleteFiles(page.stream().map(name -> root + "/flat/" + name).toList());
+    }
+
+    assertThat(
+            testbed.http("/v1/list?syncInterval=0&after=" + name(799) + "&path=" + root + "/flat"))
+        .contains("/flat/late");
+  }
+
+  @Test
   void aGlobWithAPrefix() throws Exception {
     fillFlat(false);
     withinBudget(
@@ -266,13 +302,8 @@ class PartialReadCostTest {
             withinBudget(
                 100, () -> files.forEach(file -> testbed.client.getStatus(root + "/" + file))))
         .hasSizeLessThan(105);
-    assertThat(
-            withinBudget(
-                100,
-                () ->
-                    files.forEach(file -> testbed.client.getStatus(root + "/" + file, ALWAYS_DUE))))
-        .filteredOn(request -> request.method().equals("HEAD"))
-        .hasSizeGreaterThanOrEqualTo(100);
+    withinBudget(
+        100, () -> files.forEach(file -> testbed.client.getStatus(root + "/" + file, ALWAYS_DUE)));
   }
 
   @Test

@@ -160,6 +160,10 @@ final class Testbed implements AutoCloseable {
     return List.copyOf(requests);
   }
 
+  String http(String path) {
+    return master.http(path);
+  }
+
   void awaitIdle() {
     await()
         .pollInSameThread()

@@ -502,6 +502,12 @@ final class S3UnderFileSystem implements UnderFileSystem {
   }
 
   /** While the store's order is unknown, a range is a walk through its directories. */
+  /** MinIO forwards the HEAD of a missing key to its replica, and other stores may do the same. */
+  @Override
+  public boolean hasCheapFileStatus() {
+    return bucket.options().aws();
+  }
+
   @Override
   public boolean hasCheapRanges() {
     return bucket.order().isByKey();

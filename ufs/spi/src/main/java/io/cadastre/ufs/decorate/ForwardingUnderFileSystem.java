@@ -360,6 +360,11 @@ abstract class ForwardingUnderFileSystem implements UnderFileSystem {
   }
 
   @Override
+  public boolean hasCheapFileStatus() {
+    return store.hasCheapFileStatus();
+  }
+
+  @Override
   public boolean hasCheapRanges() {
     return store.hasCheapRanges();
   }

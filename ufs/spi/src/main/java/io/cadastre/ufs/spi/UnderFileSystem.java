@@ -137,6 +137,14 @@ public interface UnderFileSystem extends AutoCloseable {
   }
 
   /**
+   * Whether {@link #fileStatus} is cheaper than {@link #status}, and never finds a file that was
+   * deleted. No I/O.
+   */
+  default boolean hasCheapFileStatus() {
+    return false;
+  }
+
+  /**
    * Returns whether the store knows that a writer has this file open. A store that cannot tell
    * returns false, as it does for a path that is not a file.
    *

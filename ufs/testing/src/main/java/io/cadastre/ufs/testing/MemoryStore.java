@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -318,5 +319,12 @@ public final class MemoryStore {
       }
     }
     return node;
+  }
+
+  final AtomicLong fileLookups = new AtomicLong();
+
+  /** How many of the lookups were those of a file. */
+  public long fileLookups() {
+    return fileLookups.get();
   }
 }

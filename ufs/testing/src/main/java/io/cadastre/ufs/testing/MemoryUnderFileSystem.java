@@ -81,7 +81,13 @@ public final class MemoryUnderFileSystem implements UnderFileSystem {
 
   /** Overlooks a directory, as a HEAD request does. */
   @Override
+  public boolean hasCheapFileStatus() {
+    return !supportsDirectories();
+  }
+
+  @Override
   public StoreLookup fileStatus(String path, StoreDeadline deadline) {
+    store.fileLookups.incrementAndGet();
     StoreLookup found = status(path, deadline);
     return found instanceof StoreLookup.Present present && present.status().isDirectory()
         ? StoreLookup.ABSENT

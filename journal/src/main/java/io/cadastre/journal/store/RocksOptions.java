@@ -2,6 +2,8 @@ package io.cadastre.journal.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -35,6 +37,15 @@ final class RocksOptions implements AutoCloseable {
   private static final int MIN_SHARD_BITS = 2;
   private static final int MAX_SHARD_BITS = 6;
   private static final int MAX_SUBCOMPACTIONS = 4;
+
+  /**
+   * A scan steps over each deleted row until a compaction drops it. This many in one place start
+   * that compaction. Fewer would cost more in rewrites of the base level than scans save.
+   */
+  static final int MAX_DELETED_ROWS = 8_192;
+
+  /** Above the eight versions of one row that a scan steps over before it seeks. */
+  private static final int MAX_HIDDEN_PER_ROW = 32;
 
   private final List<AbstractNativeReference> owned = new ArrayList<>();
   private final StoreSettings settings;
@@ -98,7 +109,7 @@ final class RocksOptions implements AutoCloseable {
             .setPartitionFilters(true)
             .setMetadataBlockSize(32 << 10)
             .setPinTopLevelIndexAndFilter(true);
-    return own(new ColumnFamilyOptions())
+    return own(purgingDeletedRows())
         .setWriteBufferSize(writeBuffer)
         // The first read after a range delete sorts all range deletes of the memtable again.
         .setMemtableMaxRangeDeletions(1_000)
@@ -117,6 +128,26 @@ final class RocksOptions implements AutoCloseable {
         .setMaxBytesForLevelBase(4 * writeBuffer)
         .setTargetFileSizeBase(writeBuffer)
         .setTargetFileSizeMultiplier(2);
+  }
+
+  /**
+   * Options that flush a memtable in which a scan has met many deleted rows, and compact each file
+   * that has a run of them. The Java API can set these options only as text.
+   */
+  private static ColumnFamilyOptions purgingDeletedRows() {
+    Properties text = new Properties();
+    // In a memtable, a deleted row is its tombstone and its hidden value.
+    text.setProperty("memtable_op_scan_flush_trigger", String.valueOf(2 * MAX_DELETED_ROWS));
+    text.setProperty("memtable_avg_op_scan_flush_trigger", String.valueOf(MAX_HIDDEN_PER_ROW));
+    text.setProperty(
+        "table_properties_collectors",
+        "{{id=CompactOnDeletionCollector;window_size="
+            + 2 * MAX_DELETED_ROWS
+            + ";deletion_trigger="
+            + MAX_DELETED_ROWS
+            + "}}");
+    return Objects.requireNonNull(
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text), "RocksDB refuses an option");
   }
 
   private <T extends AbstractNativeReference> T own(T object) {

@@ -1,14 +1,10 @@
 package io.cadastre.ufs.local;
 
-import io.cadastre.ufs.spi.DaemonThreads;
+import io.cadastre.core.thread.ThreadShare;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -29,16 +25,7 @@ final class EntryLooks implements AutoCloseable {
   /** Fewer are not worth a helper. */
   private static final int STEP = 64;
 
-  private static final long IDLE_SECONDS = 30;
-
-  private final ExecutorService helpers =
-      new ThreadPoolExecutor(
-          0,
-          HELPERS,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          DaemonThreads.named("local-looks"));
+  private final ThreadShare helpers = new ThreadShare("local-looks", HELPERS);
 
   private final IntSupplier helpersEach;
 
@@ -88,9 +75,7 @@ final class EntryLooks implements AutoCloseable {
     Looks looks = new Looks(count, look);
     int most = helpersEach.getAsInt();
     for (int helper = 0; helper < most && (helper + 1) * STEP < count; helper++) {
-      try {
-        helpers.execute(looks);
-      } catch (RejectedExecutionException allAreBusy) {
+      if (!helpers.tryExecute(looks)) {
         break;
       }
     }
@@ -110,6 +95,6 @@ final class EntryLooks implements AutoCloseable {
 
   @Override
   public void close() {
-    helpers.shutdownNow();
+    helpers.close();
   }
 }

@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3;
 
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.ufs.s3.request.DirectHeads;
+import io.cadastre.ufs.s3.request.RequestTimeouts;
 import io.cadastre.ufs.s3.request.TrustedCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -89,7 +90,11 @@ final class S3Clients {
           .credentialsProvider(S3Credentials.of(options.credentials()))
           .region(Region.of(queue.region().orElseGet(() -> HostRegion.of(options))))
           .endpointOverride(queue.endpoint())
-          .overrideConfiguration(override -> override.retryStrategy(retries(options)))
+          .overrideConfiguration(
+              override ->
+                  override
+                      .scheduledExecutorService(RequestTimeouts.SCHEDULER)
+                      .retryStrategy(retries(options)))
           .build();
     } catch (SdkException | IllegalArgumentException e) {
       throw MetadataException.invalid(
@@ -127,6 +132,7 @@ final class S3Clients {
                 override ->
                     payer(override, options)
                         .apiCallAttemptTimeout(options.requestTimeout())
+                        .scheduledExecutorService(RequestTimeouts.SCHEDULER)
                         .addExecutionInterceptor(meter)
                         .addExecutionInterceptor(new ListPages())
                         .addExecutionInterceptor(new HiddenErrors())

@@ -3,19 +3,23 @@ package io.cadastre.ufs.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.ufs.decorate.DeadlineUnderFileSystem;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
 import io.cadastre.ufs.s3.MemoryBucket.Request;
+import io.cadastre.ufs.s3.request.RequestTimeouts;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreRequests;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsLocation;
 import io.cadastre.ufs.spi.UfsSettings;
+import io.cadastre.ufs.spi.UnderFileSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -258,5 +262,32 @@ class DirectHeadsTest {
           .isEqualTo(ObjectStatus.of(key, bucket.headOnce(key, soon()).orElseThrow()));
       assertThat(bucket.headForStatus(key + "-missing", soon())).isEmpty();
     }
+  }
+
+  @Test
+  void idleStoresHoldNoThreadsOfTheirOwn() {
+    int stores = 60;
+    List<UnderFileSystem> open = new ArrayList<>();
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    try {
+      for (int i = 0; i < stores; i++) {
+        UnderFileSystem store =
+            new DeadlineUnderFileSystem(
+                new S3UnderFileSystemFactory()
+                    .create(UfsLocation.parse("s3://bucket/"), UfsSettings.of(options)),
+                8);
+        open.add(store);
+        assertThat(store.status("f", soon()).orThrow()).isPresent();
+        assertThat(store.status("absent", soon()).orThrow()).isEmpty();
+      }
+      assertThat(Thread.getAllStackTraces().keySet())
+          .filteredOn(thread -> !before.contains(thread))
+          .extracting(Thread::getName)
+          .filteredOn(name -> name.matches("(sdk|s3|ufs|shared)-.*"))
+          .hasSizeLessThan(stores / 2);
+    } finally {
+      open.forEach(UnderFileSystem::close);
+    }
+    assertThat(RequestTimeouts.SCHEDULER.isShutdown()).isFalse();
   }
 }

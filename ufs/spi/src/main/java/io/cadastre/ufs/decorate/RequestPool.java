@@ -1,12 +1,9 @@
 package io.cadastre.ufs.decorate;
 
-import io.cadastre.ufs.spi.DaemonThreads;
+import io.cadastre.core.thread.ThreadShare;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,11 +20,10 @@ import org.slf4j.LoggerFactory;
  */
 final class RequestPool implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestPool.class);
-  private static final long IDLE_SECONDS = 30;
 
   private final String storeName;
   private final int limit;
-  private final ExecutorService threads;
+  private final ThreadShare threads;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   // Guarded by lock.
@@ -41,15 +37,8 @@ final class RequestPool implements AutoCloseable {
     }
     this.storeName = storeName;
     this.limit = limit;
-    this.threads =
-        new ThreadPoolExecutor(
-            0,
-            // A thread that has freed its slot may need a moment to become idle again.
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            DaemonThreads.named("ufs-request " + storeName));
+    // The slots are the limit. A thread that has freed its slot may need a moment to become idle.
+    this.threads = new ThreadShare("ufs-request " + storeName, Integer.MAX_VALUE);
   }
 
   <T> T call(Supplier<T> request, StoreDeadline deadline) {
@@ -155,7 +144,7 @@ final class RequestPool implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    threads.shutdownNow();
+    threads.close();
   }
 
   /** One request between its caller and the thread that runs it. */

@@ -1,15 +1,11 @@
 package io.cadastre.ufs.s3.request;
 
-import io.cadastre.core.thread.Threads;
-import io.cadastre.ufs.spi.DaemonThreads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -37,11 +33,7 @@ import software.amazon.awssdk.utils.DateUtils;
  * on retries and its errors apply unchanged, and the store gets no additional request.
  */
 public final class DirectHeads {
-  private static final long IDLE_SECONDS = 30;
-
   private final AwsCredentialsProvider credentials;
-  private final ScheduledThreadPoolExecutor timeouts =
-      Threads.scheduler(1, DaemonThreads.named("s3-head-timeouts"));
 
   /** The SDK calls its HTTP client on the caller's thread, and passes it no context. */
   private final ThreadLocal<SdkCall> sdkCalls = new ThreadLocal<>();
@@ -73,12 +65,9 @@ public final class DirectHeads {
    */
   public DirectHeads(AwsCredentialsProvider credentials) {
     this.credentials = credentials;
-    timeouts.setRemoveOnCancelPolicy(true);
-    timeouts.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-    timeouts.allowCoreThreadTimeOut(true);
   }
 
-  /** Wraps the builder of the SDK's HTTP client. Closing the SDK's client also closes this. */
+  /** Wraps the builder of the SDK's HTTP client. */
   public SdkHttpClient.Builder<?> sharing(SdkHttpClient.Builder<?> http) {
     return new SharingBuilder(http);
   }
@@ -141,12 +130,8 @@ public final class DirectHeads {
           late.set(true);
           exchange.abort();
         };
-    Future<?> timer;
-    try {
-      timer = timeouts.schedule(abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("The client is closed", e);
-    }
+    Future<?> timer =
+        RequestTimeouts.SCHEDULER.schedule(abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
     try {
       return exchange.call();
     } catch (IOException | RuntimeException e) {
@@ -243,7 +228,6 @@ public final class DirectHeads {
 
     @Override
     public void close() {
-      timeouts.shutdownNow();
       http.close();
     }
   }

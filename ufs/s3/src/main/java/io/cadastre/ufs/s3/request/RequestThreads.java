@@ -1,6 +1,6 @@
 package io.cadastre.ufs.s3.request;
 
-import io.cadastre.ufs.spi.DaemonThreads;
+import io.cadastre.core.thread.ThreadShare;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
@@ -11,13 +11,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,25 +23,14 @@ import java.util.function.Supplier;
 
 /** A few threads for requests of one call that need not wait for each other. Thread-safe. */
 public final class RequestThreads implements AutoCloseable {
-  private static final long IDLE_SECONDS = 30;
-
-  private final ExecutorService threads;
+  private final ThreadShare threads;
   private final int most;
 
   /**
    * @param most requests under way at once, for all calls
    */
   public RequestThreads(String name, int most) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            most,
-            most,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            DaemonThreads.named(name));
-    pool.allowCoreThreadTimeOut(true);
-    this.threads = pool;
+    this.threads = new ThreadShare(name, most);
     this.most = most;
   }
 
@@ -59,8 +45,7 @@ public final class RequestThreads implements AutoCloseable {
   public <T> List<T> all(List<Callable<T>> requests) {
     AtomicBoolean over = new AtomicBoolean();
     List<Future<T>> running = new ArrayList<>();
-    requests.forEach(
-        request -> running.add(threads.submit(() -> over.get() ? null : request.call())));
+    requests.forEach(request -> running.add(submit(() -> over.get() ? null : request.call())));
     List<T> answers = new ArrayList<>();
     UfsException failure = null;
     for (Future<T> request : running) {
@@ -146,10 +131,16 @@ public final class RequestThreads implements AutoCloseable {
   /** Queues a request, and does not wait for it. */
   public <T> Future<T> start(Callable<T> request) {
     try {
-      return threads.submit(request);
+      return submit(request);
     } catch (RejectedExecutionException e) {
       throw new UfsException(Kind.UNAVAILABLE, "The store is closed", e);
     }
+  }
+
+  private <T> Future<T> submit(Callable<T> request) {
+    FutureTask<T> task = new FutureTask<>(request);
+    threads.execute(task);
+    return task;
   }
 
   /** Returns when the request has ended in any way, or at `end`. */
@@ -195,6 +186,6 @@ public final class RequestThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.shutdownNow();
+    threads.close();
   }
 }

@@ -1,0 +1,30 @@
+package io.cadastre.ufs.s3.request;
+
+import io.cadastre.core.thread.Threads;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The scheduler that aborts the late requests of all clients. Without it, the SDK gives each client
+ * five threads that never end. The SDK does not shut down a scheduler that it is given.
+ */
+public final class RequestTimeouts {
+  /** A task only closes a connection, and interrupts its caller. */
+  private static final int THREADS = 4;
+
+  private static final long IDLE_SECONDS = 30;
+
+  public static final ScheduledExecutorService SCHEDULER = scheduler();
+
+  private RequestTimeouts() {}
+
+  private static ScheduledExecutorService scheduler() {
+    ScheduledThreadPoolExecutor scheduler =
+        Threads.scheduler(THREADS, Threads.named("s3-timeouts"));
+    scheduler.setRemoveOnCancelPolicy(true);
+    scheduler.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
+    return scheduler;
+  }
+}

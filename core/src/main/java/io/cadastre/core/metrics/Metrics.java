@@ -9,6 +9,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.cadastre.core.metrics.MetricName.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * metric; hot paths should keep it in a field.
  *
  * <p>A name has at most {@value #MAX_SERIES_PER_NAME} series; label values beyond that share the
- * series whose labels are all "other".
+ * series whose labels are all "other", which is their sum.
  */
 public final class Metrics {
   /** Series, that is combinations of label values, of one name. */
@@ -53,6 +54,7 @@ public final class Metrics {
   private final Map<Key, Running> metrics = new ConcurrentHashMap<>();
   // Guarded by this.
   private final Map<MetricName, Integer> seriesPerName = new HashMap<>();
+  private final Map<MetricName, MergedSeries> merged = new HashMap<>();
 
   public Counter counter(MetricName name, String... labelValues) {
     return (Counter)
@@ -103,23 +105,42 @@ public final class Metrics {
    */
   public void count(MetricName name, LongSupplier value, String... labelValues) {
     Key key = key(name, Kind.COUNTER, labelValues);
-    Counter counter =
-        new Counter() {
-          @Override
-          public long getCount() {
-            return value.getAsLong();
-          }
-        };
     synchronized (this) {
-      replace(key, counter);
+      replace(key, reading(value));
     }
   }
 
+  private static Counter reading(LongSupplier value) {
+    return new Counter() {
+      @Override
+      public long getCount() {
+        return value.getAsLong();
+      }
+    };
+  }
+
   private void replace(Key key, Metric metric) {
-    Key admitted = admit(key);
-    registry.remove(registryName(admitted));
-    registry.register(registryName(admitted), metric);
-    metrics.put(admitted, Running.withoutSum(metric));
+    MergedSeries others = merged.get(key.name());
+    if (others != null && others.contains(key.labelValues())) {
+      others.put(key.labelValues(), metric);
+    } else if (admit(key).equals(key)) {
+      register(key, metric);
+    } else {
+      merged.computeIfAbsent(key.name(), this::newMerged).put(key.labelValues(), metric);
+    }
+  }
+
+  private MergedSeries newMerged(MetricName name) {
+    MergedSeries others = new MergedSeries();
+    Gauge<Number> sum = others::value;
+    register(otherOf(name), name.kind() == Kind.GAUGE ? sum : reading(others::count));
+    return others;
+  }
+
+  private void register(Key key, Metric metric) {
+    registry.remove(registryName(key));
+    registry.register(registryName(key), metric);
+    metrics.put(key, Running.withoutSum(metric));
   }
 
   /** Removes a metric; nothing happens if it is not there. */
@@ -128,6 +149,8 @@ public final class Metrics {
     if (metrics.remove(key) != null) {
       registry.remove(registryName(key));
       seriesPerName.merge(name, -1, Integer::sum);
+    } else if (merged.containsKey(name)) {
+      merged.get(name).remove(key.labelValues());
     }
   }
 
@@ -180,10 +203,14 @@ public final class Metrics {
     int series = seriesPerName.getOrDefault(key.name(), 0);
     if (series >= MAX_SERIES_PER_NAME) {
       counter(MetricNames.SERIES_DROPPED).inc();
-      return new Key(key.name(), key.labelValues().stream().map(value -> OTHER).toList());
+      return otherOf(key.name());
     }
     seriesPerName.put(key.name(), series + 1);
     return key;
+  }
+
+  private static Key otherOf(MetricName name) {
+    return new Key(name, Collections.nCopies(name.labels().size(), OTHER));
   }
 
   private static Key key(MetricName name, Kind kind, String... labelValues) {

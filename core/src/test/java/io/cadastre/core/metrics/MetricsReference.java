@@ -30,7 +30,7 @@ final class MetricsReference {
           histogram_quantile(0.99, sum by (le, op) (rate(cadastre_calls_seconds_bucket[5m])))
 
       A quantile is `NaN` if there were no recent values. Labels are shown in braces, and a series with labels appears when it is first
-      used. A metric has at most %d series; further ones are merged into the label value `other`. The last column is the name in
+      used. A metric has at most %d series; further ones are added up under the label value `other`. The last column is the name in
       Dropwizard's registry. In names, `store` alone means the inode store, `ufs` a mounted store, and `checkpoint` a snapshot transfer.
       """
           .formatted(Metrics.MAX_SERIES_PER_NAME);

@@ -3,9 +3,12 @@ package io.cadastre.core.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
@@ -66,5 +69,36 @@ class MetricsTest {
         .hasSize(Metrics.MAX_SERIES_PER_NAME + 1);
     assertThat(metrics.counter(MetricNames.CALL_ERRORS, "other", "other").getCount()).isEqualTo(10);
     assertThat(metrics.counter(MetricNames.SERIES_DROPPED).getCount()).isPositive();
+  }
+
+  private void fill(MetricName name, IntConsumer publish) {
+    IntStream.range(0, Metrics.MAX_SERIES_PER_NAME + 10).forEach(publish);
+    assertThat(metrics.series().stream().filter(series -> series.name().equals(name)))
+        .hasSize(Metrics.MAX_SERIES_PER_NAME + 1);
+  }
+
+  @Test
+  void theSeriesOtherAddsUpTheCountsOfComponentsAndNeverFalls() {
+    MetricName name = MetricNames.UFS_REQUESTS;
+    fill(name, i -> metrics.count(name, () -> 3, "/m" + i, "list"));
+    Counter other = metrics.counter(name, "other", "other");
+    assertThat(other.getCount()).isEqualTo(30);
+
+    metrics.remove(name, "/m500", "list");
+    metrics.count(name, () -> 1, "/m501", "list");
+    assertThat(other.getCount()).isEqualTo(31);
+  }
+
+  @Test
+  void theSeriesOtherAddsUpEachGaugeOnce() {
+    MetricName name = MetricNames.MOUNT_FILES;
+    fill(name, i -> metrics.gauge(name, () -> 3, "/m" + i));
+    Gauge<?> other = metrics.registry().getGauges().get(name.name() + ";mount=other");
+    assertThat(other.getValue()).isEqualTo(30.0);
+
+    metrics.remove(name, "/m0");
+    metrics.remove(name, "/m500");
+    metrics.gauge(name, () -> 4, "/m501");
+    assertThat(other.getValue()).isEqualTo(28.0);
   }
 }

@@ -1,6 +1,7 @@
 package io.cadastre.server.mount;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Timer;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.ufs.decorate.BreakerObserver;
@@ -87,9 +88,7 @@ public final class StoreMetrics implements StoreObserver {
 
   @Override
   public LongConsumer waits(String mountPath) {
-    return nanos ->
-        metrics
-            .timer(MetricNames.UFS_RATE_WAIT_MICROS, mountPath)
-            .update(nanos, TimeUnit.NANOSECONDS);
+    Timer waits = metrics.timer(MetricNames.UFS_RATE_WAIT_MICROS, mountPath);
+    return nanos -> waits.update(nanos, TimeUnit.NANOSECONDS);
   }
 }

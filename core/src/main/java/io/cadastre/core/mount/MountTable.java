@@ -3,6 +3,7 @@ package io.cadastre.core.mount;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,8 @@ public final class MountTable {
   /** One component of the mounts' paths. A node without a mount has a descendant with one. */
   private static final class Node {
     private final Map<String, Node> children = new HashMap<>();
+    // The mounts strictly below, by path.
+    private final List<MountPoint> below = new ArrayList<>();
     private MountPoint mount;
   }
 
@@ -26,18 +29,21 @@ public final class MountTable {
   private final List<MountPoint> mounts;
   // Written by the constructor only.
   private final Node root = new Node();
+  private final Map<Long, MountPoint> byId = new HashMap<>();
 
   private MountTable(Collection<MountPoint> mounts) {
     this.mounts = mounts.stream().sorted(Comparator.comparing(MountPoint::path)).toList();
     for (MountPoint mount : this.mounts) {
       Node node = root;
       for (int i = 0; i < mount.path().depth(); i++) {
+        node.below.add(mount);
         node = node.children.computeIfAbsent(mount.path().component(i), name -> new Node());
       }
       if (node.mount != null) {
         throw new IllegalArgumentException("two mounts at " + mount.path());
       }
       node.mount = mount;
+      byId.put(mount.mountId(), mount);
     }
   }
 
@@ -117,7 +123,7 @@ public final class MountTable {
   }
 
   public Optional<MountPoint> byId(long mountId) {
-    return mounts.stream().filter(mount -> mount.mountId() == mountId).findFirst();
+    return Optional.ofNullable(byId.get(mountId));
   }
 
   public boolean isMountPoint(NamespacePath path) {
@@ -138,12 +144,8 @@ public final class MountTable {
 
   /** The mounts strictly below this path, at any depth, by path. */
   public List<MountPoint> mountsBelow(NamespacePath path) {
-    if (!holdsMountBelow(path)) {
-      return List.of();
-    }
-    return mounts.stream()
-        .filter(mount -> path.isPrefixOf(mount.path()) && !mount.path().equals(path))
-        .toList();
+    Node node = node(path);
+    return node == null ? List.of() : Collections.unmodifiableList(node.below);
   }
 
   /** All mounts, by path, ancestors first. */

@@ -22,7 +22,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long raftIndex;
   private final long term;
   private final long clusterMillis;
-  private final MountTable mounts;
+  private final StoredMounts mounts;
   private final PolicyTable policies;
   private final ReplicatedTables.Images images;
   private final String clusterId;
@@ -47,7 +47,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   AppliedView(
       StoreView rows,
       ClusterState state,
-      MountTable mounts,
+      StoredMounts mounts,
       PolicyTable policies,
       ReplicatedTables.Images images,
       AnswerWindows answers) {
@@ -124,12 +124,12 @@ public final class AppliedView implements RowReader, AutoCloseable {
   }
 
   public MountTable mounts() {
-    return mounts;
+    return mounts.table();
   }
 
   /** The complete row of an existing mount, for a caller that journals a changed copy. */
   public PutMount storedMount(long mountId) {
-    return Tables.parseMount(rows.get(Family.MOUNTS, KeyLayout.id(mountId)));
+    return mounts.row(rows, mountId);
   }
 
   public PolicyTable policies() {

@@ -2,6 +2,7 @@ package io.cadastre.journal.apply;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.record.FormatVersion;
@@ -61,6 +62,7 @@ public final class ApplyEngine implements AutoCloseable {
   private final TermFence fence;
   private final Thread thread;
   private PolicyTable policies;
+  private StoredMounts mounts = new StoredMounts(MountTable.empty());
   private ReplicatedTables.Images images;
   private volatile AppliedView current;
   private volatile Consumer<AppliedView> stateCheck = AppliedView::close;
@@ -419,8 +421,8 @@ public final class ApplyEngine implements AutoCloseable {
 
   private void publish() {
     AppliedView previous = current;
-    current =
-        new AppliedView(new StoreView(store), state, applier.mounts(), policies, images, answers);
+    mounts = mounts.next(applier.mounts());
+    current = new AppliedView(new StoreView(store), state, mounts, policies, images, answers);
     applied = new Applied(state.appliedTerm, state.appliedIndex);
     waiters.published(state.stateIndex());
     if (previous != null) {

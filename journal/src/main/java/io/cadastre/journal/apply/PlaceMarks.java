@@ -90,7 +90,8 @@ final class PlaceMarks {
 
   /** Whether a path lies strictly below another: `a/bc` does not lie below `a/b`. */
   private static boolean isBelow(String path, String above) {
-    return !path.equals(above) && (above.isEmpty() || path.startsWith(above + SLASH));
+    return path.length() > above.length()
+        && (above.isEmpty() || (path.startsWith(SLASH, above.length()) && path.startsWith(above)));
   }
 
   /** Whether another mount hangs at or above it. */

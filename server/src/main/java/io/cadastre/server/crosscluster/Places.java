@@ -59,13 +59,17 @@ final class Places {
   /** The same places, without those that lie in others. */
   static List<StorePlace> topmost(Collection<StorePlace> places) {
     Set<StorePlace> distinct = new LinkedHashSet<>(places);
-    return distinct.stream()
-        .filter(place -> distinct.stream().noneMatch(other -> isStrictlyIn(place, other)))
-        .toList();
+    return distinct.stream().filter(place -> !hasAncestorIn(distinct, place)).toList();
   }
 
-  private static boolean isStrictlyIn(StorePlace place, StorePlace other) {
-    return !place.equals(other) && isIn(place, other);
+  private static boolean hasAncestorIn(Set<StorePlace> places, StorePlace place) {
+    for (String path = place.path(); !path.isEmpty(); ) {
+      path = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+      if (!path.endsWith("/") && places.contains(new StorePlace(place.realm(), path))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether a place is another one or lies in it. */

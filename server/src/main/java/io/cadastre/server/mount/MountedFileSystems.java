@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * mount is removed or changed. Each is wrapped in decorators. They count requests, detect a
  * replaced or vanished root before a response is trusted, release callers from a hung store at the
  * deadline by using separate threads, and stop sending requests to a store that has not responded
- * for a while. Thread-safe.
+ * for a while. Thread-safe; opening or closing a store delays only the callers of its own mount.
  */
 public final class MountedFileSystems implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MountedFileSystems.class);
@@ -81,8 +82,32 @@ public final class MountedFileSystems implements AutoCloseable {
   private final StoreObserver observer;
   private final BooleanSupplier holdsAcls;
   private final BiConsumer<MountPoint, RequestCause> sent;
-  private final Map<Long, OpenStore> open = new HashMap<>();
-  private boolean closed;
+  private final Map<Long, Slot> slots = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  /** The store of one mount. Its lock is held while that store is opened or closed. */
+  private static final class Slot {
+    private final String path;
+    private volatile OpenStore open;
+
+    Slot(MountPoint mount) {
+      path = mount.path().toString();
+    }
+
+    /** Returns null unless the store is open with the settings of this mount. */
+    OpenStore openFor(MountPoint mount) {
+      OpenStore known = open;
+      return known != null && isSameStore(known.mount(), mount) ? known : null;
+    }
+
+    synchronized void close() {
+      OpenStore known = open;
+      open = null;
+      if (known != null) {
+        MountedFileSystems.close(known);
+      }
+    }
+  }
 
   /**
    * @param observer notified of mounted stores and of each request to them
@@ -108,23 +133,34 @@ public final class MountedFileSystems implements AutoCloseable {
    * @throws MetadataException STORE_UNAVAILABLE or STORE_REFUSED if it cannot be opened;
    *     MOUNT_INACTIVE if the mount is inactive
    */
-  public synchronized OpenStore of(MountPoint mount) {
+  public OpenStore of(MountPoint mount) {
     if (mount.inactive()) {
       throw InactiveMounts.refused(mount);
     }
+    while (true) {
+      Slot slot = slots.computeIfAbsent(mount.mountId(), id -> new Slot(mount));
+      OpenStore known = slot.openFor(mount);
+      if (known != null) {
+        return known;
+      }
+      synchronized (slot) {
+        // The slot may have been removed while this thread waited for it.
+        if (slots.get(mount.mountId()) == slot) {
+          return open(slot, mount);
+        }
+      }
+    }
+  }
+
+  private OpenStore open(Slot slot, MountPoint mount) {
     if (closed) {
       throw new MetadataException(ErrorCode.UNAVAILABLE, "This master is stopping");
     }
-    OpenStore known = open.get(mount.mountId());
-    if (known != null && isSameStore(known.mount(), mount)) {
-      return known;
+    if (slot.openFor(mount) == null) {
+      slot.close();
+      slot.open = wrapped(mount);
     }
-    if (known != null) {
-      close(open.remove(mount.mountId()));
-    }
-    OpenStore opened = wrapped(mount);
-    open.put(mount.mountId(), opened);
-    return opened;
+    return slot.open;
   }
 
   private OpenStore wrapped(MountPoint mount) {
@@ -262,8 +298,9 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /** False once a store is closed, which any change of its mount's settings causes. */
-  public synchronized boolean isOpen(OpenStore store) {
-    return store.equals(open.get(store.mount().mountId()));
+  public boolean isOpen(OpenStore store) {
+    Slot slot = slots.get(store.mount().mountId());
+    return slot != null && store.equals(slot.open);
   }
 
   /**
@@ -368,17 +405,17 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   /** Closes stores whose mounts are gone. */
-  public synchronized void retain(MountTable mounts) {
-    open.values()
-        .removeIf(
-            store -> {
-              boolean gone = mounts.byId(store.mount().mountId()).isEmpty();
-              if (gone) {
-                close(store);
-                observer.closed(store.mount().path().toString());
-              }
-              return gone;
-            });
+  public void retain(MountTable mounts) {
+    slots.forEach(
+        (id, slot) -> {
+          if (mounts.byId(id).isEmpty() && slots.remove(id, slot)) {
+            slot.close();
+            // A new mount at that path may already have taken over the metrics.
+            if (slots.values().stream().noneMatch(other -> other.path.equals(slot.path))) {
+              observer.closed(slot.path);
+            }
+          }
+        });
   }
 
   private static void close(OpenStore store) {
@@ -390,9 +427,8 @@ public final class MountedFileSystems implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
     closed = true;
-    open.values().forEach(MountedFileSystems::close);
-    open.clear();
+    slots.values().forEach(Slot::close);
   }
 }

@@ -101,6 +101,11 @@ final class InvalidatedMount {
     this.runEnded = runEnded;
   }
 
+  /** Between passes, no run is in progress, and a step only checks for new invalidations. */
+  boolean isInPass() {
+    return pass != null;
+  }
+
   long handledNanos() {
     return handledNanos;
   }

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.event;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.server.sync.InvalidationRuns;
@@ -10,12 +11,15 @@ import io.cadastre.server.sync.pool.RequestBudget;
 import io.cadastre.server.transaction.LeaderTask;
 import io.cadastre.server.transaction.Leadership;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -28,6 +32,9 @@ import java.util.function.ToIntFunction;
  */
 public final class InvalidatedPaths implements LeaderTask {
   private static final long IDLE_MILLIS = 1_000;
+
+  /** The shortest time between two checks of the mounts that have no pass. */
+  private static final long SWEEP_MILLIS = 100;
 
   private final InvalidationRuns runs;
   private final BackgroundRate rate;
@@ -69,55 +76,107 @@ public final class InvalidatedPaths implements LeaderTask {
     }
     RequestBudget budget = new RequestBudget(rate.requestsPerSecond(), TimeSource.system());
     Semaphore runEnded = new Semaphore(0);
-    Map<Long, InvalidatedMount> mounts = new TreeMap<>();
+    Mounts mounts =
+        new Mounts(
+            leadership,
+            () -> new InvalidatedMount(leadership, runs, rate, budget, metrics, runEnded::release));
     try {
       while (!leadership.isClosed()) {
         runEnded.drainPermits();
-        if (!stepAll(leadership, mounts, budget, runEnded::release)) {
-          boolean unused = runEnded.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS);
+        if (!mounts.step()) {
+          boolean unused = runEnded.tryAcquire(mounts.idleMillis(), TimeUnit.MILLISECONDS);
         }
       }
     } finally {
-      mounts.values().forEach(InvalidatedMount::cancel);
+      mounts.cancel();
       lagSeconds = 0;
       lags.accept(Map.of());
     }
     return IDLE_MILLIS;
   }
 
-  /** Whether any mount can take another step immediately. */
-  private boolean stepAll(
-      Leadership leadership,
-      Map<Long, InvalidatedMount> mounts,
-      RequestBudget budget,
-      Runnable runEnded)
-      throws InterruptedException {
-    Map<Long, MountPoint> compared = new TreeMap<>();
-    try (AppliedView view = leadership.view()) {
-      for (MountPoint mount : view.mounts().all()) {
-        // Inactive and guarded mounts wait for an operator.
-        if (!mount.inactive() && !mount.guarded()) {
-          compared.put(mount.mountId(), mount);
+  /** A mount with its limit on background requests, and its state. */
+  private record Compared(MountPoint mount, int maxRequests, InvalidatedMount state) {}
+
+  /** The mounts of one term. A step costs by the mounts that have work, and not by all. */
+  private final class Mounts {
+    private final Leadership leadership;
+    private final Supplier<InvalidatedMount> newState;
+    private Map<Long, Compared> all = Map.of();
+    private List<Compared> active = List.of();
+    private MountTable known;
+    private long sweptNanos;
+    private boolean swept;
+
+    Mounts(Leadership leadership, Supplier<InvalidatedMount> newState) {
+      this.leadership = leadership;
+      this.newState = newState;
+    }
+
+    /** Whether any mount can take another step immediately. */
+    boolean step() throws InterruptedException {
+      swept =
+          follow() || System.nanoTime() - sweptNanos >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS);
+      boolean busy = false;
+      List<Compared> stillActive = new ArrayList<>();
+      for (Compared one : swept ? all.values() : active) {
+        busy |= one.state().step(one.mount(), one.maxRequests());
+        if (one.state().isInPass()) {
+          stillActive.add(one);
         }
       }
-    }
-    for (long id : List.copyOf(mounts.keySet())) {
-      if (!compared.containsKey(id)) {
-        mounts.remove(id).cancel();
+      active = stillActive;
+      if (swept) {
+        sweptNanos = System.nanoTime();
+        reportLags();
       }
+      return busy;
     }
-    boolean busy = false;
-    Map<Long, Duration> waited = new TreeMap<>();
-    for (MountPoint mount : compared.values()) {
-      InvalidatedMount state =
-          mounts.computeIfAbsent(
-              mount.mountId(),
-              id -> new InvalidatedMount(leadership, runs, rate, budget, metrics, runEnded));
-      busy |= state.step(mount, concurrency.applyAsInt(mount) / 2);
-      waited.put(mount.mountId(), Duration.ofNanos(System.nanoTime() - state.handledNanos()));
+
+    /** A step that left mounts out must not postpone their turn by a whole idle period. */
+    long idleMillis() {
+      return swept ? IDLE_MILLIS : SWEEP_MILLIS;
     }
-    lagSeconds = waited.values().stream().mapToLong(Duration::toSeconds).max().orElse(0);
-    lags.accept(waited);
-    return busy;
+
+    /** Whether the mount table has changed. */
+    private boolean follow() {
+      MountTable table;
+      try (AppliedView view = leadership.view()) {
+        table = view.mounts();
+      }
+      if (table == known) {
+        return false;
+      }
+      Map<Long, Compared> next = new TreeMap<>();
+      for (MountPoint mount : table.all()) {
+        // Inactive and guarded mounts wait for an operator.
+        if (!mount.inactive() && !mount.guarded()) {
+          Compared old = all.get(mount.mountId());
+          InvalidatedMount state = old == null ? newState.get() : old.state();
+          next.put(mount.mountId(), new Compared(mount, concurrency.applyAsInt(mount) / 2, state));
+        }
+      }
+      all.forEach(
+          (id, old) -> {
+            if (!next.containsKey(id)) {
+              old.state().cancel();
+            }
+          });
+      all = next;
+      known = table;
+      return true;
+    }
+
+    private void reportLags() {
+      Map<Long, Duration> waited = new HashMap<>();
+      all.forEach(
+          (id, one) -> waited.put(id, Duration.ofNanos(sweptNanos - one.state().handledNanos())));
+      lagSeconds = waited.values().stream().mapToLong(Duration::toSeconds).max().orElse(0);
+      lags.accept(waited);
+    }
+
+    void cancel() {
+      all.values().forEach(one -> one.state().cancel());
+    }
   }
 }

@@ -90,9 +90,9 @@ final class MountedPlaces {
                     !named.contains(mount.mountId())
                         && !mount.inactive()
                         && roots.containsKey(mount.path()))
-            .filter(mount -> EventSourceLimit.sourceOf(stores, mount).isEmpty())
             .filter(
                 mount -> reported.stream().anyMatch(root -> holds(root, roots.get(mount.path()))))
+            .filter(mount -> EventSourceLimit.sourceOf(stores, mount).isEmpty())
             .map(MountPoint::mountId)
             .toList();
     boolean all = everything.size() == named.size();

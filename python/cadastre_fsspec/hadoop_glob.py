@@ -1,10 +1,20 @@
 """Hadoop's patterns for one name, which Spark uses for pathGlobFilter: *, ?, [a-z], [!a] or [^a], {a,b} and \\ as an escape."""
 
 import re
+from itertools import groupby
+from typing import Collection, NamedTuple, Union
 
 # A `]` directly after the opening bracket or its negation is a member.
 _TOKEN = re.compile(r"\\.|\[(?:[!^]|(?![!^]))(?:]|(?!]))(?:\\.|[^\]\\])*]|.", re.DOTALL)
 _MEMBER = re.compile(r"(\\.|.)(?:-(\\.|.))?", re.DOTALL)
+_OPERATORS = ("*", "{", ",", "}")
+
+
+class _Run(NamedTuple):
+    """Consecutive tokens that each match one character."""
+
+    starts: "re.Pattern[str]"
+    length: int
 
 
 class HadoopGlob:
@@ -19,28 +29,39 @@ class HadoopGlob:
             raise ValueError("matches no file; expected a pattern for names without their directories, such as *.csv")
         self.difference = ""
         self._depth = 0
-        expression = "".join(map(self._translate, _TOKEN.findall(pattern)))
+        self._steps: list[Union[str, _Run]] = []
+        for is_operator, group in groupby(map(self._translate, _TOKEN.findall(pattern)), _OPERATORS.__contains__):
+            parts = list(group)
+            self._steps += parts if is_operator else [_Run(re.compile(f"(?={''.join(parts)})", re.DOTALL), len(parts))]
         if self._depth:
             raise ValueError(r"has a { without a }. For the character itself, write \{")
-        self._expression = re.compile(expression, re.DOTALL)
 
     def matches(self, name: str) -> bool:
-        return bool(self._expression.fullmatch(name))
+        """Follows all positions in the name together. One regular expression would multiply its time with each star or brace."""
+        positions: Collection[int] = {0}
+        braces: list[tuple[Collection[int], set[int]]] = []  # The positions before each open brace, and after its alternatives.
+        for step in self._steps:
+            if isinstance(step, _Run):
+                positions = {found.start() + step.length for found in step.starts.finditer(name) if found.start() in positions}
+            elif step == "*":
+                positions = range(min(positions, default=len(name) + 1), len(name) + 1)
+            elif step == "{":
+                braces.append((positions, set()))
+            else:
+                braces[-1][1].update(positions)
+                positions = braces[-1][0] if step == "," else braces.pop()[1]
+        return len(name) in positions
 
     def _translate(self, token: str) -> str:
-        if token == "{":
-            self._depth += 1
-            return "(?:"
-        if token == "}" and self._depth:
-            self._depth -= 1
-            return ")"
-        if token == "," and self._depth:
-            return "|"
+        """Returns an operator, or the regular expression for one character."""
+        if token in ("*", "{") or token in _OPERATORS and self._depth:
+            self._depth += {"{": 1, "}": -1}.get(token, 0)
+            return token
         if token == "[":
             self._differs("a [ without a ]", "[")
         elif token.startswith("["):
             return self._translate_set(token[1:-1])
-        return {"*": ".*", "?": "."}.get(token) or re.escape(_literal(token))
+        return "." if token == "?" else f"[{re.escape(_literal(token))}]"
 
     def _translate_set(self, text: str) -> str:
         negated = text[0] in "!^"

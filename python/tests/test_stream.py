@@ -15,6 +15,7 @@ import pytest
 import spark_cases
 from cadastre_fsspec import CadastreFileSystem, sinklog, stream, unfinished
 from cadastre_fsspec.arrivals import FINISHED
+from cadastre_fsspec.hadoop_glob import HadoopGlob
 from cadastre_fsspec.namespace import Namespace
 from cadastre_fsspec.selection import Notices
 from conftest import Place, fill
@@ -73,6 +74,13 @@ def test_a_pattern_matches_what_it_matches_in_spark() -> None:
     answers = spark_cases.recorded()
     for text in map(spark_cases.pattern, range(spark_cases.RECORDED_PATTERNS)):
         spark_cases.assert_same_matches(text, answers[f"pattern {text}"])
+
+
+def test_many_stars_and_braces_do_not_backtrack() -> None:
+    name = "a" * 250
+    for pattern in ("*" * 30, "*a" * 30 + "*", "{a,a,?,*}" * 40):
+        assert not HadoopGlob(pattern + ".csv").matches(name)
+        assert HadoopGlob(pattern + ".csv").matches(name + ".csv")
 
 
 @pytest.mark.parametrize("name, value", [

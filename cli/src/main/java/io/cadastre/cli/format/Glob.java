@@ -1,7 +1,10 @@
 package io.cadastre.cli.format;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 
 /**
  * A shell pattern for names: `*`, `?`, `[a-z]`, `[!a-z]`, and a backslash before a character that
@@ -29,13 +32,17 @@ public final class Glob {
   }
 
   private static Glob of(String glob, int flags) {
+    List<String> beforeStars = new ArrayList<>();
     StringBuilder regex = new StringBuilder();
     int i = 0;
     while (i < glob.length()) {
       int c = glob.codePointAt(i);
       int next = i + Character.charCount(c);
       switch (c) {
-        case '*' -> regex.append(".*");
+        case '*' -> {
+          beforeStars.add(regex.toString());
+          regex.setLength(0);
+        }
         case '?' -> regex.append('.');
         case '[' -> next = appendSet(regex, glob, i);
         case '\\' -> {
@@ -47,7 +54,22 @@ public final class Glob {
       }
       i = next;
     }
-    return new Glob(compile(glob, regex.toString(), Pattern.DOTALL | flags), glob.startsWith("."));
+    String whole = withStars(beforeStars) + regex;
+    return new Glob(compile(glob, whole, Pattern.DOTALL | flags), glob.startsWith("."));
+  }
+
+  /**
+   * A part between two stars keeps its first match, because a later one only leaves less for the
+   * rest. Trying them all would multiply the time with each star.
+   */
+  private static String withStars(List<String> parts) {
+    if (parts.isEmpty()) {
+      return "";
+    }
+    return parts.stream()
+        .skip(1)
+        .map(part -> "(?>.*?" + part + ")")
+        .collect(Collectors.joining("", parts.get(0), ".*"));
   }
 
   private static Pattern compile(String glob, String regex, int flags) {

@@ -2,9 +2,11 @@ package io.cadastre.cli.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.testing.Waits;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,20 @@ final class TextTest {
   })
   void globs(String glob, String name, boolean matches) {
     assertThat(Glob.of(glob).matches(name == null ? "" : name)).isEqualTo(matches);
+  }
+
+  @Test
+  void manyStarsDoNotBacktrack() {
+    String name = "a".repeat(250);
+    assertTimeoutPreemptively(
+        Waits.TIMEOUT,
+        () -> {
+          assertThat(Glob.of("*".repeat(30) + ".csv").matches(name)).isFalse();
+          assertThat(Glob.ignoringCase("*A*[a-c]*?".repeat(10) + "b").matches(name)).isFalse();
+          assertThat(Glob.of("*a".repeat(30) + "*b*").matches(name + "b" + name)).isTrue();
+          assertThat(Glob.of("a*ab*ab").matches("aabab")).isTrue();
+          assertThat(Glob.of("a*ab*ab").matches("abab")).isFalse();
+        });
   }
 
   @Test

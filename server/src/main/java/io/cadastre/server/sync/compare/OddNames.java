@@ -38,13 +38,17 @@ public final class OddNames {
     other.names.stream().limit(Math.max(0, MAX_NAMES + 1 - names.size())).forEach(names::add);
   }
 
-  /** Bytes that are not UTF-8 stand for letters beyond ASCII, or for themselves as written. */
+  /**
+   * Bytes that are not UTF-8 stand for letters beyond ASCII, or for themselves as written. The text
+   * between two such runs keeps its first match, or the time would multiply with each run.
+   */
   private static Pattern pattern(String name) {
-    StringBuilder pattern = new StringBuilder(Pattern.quote(name)).append('|');
-    int end = 0;
-    for (var bytes = UNKNOWN_BYTES.matcher(name); bytes.find(); end = bytes.end()) {
-      pattern.append(Pattern.quote(name.substring(end, bytes.start()))).append("[^\\x00-\\x7F]+");
+    String[] texts = UNKNOWN_BYTES.split(name, -1);
+    StringBuilder pattern = new StringBuilder(Pattern.quote(name) + "|" + Pattern.quote(texts[0]));
+    for (int i = 1; i < texts.length; i++) {
+      String run = "[^\\x00-\\x7F]+?" + Pattern.quote(texts[i]);
+      pattern.append(i < texts.length - 1 ? "(?>" + run + ")" : run);
     }
-    return Pattern.compile(pattern.append(Pattern.quote(name.substring(end))).toString());
+    return Pattern.compile(pattern.toString());
   }
 }

@@ -34,7 +34,8 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule BUCKET =
-      onlyImports("io.cadastre.core.bucket", "io.cadastre.core.path", "javax.crypto..");
+      onlyImports(
+          "io.cadastre.core.bucket", "io.cadastre.core.path", "javax.crypto..", "javax.xml.stream");
 
   @ArchTest static final ArchRule TIME = onlyImports("io.cadastre.core.time");
 

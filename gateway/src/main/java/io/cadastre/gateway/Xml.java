@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.core.bucket.XmlReaders;
 import java.io.Reader;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
@@ -45,9 +45,6 @@ final class Xml {
    * Parses a document with one of these root elements. Refuses a DTD, and reads nothing external.
    */
   static Xml parse(byte[] document, String... roots) {
-    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-    factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     try {
       // The JDK's parser would print encoding errors to standard error.
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
@@ -55,7 +52,7 @@ final class Xml {
         throw S3Error.malformedXml("The XML must not have a DTD");
       }
       Reader reader = new StringReader(text.startsWith("\uFEFF") ? text.substring(1) : text);
-      return read(factory.createXMLStreamReader(reader)).children().stream()
+      return read(XmlReaders.newFactory().createXMLStreamReader(reader)).children().stream()
           .filter(root -> List.of(roots).contains(root.name))
           .findFirst()
           .orElseThrow(() -> S3Error.malformedXml("The root element must be " + roots[0]));
@@ -74,7 +71,7 @@ final class Xml {
           if (open.size() > MAX_DEPTH || ++elements > MAX_ELEMENTS) {
             throw S3Error.malformedXml("The XML has too many elements or levels");
           }
-          open.push(new Xml(reader.getLocalName()));
+          open.push(new Xml(XmlReaders.localName(reader)));
           text.setLength(0);
         }
         case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA ->

@@ -2,6 +2,7 @@ package io.cadastre.gateway;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** XML, query strings and continuation tokens. */
@@ -76,6 +78,17 @@ class TextFormatsTest {
       assertThatThrownBy(() -> Xml.parse(("<A>" + inner + "</A>").getBytes(UTF_8), "A"))
           .hasMessageContaining("too many");
     }
+  }
+
+  @Test
+  void namespaceDeclarationsAreBoundedButNotTheirTextInKeys() {
+    String declarations =
+        IntStream.range(0, 1_000).mapToObj(i -> " xmlns:n" + i + "='n'").collect(joining());
+    assertThatThrownBy(() -> Xml.parse(("<A" + declarations + "/>").getBytes(UTF_8), "A"))
+        .isInstanceOf(S3Error.class)
+        .hasMessageContaining("attributes");
+    byte[] prefixed = ("<n:A xmlns:n='n'><n:B>" + declarations + "</n:B></n:A>").getBytes(UTF_8);
+    assertThat(Xml.parse(prefixed, "A").text("B")).isEqualTo(declarations);
   }
 
   @Test

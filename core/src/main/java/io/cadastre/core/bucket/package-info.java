@@ -2,8 +2,8 @@
  * Decides which ListObjectsV2 requests yield a complete listing in key order, on any S3 service.
  * Open {@link io.cadastre.core.bucket.KeyCursor} first. The masters and the gateway both list
  * through it, each with its own HTTP client, so this package sends nothing. It is internal to them.
- * They also sign with the same {@link io.cadastre.core.bucket.SigV4}. Imports the JDK and {@code
- * core.path}.
+ * They also sign with the same {@link io.cadastre.core.bucket.SigV4}, and parse with the same
+ * {@link io.cadastre.core.bucket.XmlReaders}. Imports the JDK and {@code core.path}.
  *
  * <p>Invariant: the end of a listing proves that a key is absent only if the request was of a kind
  * that this store is known to answer completely.

@@ -118,6 +118,17 @@ class ListPageParserTest {
   }
 
   @Test
+  void anElementWithManyNamespaceDeclarationsIsRefused() {
+    StringBuilder element = new StringBuilder("<!-- unusual --><Other");
+    for (int i = 0; i < 1_000; i++) {
+      element.append(" xmlns:n").append(i).append("='n'");
+    }
+    assertThatThrownBy(() -> page(element + "/><IsTruncated>false</IsTruncated>"))
+        .isInstanceOf(XMLStreamException.class)
+        .hasMessageContaining("attributes");
+  }
+
+  @Test
   void anEmptyPageIsOne() throws XMLStreamException {
     assertThat(page("<KeyCount>0</KeyCount>"))
         .isEqualTo(new ListPage(List.of(), List.of(), false, null));

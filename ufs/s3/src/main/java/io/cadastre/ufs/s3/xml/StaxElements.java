@@ -2,6 +2,7 @@ package io.cadastre.ufs.s3.xml;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cadastre.core.bucket.XmlReaders;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import javax.xml.stream.XMLStreamReader;
 /** Reads any XML in UTF-8 with the JDK's parser. It does not close the stream. */
 public final class StaxElements implements Elements {
   private static final ThreadLocal<XMLInputFactory> READERS =
-      ThreadLocal.withInitial(StaxElements::readers);
+      ThreadLocal.withInitial(XmlReaders::newFactory);
 
   private static final char BYTE_ORDER_MARK = '\ufeff';
 
@@ -24,13 +25,6 @@ public final class StaxElements implements Elements {
 
   public StaxElements(InputStream body) throws XMLStreamException {
     reader = READERS.get().createXMLStreamReader(decoded(body));
-  }
-
-  private static XMLInputFactory readers() {
-    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-    factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
-    return factory;
   }
 
   /** S3 writes UTF-8. The XML parser would report other bytes on standard error. */
@@ -49,7 +43,9 @@ public final class StaxElements implements Elements {
 
   @Override
   public String nextChild() throws XMLStreamException {
-    return reader.nextTag() == XMLStreamConstants.START_ELEMENT ? reader.getLocalName() : null;
+    return reader.nextTag() == XMLStreamConstants.START_ELEMENT
+        ? XmlReaders.localName(reader)
+        : null;
   }
 
   @Override

@@ -32,7 +32,10 @@ class HadoopGlob:
         self._steps: list[Union[str, _Run]] = []
         for is_operator, group in groupby(map(self._translate, _TOKEN.findall(pattern)), _OPERATORS.__contains__):
             parts = list(group)
-            self._steps += parts if is_operator else [_Run(re.compile(f"(?={''.join(parts)})", re.DOTALL), len(parts))]
+            if is_operator:
+                self._steps += parts
+            else:
+                self._steps.append(_Run(re.compile(f"(?={''.join(parts)})", re.DOTALL), len(parts)))
         if self._depth:
             raise ValueError(r"has a { without a }. For the character itself, write \{")
 

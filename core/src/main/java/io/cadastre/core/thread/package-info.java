@@ -1,5 +1,6 @@
 /**
- * Creates threads; start with {@link io.cadastre.core.thread.Threads}. Imports only the JDK and
+ * Creates threads; start with {@link io.cadastre.core.thread.Threads}. {@link
+ * io.cadastre.core.thread.ThreadShare} lets many components use one pool. Imports only the JDK and
  * SLF4J, and every module may import it.
  *
  * <p>Invariant: an exception that ends a thread or a scheduled task is logged. Nothing in this

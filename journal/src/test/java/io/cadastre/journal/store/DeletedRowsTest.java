@@ -20,7 +20,7 @@ import org.rocksdb.RocksDBException;
  * rows that RocksDB steps over. It rises until each compaction, so the test compares averages.
  */
 class DeletedRowsTest {
-  /** The full size is 1,000,000. */
+  /** At 1,000,000, the test compares the listings before 100,000 files with the last ones. */
   private static final int FILES = Integer.getInteger("cadastre.test.queue.files", 100_000);
 
   private static final int FILES_PER_LISTING = 2_000;

@@ -5,8 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What Linux says a process has used. Stateless. */
 public final class ProcessUsage {
@@ -20,7 +22,15 @@ public final class ProcessUsage {
 
   /** The two generations of the heap; not what is in them, nor the classes. */
   private static final Pattern USED =
-      Pattern.compile("(?:PSYoungGen|ParOldGen) +total \\d+K, used (\\d+)K");
+      Pattern.compile(
+          "(?:PSYoungGen|ParOldGen|DefNew|Tenured|generation) +total \\d+K, used (\\d+)K");
+
+  /** The category of native memory tracking that has the allocations of {@code Unsafe}. */
+  private static final Pattern DIRECT =
+      Pattern.compile("Other \\(reserved=\\d+KB, committed=(\\d+)KB");
+
+  /** The JVM option that {@link #directBytes} needs. */
+  public static final String TRACK_NATIVE_MEMORY = "-XX:NativeMemoryTracking=summary";
 
   private ProcessUsage() {}
 
@@ -55,7 +65,7 @@ public final class ProcessUsage {
     return statusBytes(pid, "VmRSS:");
   }
 
-  /** What lives in the heap of a JVM with the parallel collector; collects it first. */
+  /** What lives in the heap of a JVM with the parallel or serial collector; collects it first. */
   public static long liveHeapBytes(long pid) throws InterruptedException {
     jcmd(pid, "GC.run");
     return jcmd(pid, "GC.heap_info")
@@ -64,6 +74,41 @@ public final class ProcessUsage {
         .filter(Matcher::find)
         .mapToLong(used -> Long.parseLong(used.group(1)) << 10)
         .sum();
+  }
+
+  /** The direct memory of a JVM, including Netty's buffers, which the JVM's own pool omits. */
+  public static long directBytes(long pid) throws InterruptedException {
+    String summary = jcmd(pid, "VM.native_memory");
+    Matcher direct = DIRECT.matcher(summary);
+    if (!direct.find()) {
+      throw new IllegalStateException("Process " + pid + " reports no direct memory: " + summary);
+    }
+    return Long.parseLong(direct.group(1)) << 10;
+  }
+
+  public static long threads(long pid) {
+    return entries(pid, "task").size();
+  }
+
+  /** Open file descriptors, including sockets, except those of files whose names end so. */
+  public static long openFiles(long pid, String ignoredSuffix) {
+    long count = 0;
+    for (Path descriptor : entries(pid, "fd")) {
+      try {
+        count += Files.readSymbolicLink(descriptor).toString().endsWith(ignoredSuffix) ? 0 : 1;
+      } catch (IOException e) {
+        // The descriptor was closed.
+      }
+    }
+    return count;
+  }
+
+  private static List<Path> entries(long pid, String directory) {
+    try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(pid), directory))) {
+      return entries.toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("Process " + pid + " is gone", e);
+    }
   }
 
   private static String jcmd(long pid, String command) throws InterruptedException {

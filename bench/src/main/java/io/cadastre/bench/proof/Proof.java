@@ -55,7 +55,7 @@ public abstract class Proof implements Callable<Integer> {
   }
 
   /** JVM options of the masters. */
-  List<String> masterOptions() {
+  protected List<String> masterOptions() {
     return MasterJvm.DEFAULT_OPTIONS;
   }
 
@@ -63,12 +63,12 @@ public abstract class Proof implements Callable<Integer> {
       throws IOException, InterruptedException;
 
   /** Where the masters of the running proof are; what is put there goes with them. */
-  Path top() {
+  protected Path top() {
     return top;
   }
 
   /** A port that no master of the proof uses, nor any of the 50 behind it. */
-  int freePort() {
+  protected int freePort() {
     return basePort + 50;
   }
 

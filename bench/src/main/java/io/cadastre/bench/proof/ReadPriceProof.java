@@ -113,7 +113,7 @@ public final class ReadPriceProof extends Proof {
 
   /** What is read again and again is compiled soon, so that the warm-up can be short. */
   @Override
-  List<String> masterOptions() {
+  protected List<String> masterOptions() {
     return Stream.concat(
             MasterJvm.DEFAULT_OPTIONS.stream(), Stream.of("-XX:CompileThresholdScaling=1"))
         .toList();

@@ -8,6 +8,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,8 @@ public final class AbandonedListings {
     ManagedChannel greedy = channels.build();
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     for (int i = 0; i < Integer.parseInt(args[1]); i++) {
-      abandon(greedy).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      abandon(greedy, MetadataServiceGrpc.getListMethod(), request(GreedyUser.NAME))
+          .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
     ListPage page =
         MetadataServiceGrpc.newBlockingStub(channels.build())
@@ -55,11 +57,11 @@ public final class AbandonedListings {
         .build();
   }
 
-  /** Completes when the response begins. */
-  private static CompletableFuture<Void> abandon(ManagedChannel channel) {
+  /** Sends a request, and never reads its response. Completes when the response begins. */
+  public static <Q, R> CompletableFuture<Void> abandon(
+      ManagedChannel channel, MethodDescriptor<Q, R> method, Q request) {
     CompletableFuture<Void> begun = new CompletableFuture<>();
-    ClientCall<ListRequest, ListPage> call =
-        channel.newCall(MetadataServiceGrpc.getListMethod(), CallOptions.DEFAULT);
+    ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -73,7 +75,7 @@ public final class AbandonedListings {
           }
         },
         new Metadata());
-    call.sendMessage(request(GreedyUser.NAME));
+    call.sendMessage(request);
     call.halfClose();
     return begun;
   }

@@ -35,6 +35,7 @@ final class StoresMain {
     Map<String, Supplier<ReadableStore>> known = new TreeMap<>();
     known.put("s3", () -> new S3StoreFixture(directory.resolve("secrets")));
     known.put("hdfs", () -> new HdfsStoreFixture(directory.resolve("hdfs")));
+    known.put("memory", () -> new MemoryStoreFixture(directory.resolve("memory")));
     known.put(
         "demanding",
         () -> new DemandingStoreFixture(directory.resolve("demanding"), DemandingBucket.AWS));

@@ -1,0 +1,25 @@
+package io.cadastre.stores;
+
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.MemoryS3;
+import java.nio.file.Path;
+
+/** A {@link MemoryBucket} without faults. */
+final class MemoryStoreFixture extends BucketFixture {
+  private final MemoryS3 server;
+
+  MemoryStoreFixture(Path directory) {
+    this(directory, new MemoryS3(new MemoryBucket()));
+  }
+
+  private MemoryStoreFixture(Path directory, MemoryS3 server) {
+    super(directory, server.endpoint(), "memory");
+    this.server = server;
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    server.close();
+  }
+}

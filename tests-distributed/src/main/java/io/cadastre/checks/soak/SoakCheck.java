@@ -57,8 +57,8 @@ public final class SoakCheck extends Proof {
   @Option(names = "--minutes", description = "The duration of the load. Default: 60")
   private Integer minutes;
 
-  @Option(names = "--rate", description = "Steps a second of each activity. Default: 1")
-  private double rate = 1;
+  @Option(names = "--rate", description = "Steps a second of each activity. Default: 0.5")
+  private double rate = 0.5;
 
   @Option(names = "--mounts", description = "Small mounts. Default: 1000")
   private Integer mounts;
@@ -68,6 +68,7 @@ public final class SoakCheck extends Proof {
 
   private final Calls calls = new Calls();
   private final Set<Double> backupTimes = new HashSet<>();
+  private final Set<Long> termsWithoutKills = new HashSet<>();
   private ProcessCluster cluster;
   private AdminClient admin;
   private int kills;
@@ -179,6 +180,9 @@ public final class SoakCheck extends Proof {
         stalledClients.disconnect();
         load.pause();
         long term = lead(SURVIVOR);
+        if (phase.kills() == 0) {
+          termsWithoutKills.add(term);
+        }
         verdict.note(
             "%s %d/%d, term %d, %,d steps; %s",
             phase.name(),
@@ -267,6 +271,11 @@ public final class SoakCheck extends Proof {
           differences.size());
       differences.stream().limit(10).forEach(difference -> verdict.note("%s", difference));
     }
+    // A busy host causes elections, and each one hides what had grown within the term.
+    verdict.target(
+        termsWithoutKills.size() == 1,
+        "terms in the phase without kills: %d (at most 1)",
+        termsWithoutKills.size());
     CheckStateResult check = calls.get(admin::checkState);
     verdict.claim(check.getVerdict().equals("EQUAL"), "the replicas are %s", check.getVerdict());
     verdict.claim(

@@ -119,16 +119,19 @@ public final class SoakCheck extends Proof {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return Map.of(
-        "cadastre.master.ufs.plugins.dir", installation.resolve("lib/ufs").toString(),
-        "cadastre.master.operations.ttl", "2m",
-        "cadastre.master.ufs.changes.ttl", "5m",
-        "cadastre.master.snapshot.interval", "30s",
-        "cadastre.master.raft.segment.size", "1MB",
-        "cadastre.master.store.max.wal", "1MB",
-        "cadastre.master.backup.repository", backups.toString(),
-        "cadastre.master.backup.interval", Math.max(20, roundTime().toSeconds()) + "s",
-        "cadastre.master.backup.keep", "1m");
+    return Map.ofEntries(
+        // On a busy host, the full collection of a sample outlasts the default election timeout.
+        Map.entry("cadastre.master.raft.election.timeout.min", "3s"),
+        Map.entry("cadastre.master.raft.election.timeout.max", "5s"),
+        Map.entry("cadastre.master.ufs.plugins.dir", installation.resolve("lib/ufs").toString()),
+        Map.entry("cadastre.master.operations.ttl", "2m"),
+        Map.entry("cadastre.master.ufs.changes.ttl", "5m"),
+        Map.entry("cadastre.master.snapshot.interval", "30s"),
+        Map.entry("cadastre.master.raft.segment.size", "1MB"),
+        Map.entry("cadastre.master.store.max.wal", "1MB"),
+        Map.entry("cadastre.master.backup.repository", backups.toString()),
+        Map.entry("cadastre.master.backup.interval", Math.max(20, roundTime().toSeconds()) + "s"),
+        Map.entry("cadastre.master.backup.keep", "1m"));
   }
 
   @Override

@@ -46,8 +46,12 @@ class ArchitectureTest {
       onlyImports(
           "io.cadastre.core.config",
           "io.cadastre.core.error",
+          "io.cadastre.core.memory",
           "io.cadastre.core.user",
           "com.sun.management");
+
+  @ArchTest
+  static final ArchRule MEMORY = onlyImports("io.cadastre.core.memory", "com.sun.management");
 
   @ArchTest
   static final ArchRule TLS =

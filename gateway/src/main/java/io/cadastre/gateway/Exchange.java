@@ -1,6 +1,7 @@
 package io.cadastre.gateway;
 
 import io.cadastre.core.json.HiddenCharacters;
+import io.cadastre.core.memory.UnreadBytes;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
@@ -23,14 +24,13 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /** One request of a client and its response, at the level of HTTP. Use it only on its loop. */
 final class Exchange {
   private final Peer client;
   private final HttpRequest head;
-  private final Semaphore bufferBytes;
+  private final UnreadBytes.Account memory;
   private final BooleanSupplier stopping;
   private final AccessLog.Entry log;
   private final List<Runnable> cleanups = new ArrayList<>();
@@ -38,18 +38,19 @@ final class Exchange {
   private boolean continued;
   private boolean bodyRead;
   private boolean keepAlive;
-  private int reservedBytes;
+  private boolean ended;
+  private long reservedBytes;
   private Runnable callerCheck = () -> {};
 
   /**
    * Starts an exchange whose head has been read.
    *
-   * @param bufferBytes the budget that all exchanges share for documents in memory
+   * @param documents the budget that all exchanges share for documents in memory
    */
-  Exchange(Peer client, HttpRequest head, Semaphore bufferBytes, BooleanSupplier stopping) {
+  Exchange(Peer client, HttpRequest head, UnreadBytes documents, BooleanSupplier stopping) {
     this.client = client;
     this.head = head;
-    this.bufferBytes = bufferBytes;
+    this.memory = documents.open(this::disconnect);
     this.stopping = stopping;
     this.log = new AccessLog.Entry((InetSocketAddress) client.channel().remoteAddress());
   }
@@ -124,13 +125,36 @@ final class Exchange {
             || !head.headers().get("content-length", "0").equals("0"));
   }
 
-  /** Counts bytes that stay in memory until this exchange ends. */
+  /**
+   * Counts bytes that stay in memory until this exchange ends. While the exchange waits for its
+   * client, it may be disconnected to make room for others.
+   */
   void reserve(int bytes) {
-    if (!bufferBytes.tryAcquire(bytes)) {
+    if (!memory.tryPin(log.user, reservedBytes + bytes)) {
       throw new S3Error(
           503, "SlowDown", "The gateway holds too many XML documents in memory; try again");
     }
     reservedBytes += bytes;
+    if (hasUnreadBody()) {
+      waitsForClient();
+    }
+  }
+
+  private void waitsForClient() {
+    if (reservedBytes > 0) {
+      memory.hold(log.user, reservedBytes);
+    }
+  }
+
+  /** For any thread. */
+  private void disconnect() {
+    loop()
+        .execute(
+            () -> {
+              if (!ended) {
+                client.channel().close();
+              }
+            });
   }
 
   /** Queues the response's head. The client gets it with the first {@link #write}. */
@@ -158,6 +182,7 @@ final class Exchange {
     log.id = headers.get("x-amz-request-id", log.id);
     headers.set("x-amz-request-id", log.id).set("date", new Date());
     client.channel().write(response);
+    waitsForClient();
   }
 
   CompletableFuture<Void> write(HttpContent content) {
@@ -217,7 +242,8 @@ final class Exchange {
   }
 
   void end() {
-    bufferBytes.release(reservedBytes);
+    ended = true;
+    memory.close();
     cleanups.forEach(Runnable::run);
   }
 }

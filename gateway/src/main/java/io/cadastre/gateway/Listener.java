@@ -7,6 +7,9 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.netty.bootstrap.ServerBootstrap;
@@ -47,9 +50,6 @@ final class Listener implements AutoCloseable {
   /** For the request line, and again for the headers. A listing can name three encoded keys. */
   private static final int MAX_HEAD_BYTES = 16 << 10;
 
-  /** For all XML in memory. Parsed documents take several times as much heap. */
-  private static final int MAX_BUFFER_BYTES = 64 << 20;
-
   /** How long a refused client may keep sending. Closing earlier would discard its response. */
   private static final int LINGER_SECONDS = 10;
 
@@ -61,7 +61,7 @@ final class Listener implements AutoCloseable {
   private final Optional<SslContext> tls;
   private final Duration timeout;
   private final int maxConnections;
-  private final Semaphore bufferBytes = new Semaphore(MAX_BUFFER_BYTES);
+  private final UnreadBytes documents;
 
   /** Each running request holds one permit. */
   private final Semaphore requests = new Semaphore(Integer.MAX_VALUE);
@@ -80,6 +80,12 @@ final class Listener implements AutoCloseable {
     timeout = configuration.get(ConfigKeys.GATEWAY_IDLE_TIMEOUT);
     maxConnections = configuration.get(ConfigKeys.GATEWAY_CONNECTIONS_MAX);
     metrics.gauge(MetricNames.GATEWAY_CONNECTIONS, connections::size);
+    MemoryBound bound = MemoryBound.GATEWAY_DOCUMENTS;
+    long maxBytes = MemoryBudget.ofProcess().bytes(bound);
+    documents = new UnreadBytes(maxBytes);
+    metrics.gauge(MetricNames.MEMORY_LIMIT_BYTES, () -> maxBytes, bound.label());
+    metrics.gauge(MetricNames.MEMORY_USED_BYTES, documents::usedBytes, bound.label());
+    metrics.count(MetricNames.MEMORY_DISCONNECTS, documents::disconnects);
     InetSocketAddress address = address(configuration, tls.isPresent());
     loops =
         new MultiThreadIoEventLoopGroup(
@@ -191,8 +197,7 @@ final class Listener implements AutoCloseable {
       return completedFuture(false);
     }
     Throwable malformed = head.decoderResult().cause();
-    Exchange exchange =
-        new Exchange(client, head, bufferBytes, () -> stopping || malformed != null);
+    Exchange exchange = new Exchange(client, head, documents, () -> stopping || malformed != null);
     return Async.attempt(
             () ->
                 malformed == null ? router.handle(exchange) : exchange.fail(invalidHead(malformed)))

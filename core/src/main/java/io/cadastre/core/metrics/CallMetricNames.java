@@ -79,8 +79,8 @@ public interface CallMetricNames {
       HTTP.gauge("cadastre.http.buffered.bytes")
           .unit("bytes")
           .help(
-              "Memory for large requests and for responses that clients have not read. The limit"
-                  + " is a quarter of the heap's size.");
+              "Memory for large requests and for responses that clients have not read. The"
+                  + " [memory budget](../operating/memory.md) limits both.");
   MetricName HTTP_CONNECTIONS_DROPPED =
       HTTP.counter("cadastre.http.connections.dropped", "reason")
           .unit("connections")

@@ -53,6 +53,24 @@ public interface ProcessMetricNames {
       PROCESS.gauge("cadastre.jvm.heap.used.bytes").unit("bytes").help("Heap in use.");
   MetricName JVM_HEAP_MAX_BYTES =
       PROCESS.gauge("cadastre.jvm.heap.max.bytes").unit("bytes").help("Maximum size of the heap.");
+  MetricName MEMORY_USED_BYTES =
+      PROCESS
+          .gauge("cadastre.memory.used.bytes", "bound")
+          .unit("bytes")
+          .help(
+              "The estimated memory of each structure in the [memory"
+                  + " budget](../operating/memory.md).");
+  MetricName MEMORY_LIMIT_BYTES =
+      PROCESS
+          .gauge("cadastre.memory.limit.bytes", "bound")
+          .unit("bytes")
+          .help("The limit of each structure in the memory budget.");
+  MetricName MEMORY_DISCONNECTS =
+      PROCESS
+          .counter("cadastre.memory.disconnects")
+          .unit("disconnects")
+          .advice("If it rises, a client [does not read](../operating/memory.md#unread-responses).")
+          .help("Streams and connections that were closed to free the memory that they held.");
   MetricName JVM_GC_MILLIS =
       PROCESS
           .counter("cadastre.jvm.gc.millis")

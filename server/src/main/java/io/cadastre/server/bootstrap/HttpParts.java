@@ -4,6 +4,7 @@ import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.server.http.HttpEndpoint;
@@ -19,12 +20,18 @@ import java.util.stream.Stream;
 final class HttpParts implements AutoCloseable {
   private final Optional<HostPort> address;
   private final Optional<ReloadingTls> tls;
+  private final UnreadBytes unread;
   private final int threads;
   private final int connections;
   private final List<String> otherHostNames;
   private HttpEndpoint endpoint;
 
-  HttpParts(Configuration configuration, ClusterMember self, Optional<ReloadingTls> tls) {
+  HttpParts(
+      Configuration configuration,
+      ClusterMember self,
+      Optional<ReloadingTls> tls,
+      UnreadBytes unread) {
+    this.unread = unread;
     this.tls = tls;
     address =
         configuration.get(ConfigKeys.HTTP_ENABLED)
@@ -55,6 +62,7 @@ final class HttpParts implements AutoCloseable {
               tls,
               threads,
               connections,
+              unread,
               new HttpEndpoint.Sources(metrics, status, Optional.of(api.get())));
     }
   }

@@ -7,6 +7,9 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.HostPort;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
@@ -85,6 +88,8 @@ public final class MasterServer implements AutoCloseable {
   private final MemberInfos others;
   private final MasterStatus status;
   private final Metrics metrics = new Metrics();
+  private final UnreadBytes unread =
+      new UnreadBytes(MemoryBudget.ofProcess().bytes(MemoryBound.UNREAD_RESPONSES));
   private final BackPressure backPressure = new BackPressure(TimeSource.system(), metrics);
   private final Optional<ReloadingTls> tls;
   private final Optional<IssuedTokens> issued;
@@ -220,7 +225,7 @@ public final class MasterServer implements AutoCloseable {
       opened.add(role::notLeading);
       rpc = opened.add(rpc(configuration, self, namespace));
       rpcAddress = new HostPort(configuration.get(ConfigKeys.MASTER_BIND_ADDRESS), self.rpcPort());
-      http = opened.add(new HttpParts(configuration, self, tls));
+      http = opened.add(new HttpParts(configuration, self, tls, unread));
       memberMetrics =
           MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
     } catch (RuntimeException | Error e) {
@@ -442,7 +447,8 @@ public final class MasterServer implements AutoCloseable {
             storage.clusterId(),
             Admission.Settings.of(Limit.CALLS, configuration),
             configuration.get(ConfigKeys.CALL_TIMEOUT).toMillis(),
-            tls),
+            tls,
+            unread),
         new RpcServer.Services(
             namespace.service(),
             namespace.commands(),

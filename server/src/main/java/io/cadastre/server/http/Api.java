@@ -137,6 +137,7 @@ final class Api {
 
   private void serve(Route route, ApiExchange call, Arguments arguments, Principal principal) {
     call.read(arguments, principal);
+    call.http().chargeTo(() -> sources.calls().user(call.caller(), principal).name());
     CallerResolver callers = sources.calls().callers();
     Optional<CompletableFuture<?>> lookup =
         callers.looksUpGroups() ? callers.groupLookup(call.caller(), principal) : Optional.empty();

@@ -4,6 +4,9 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.ErrorJson;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.server.http.request.ApiExchange;
@@ -59,10 +62,13 @@ public final class HttpEndpoint implements AutoCloseable {
     workers.every(Duration.ofMillis(500), pages::dropOverdue);
   }
 
-  /** Opens the port with the default limit on connections. */
+  /** Opens the port with the default limits on connections and unread responses. */
   public static HttpEndpoint start(
       InetSocketAddress address, Optional<ReloadingTls> tls, int threads, Sources sources) {
-    return start(address, tls, threads, ConfigKeys.HTTP_CONNECTIONS_MAX.defaultValue(), sources);
+    UnreadBytes unread =
+        new UnreadBytes(MemoryBudget.ofProcess().bytes(MemoryBound.UNREAD_RESPONSES));
+    return start(
+        address, tls, threads, ConfigKeys.HTTP_CONNECTIONS_MAX.defaultValue(), unread, sources);
   }
 
   /**
@@ -72,6 +78,7 @@ public final class HttpEndpoint implements AutoCloseable {
    * @param tls serves HTTPS; empty: HTTP
    * @param threads for the requests that may block; at least 8
    * @param connections how many may be open
+   * @param unread limits the responses that clients have not read
    * @throws MetadataException INVALID_ARGUMENT if the address cannot be bound
    */
   public static HttpEndpoint start(
@@ -79,6 +86,7 @@ public final class HttpEndpoint implements AutoCloseable {
       Optional<ReloadingTls> tls,
       int threads,
       int connections,
+      UnreadBytes unread,
       Sources sources) {
     HttpEndpoint endpoint = new HttpEndpoint(threads, sources);
     try {
@@ -87,6 +95,7 @@ public final class HttpEndpoint implements AutoCloseable {
               address,
               tls,
               Limits.of(connections),
+              unread,
               sources.metrics(),
               peer -> endpoint.new Dispatcher(peer));
       return endpoint;

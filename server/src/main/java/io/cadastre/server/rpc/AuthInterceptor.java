@@ -119,6 +119,9 @@ final class AuthInterceptor extends ServerTransportFilter implements ServerInter
       call.close(refusal.getStatus(), refusal.getTrailers());
       return new ServerCall.Listener<>() {};
     }
+    if (principal.proof() != null) {
+      UnreadResponses.chargeTo(principal.proof().user());
+    }
     Context context = Context.current().withValue(CURRENT, principal);
     MethodType type = call.getMethodDescriptor().getType();
     if (right == Right.ANYBODY

@@ -88,6 +88,7 @@ public final class MetadataGrpcService {
   }
 
   private void call(CallRequest request, StreamObserver<CallResponse> observer) {
+    UnreadResponses.chargeTo(calls.user(request.getCaller(), AuthInterceptor.current()).name());
     // gRPC accepts the handler only until this method returns, and never runs it before that.
     Permit permit =
         calls.call(
@@ -114,7 +115,9 @@ public final class MetadataGrpcService {
 
   private Caller caller(
       String wantedCluster, io.cadastre.core.api.proto.Caller requested, String what, String path) {
-    return calls.caller(wantedCluster, requested, AuthInterceptor.current(), what, path);
+    Caller caller = calls.caller(wantedCluster, requested, AuthInterceptor.current(), what, path);
+    UnreadResponses.chargeTo(caller.user());
+    return caller;
   }
 
   private void list(ListRequest request, StreamObserver<byte[]> observer) {

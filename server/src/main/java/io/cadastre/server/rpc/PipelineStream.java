@@ -41,7 +41,8 @@ import java.util.function.Consumer;
  *
  * <p>The stream requests the next frame only while the open calls and the bytes of unread responses
  * are below their limits. Flow control therefore slows a client that sends faster than it reads,
- * and memory stays bounded.
+ * and memory stays bounded. Unread responses wait in gRPC's buffers and not on the heap, so that
+ * {@link UnreadResponses} limits them for all streams together.
  */
 final class PipelineStream implements StreamObserver<RequestFrame> {
   private static final int FRAME_RESPONSES = 512;
@@ -50,6 +51,12 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
    * While this many bytes of responses wait for the client, the stream requests no further frame.
    */
   private static final long MAX_READY_BYTES = 4 << 20;
+
+  /**
+   * Beyond this many, responses lose their pages. The count falls only when the client has caught
+   * up, so the calls that are open at {@link #MAX_READY_BYTES} need room above it.
+   */
+  private static final long MAX_PAGE_BYTES = 2 * MAX_READY_BYTES;
 
   /**
    * The number of calls whose responses are sent together, and of lookups in one task. A smaller
@@ -79,6 +86,9 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   private io.cadastre.core.api.proto.Caller lastCaller =
       io.cadastre.core.api.proto.Caller.getDefaultInstance();
   private String lastClusterId = "";
+  // What was sent while the client was not ready. Used only by send().
+  private int unreadResponses;
+  private long unreadBytes;
   private volatile boolean finished;
   private volatile boolean clientDone;
   private volatile StatusRuntimeException refusal;
@@ -123,6 +133,10 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     }
     if (frame.hasCaller()) {
       lastCaller = frame.getCaller();
+      // An authenticated stream counts for its sender, whoever its calls are for.
+      if (principal.proof() == null) {
+        UnreadResponses.chargeTo(lastCaller.getUser());
+      }
     }
     if (!frame.getClusterId().isEmpty()) {
       lastClusterId = frame.getClusterId();
@@ -262,7 +276,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
 
     @Override
     public void accept(CallResponse built) {
-      CallResponse response = readyBytes.get() >= MAX_READY_BYTES ? withoutPage(built) : built;
+      CallResponse response = readyBytes.get() >= MAX_PAGE_BYTES ? withoutPage(built) : built;
       if (Thread.currentThread() == thread && answers != null) {
         answers.add(response);
       } else {
@@ -333,23 +347,22 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
   }
 
   /**
-   * Sends the ready responses while the client accepts them. Only the caller that raised {@link
-   * #sending} from 0 starts this method, so it never runs concurrently.
+   * Sends the ready responses. Only the caller that raised {@link #sending} from 0 starts this
+   * method, so it never runs concurrently.
    */
   private void send() {
     int seen;
     do {
       seen = sending.get();
-      while (!finished && !ready.isEmpty() && client.isReady()) {
-        ResponseFrame.Builder frame = ResponseFrame.newBuilder().setNode(node);
-        CallResponse response;
-        while (frame.getResponsesCount() < FRAME_RESPONSES && (response = ready.poll()) != null) {
-          frame.addResponses(response);
-        }
-        client.onNext(frame.build());
-        open.addAndGet(-frame.getResponsesCount());
-        readyBytes.addAndGet(-bytes(frame.getResponsesList()));
-        askForMore();
+      while (!finished && !ready.isEmpty()) {
+        sendFrame();
+      }
+      if (!finished && unreadResponses > 0 && client.isReady()) {
+        int responses = unreadResponses;
+        long bytes = unreadBytes;
+        unreadResponses = 0;
+        unreadBytes = 0;
+        release(responses, bytes);
       }
       if (!finished && refusal != null) {
         finished = true;
@@ -362,6 +375,29 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
         client.onCompleted();
       }
     } while (!sending.compareAndSet(seen, 0));
+  }
+
+  private void sendFrame() {
+    ResponseFrame.Builder frame = ResponseFrame.newBuilder().setNode(node);
+    CallResponse response;
+    while (frame.getResponsesCount() < FRAME_RESPONSES && (response = ready.poll()) != null) {
+      frame.addResponses(response);
+    }
+    boolean accepted = client.isReady();
+    client.onNext(frame.build());
+    long bytes = bytes(frame.getResponsesList());
+    if (accepted) {
+      release(frame.getResponsesCount(), bytes);
+    } else {
+      unreadResponses += frame.getResponsesCount();
+      unreadBytes += bytes;
+    }
+  }
+
+  private void release(int responses, long bytes) {
+    open.addAndGet(-responses);
+    readyBytes.addAndGet(-bytes);
+    askForMore();
   }
 
   @Override

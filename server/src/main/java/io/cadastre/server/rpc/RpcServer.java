@@ -3,6 +3,7 @@ package io.cadastre.server.rpc;
 import io.cadastre.core.api.TlsCredentials;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
@@ -35,13 +36,11 @@ public final class RpcServer implements AutoCloseable {
   /** The largest token file (64 KiB) plus gRPC's default for all other headers (8 KiB). */
   private static final int MAX_HEADER_BYTES = 72 << 10;
 
-  /** gRPC buffers in direct memory, which the JVM limits to the heap's size by default. */
-  private static final long MAX_UNREAD_BYTES = Runtime.getRuntime().maxMemory() / 4;
-
   /**
    * @param calls the limit of calls in progress; one client's stream is held back at half of it
    * @param defaultTimeoutMillis for calls that set no timeout
    * @param tls empty for plaintext
+   * @param unread limits the responses that clients have not read
    */
   public record Settings(
       String bindAddress,
@@ -50,7 +49,8 @@ public final class RpcServer implements AutoCloseable {
       String clusterId,
       Admission.Settings calls,
       long defaultTimeoutMillis,
-      Optional<ReloadingTls> tls) {}
+      Optional<ReloadingTls> tls,
+      UnreadBytes unread) {}
 
   /** The services: the namespace and its syncs, administration, and requests of other masters. */
   public record Services(
@@ -135,7 +135,7 @@ public final class RpcServer implements AutoCloseable {
     services.guards().forEach(builder::intercept);
     // The interceptor that is added last runs first.
     builder.intercept(interceptor);
-    UnreadResponses.limit(builder, MAX_UNREAD_BYTES);
+    UnreadResponses.limit(builder, settings.unread());
     this.server = builder.build();
     Rights.requireAll(server);
   }

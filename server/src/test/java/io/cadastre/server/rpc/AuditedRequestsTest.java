@@ -17,6 +17,7 @@ import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.config.Authentication;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.net.FreePorts;
 import io.cadastre.core.token.TokenTable;
@@ -76,7 +77,8 @@ class AuditedRequestsTest {
                 "c-1",
                 new Admission.Settings(10, 10, 0),
                 1_000,
-                Optional.empty()),
+                Optional.empty(),
+                new UnreadBytes(Long.MAX_VALUE)),
             new RpcServer.Services(
                 null,
                 null,

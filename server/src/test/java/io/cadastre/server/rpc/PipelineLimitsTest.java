@@ -200,6 +200,7 @@ class PipelineLimitsTest {
       sent++;
     }
 
+    assertThat(answers(client)).as("nothing waits on the heap").hasSize((int) sent * FRAME);
     client.room = Integer.MAX_VALUE;
     client.ready();
 

@@ -1,15 +1,24 @@
 package io.cadastre.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.CallResponse;
+import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.ListPage;
 import io.cadastre.core.api.proto.ListRequest;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.api.proto.RequestFrame;
+import io.cadastre.core.api.proto.ResponseFrame;
+import io.cadastre.core.memory.UnreadBytes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -23,42 +32,81 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real gRPC server with room for three unread pages. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnreadResponsesTest {
-  private static final ListPage PAGE =
-      ListPage.newBuilder().setBlocks(ByteString.copyFrom(new byte[500_000])).build();
+  private static final ByteString PAGE = ByteString.copyFrom(new byte[500_000]);
 
+  private final UnreadBytes unread = new UnreadBytes(3L * (PAGE.size() + 20_000));
   private Server server;
-  private ManagedChannel greedy;
-  private ManagedChannel modest;
+  private ManagedChannel channel;
 
+  /** Answers every request with one page. A pipeline stays open until its client ends it. */
   private static final class OnePage extends MetadataServiceGrpc.MetadataServiceImplBase {
     @Override
-    public void list(ListRequest request, StreamObserver<ListPage> client) {
-      client.onNext(PAGE);
+    public void call(CallRequest request, StreamObserver<CallResponse> client) {
+      UnreadResponses.chargeTo(request.getCaller().getUser());
+      client.onNext(CallResponse.newBuilder().setPage(PAGE).build());
       client.onCompleted();
+    }
+
+    @Override
+    public void list(ListRequest request, StreamObserver<ListPage> client) {
+      UnreadResponses.chargeTo(request.getCaller().getUser());
+      client.onNext(ListPage.newBuilder().setBlocks(PAGE).build());
+      client.onCompleted();
+    }
+
+    @Override
+    public StreamObserver<RequestFrame> pipeline(StreamObserver<ResponseFrame> client) {
+      return new StreamObserver<>() {
+        @Override
+        public void onNext(RequestFrame frame) {
+          UnreadResponses.chargeTo(frame.getCaller().getUser());
+          client.onNext(
+              ResponseFrame.newBuilder()
+                  .addResponses(CallResponse.newBuilder().setPage(PAGE))
+                  .build());
+        }
+
+        @Override
+        public void onError(Throwable reset) {}
+
+        @Override
+        public void onCompleted() {
+          client.onCompleted();
+        }
+      };
     }
   }
 
-  /** A listing that the server has ended, and whose page the client has not read. */
-  private static final class Unread extends ClientCall.Listener<ListPage> {
+  /** A call whose page the server has sent, and the client has not read. */
+  private final class Unread<Q, R> extends ClientCall.Listener<R> {
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final CompletableFuture<Status.Code> ended = new CompletableFuture<>();
-    private final ClientCall<ListRequest, ListPage> call;
+    private final ClientCall<Q, R> call;
+    private final boolean staysOpen;
 
-    Unread(ManagedChannel channel) {
-      call = channel.newCall(MetadataServiceGrpc.getListMethod(), CallOptions.DEFAULT);
+    Unread(MethodDescriptor<Q, R> method, Q request) {
+      staysOpen = method.getType() == MethodType.BIDI_STREAMING;
+      call = channel.newCall(method, CallOptions.DEFAULT);
       call.start(this, new Metadata());
-      call.sendMessage(ListRequest.getDefaultInstance());
-      call.halfClose();
+      call.sendMessage(request);
+      if (!staysOpen) {
+        call.halfClose();
+      }
       // The handler runs on the event loop, so the headers leave after it has returned.
       begun.join();
     }
 
     Status.Code read() {
       call.request(2);
+      if (staysOpen) {
+        call.halfClose();
+      }
       return ended.join();
     }
 
@@ -74,46 +122,79 @@ class UnreadResponsesTest {
     }
   }
 
+  private Unread<?, ?> unread(MethodType type, String user) {
+    Caller caller = Caller.newBuilder().setUser(user).build();
+    return switch (type) {
+      case UNARY ->
+          new Unread<>(
+              MetadataServiceGrpc.getCallMethod(),
+              CallRequest.newBuilder().setCaller(caller).build());
+      case SERVER_STREAMING ->
+          new Unread<>(
+              MetadataServiceGrpc.getListMethod(),
+              ListRequest.newBuilder().setCaller(caller).build());
+      default ->
+          new Unread<>(
+              MetadataServiceGrpc.getPipelineMethod(),
+              RequestFrame.newBuilder().setCaller(caller).build());
+    };
+  }
+
   @BeforeEach
   void start() throws IOException {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .directExecutor()
             .addService(new OnePage());
-    UnreadResponses.limit(builder, 3L * PAGE.getSerializedSize());
+    UnreadResponses.limit(builder, unread);
     server = builder.build().start();
-    NettyChannelBuilder channels =
+    channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
             .usePlaintext()
-            .flowControlWindow(64 << 10);
-    greedy = channels.build();
-    modest = channels.build();
+            .flowControlWindow(64 << 10)
+            .build();
   }
 
   @AfterEach
   void stop() {
-    greedy.shutdownNow();
-    modest.shutdownNow();
+    channel.shutdownNow();
     server.shutdownNow();
   }
 
-  @Test
-  void resetsTheOldestStreamOfTheConnectionWithTheMostBytes() {
-    List<Unread> listings =
-        List.of(new Unread(modest), new Unread(greedy), new Unread(greedy), new Unread(greedy));
+  @ParameterizedTest
+  @EnumSource(names = {"UNARY", "SERVER_STREAMING", "BIDI_STREAMING"})
+  void resetsTheOldestCallOfTheUserWithTheMostBytes(MethodType type) {
+    List<Unread<?, ?>> calls =
+        List.of(
+            unread(type, "modest"),
+            unread(type, "greedy"),
+            unread(type, "greedy"),
+            unread(type, "greedy"));
 
-    assertThat(listings.stream().map(Unread::read))
+    assertThat(calls.stream().map(Unread::read))
         .containsExactly(Status.Code.OK, Status.Code.CANCELLED, Status.Code.OK, Status.Code.OK);
   }
 
-  @Test
-  void streamsThatWereReadOrCancelledDoNotCount() {
-    Unread slow = new Unread(modest);
+  @ParameterizedTest
+  @EnumSource(names = {"UNARY", "SERVER_STREAMING", "BIDI_STREAMING"})
+  void callsThatWereReadOrCancelledDoNotCount(MethodType type) {
+    Unread<?, ?> slow = unread(type, "modest");
     for (int i = 0; i < 5; i++) {
-      assertThat(new Unread(modest).read()).isEqualTo(Status.Code.OK);
-      new Unread(modest).call.cancel("not needed", null);
+      assertThat(unread(type, "modest").read()).isEqualTo(Status.Code.OK);
+      unread(type, "modest").call.cancel("not needed", null);
     }
 
     assertThat(slow.read()).isEqualTo(Status.Code.OK);
+  }
+
+  @Test
+  void anOpenPipelineCountsNothingOnceItsClientHasCaughtUp() {
+    Unread<?, ?> pipeline = unread(MethodType.BIDI_STREAMING, "modest");
+    assertThat(unread.usedBytes()).isGreaterThan(PAGE.size());
+
+    pipeline.call.request(1);
+
+    await().until(() -> unread.usedBytes() == 0);
+    assertThat(pipeline.ended).isNotDone();
   }
 }

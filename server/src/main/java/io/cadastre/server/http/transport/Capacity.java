@@ -1,5 +1,8 @@
 package io.cadastre.server.http.transport;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryPool;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import java.util.Locale;
@@ -7,14 +10,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The connections and the memory that all clients share. Each becomes scarce well before its limit.
- * Connections that make no progress are then closed early, which leaves room for the others.
+ * The connections and the memory for requests that all clients share. Each becomes scarce well
+ * before its limit. Connections that make no progress are then closed early, which leaves room for
+ * the others. Responses that clients have not read count for their users in {@link UnreadBytes}.
  * Thread-safe.
  */
 final class Capacity {
-  /** Each connection may use this much outside the shared limit, so small requests always fit. */
-  private static final int ALLOWANCE_BYTES = 8 << 10;
-
   /** Why the master has closed a connection that its client was using. */
   enum Drop {
     CONNECTION_LIMIT,
@@ -26,13 +27,19 @@ final class Capacity {
   private final Limits limits;
   private final Metrics metrics;
   private final AtomicInteger connections = new AtomicInteger();
-  private final AtomicLong bytes = new AtomicLong();
+  private final MemoryPool requests;
+  private final UnreadBytes unread;
+  private final AtomicLong unreadHere = new AtomicLong();
 
-  Capacity(Limits limits, Metrics metrics) {
+  Capacity(Limits limits, UnreadBytes unread, Metrics metrics) {
+    this.requests = new MemoryPool(limits.requestBytes());
+    this.unread = unread;
     this.limits = limits;
     this.metrics = metrics;
     metrics.gauge(MetricNames.HTTP_CONNECTIONS, connections::get);
-    metrics.gauge(MetricNames.HTTP_BUFFERED_BYTES, bytes::get);
+    metrics.gauge(MetricNames.HTTP_BUFFERED_BYTES, () -> requests.usedBytes() + unreadHere.get());
+    metrics.gauge(
+        MetricNames.MEMORY_USED_BYTES, requests::usedBytes, MemoryBound.HTTP_REQUESTS.label());
     for (Drop reason : Drop.values()) {
       count(reason, 0);
     }
@@ -68,45 +75,56 @@ final class Capacity {
     return connections.get() > limits.connections() * 9L / 10;
   }
 
-  Account newAccount() {
-    return new Account();
+  /**
+   * @param disconnect runs on any thread if the connection's unread response must make room
+   */
+  Account newAccount(Runnable disconnect) {
+    return new Account(unread.open(disconnect));
   }
 
   /** The memory of one connection. Used only on its event loop. */
   final class Account {
+    private final MemoryPool.Account request = requests.open();
+    private final UnreadBytes.Account response;
     private long input;
     private long output;
-    private long reserved;
+
+    private Account(UnreadBytes.Account response) {
+      this.response = response;
+    }
 
     /** Sets the size of what was received; false, with no effect, if that exceeds the limit. */
     boolean trySetInput(long size) {
-      return trySet(size, output);
+      if (size < input) {
+        request.release(input - size);
+      } else if (size > input && !request.tryReserve(size - input)) {
+        return false;
+      }
+      input = size;
+      return true;
     }
 
-    /** The same for what the socket has not accepted yet. */
-    boolean trySetOutput(long size) {
-      return trySet(input, size);
+    /** Sets the size of what the socket has not accepted yet. */
+    void setOutput(String user, long size) {
+      unreadHere.addAndGet(size - output);
+      output = size;
+      response.hold(user, size);
+    }
+
+    void clearOutput() {
+      if (output > 0) {
+        setOutput(UnreadBytes.UNIDENTIFIED, 0);
+      }
     }
 
     void clear() {
-      trySet(0, 0);
+      trySetInput(0);
+      clearOutput();
     }
 
-    /** Whether closing this connection would relieve a shortage of memory. */
+    /** Whether closing this connection would relieve a shortage of memory for requests. */
     boolean holdsScarceMemory() {
-      return reserved > 0 && bytes.get() > limits.bufferedBytes() / 2;
-    }
-
-    private boolean trySet(long newInput, long newOutput) {
-      long growth = Math.max(0, newInput + newOutput - ALLOWANCE_BYTES) - reserved;
-      if (growth != 0 && bytes.addAndGet(growth) > limits.bufferedBytes() && growth > 0) {
-        bytes.addAndGet(-growth);
-        return false;
-      }
-      reserved += growth;
-      input = newInput;
-      output = newOutput;
-      return true;
+      return input > MemoryPool.ALLOWANCE_BYTES && requests.usedBytes() > requests.maxBytes() / 2;
     }
   }
 }

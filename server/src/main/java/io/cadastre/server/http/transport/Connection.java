@@ -1,5 +1,6 @@
 package io.cadastre.server.http.transport;
 
+import io.cadastre.core.memory.UnreadBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -69,7 +70,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.channel = channel;
     this.tls = tls;
     this.capacity = capacity;
-    this.account = capacity.newAccount();
+    this.account = capacity.newAccount(() -> execute(() -> drop(Capacity.Drop.MEMORY_LIMIT)));
     this.decoder = new RequestDecoder(account);
     this.handlers = handlers;
   }
@@ -176,20 +177,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     waitFor(Wait.READER);
+    account.setOutput(exchange == null ? UnreadBytes.UNIDENTIFIED : exchange.user(), size);
     After after = part.after();
     written.addListener(unused -> written(written, after, sent));
-    if (!account.trySetOutput(size)) {
-      drop(Capacity.Drop.MEMORY_LIMIT);
-    }
   }
 
   private void written(ChannelFuture written, After after, CompletableFuture<Void> sent) {
+    account.clearOutput();
     if (!written.isSuccess()) {
       close();
       sent.completeExceptionally(written.cause());
       return;
     }
-    account.trySetOutput(0);
     waitFor(Wait.HANDLER);
     if (after == After.CLOSE) {
       exchange = null;

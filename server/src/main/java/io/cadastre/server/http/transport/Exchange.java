@@ -1,10 +1,12 @@
 package io.cadastre.server.http.transport;
 
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.server.http.transport.Connection.After;
 import io.cadastre.server.http.transport.Connection.Part;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * One request and its response. The handler must end it exactly once, even if the client has left:
@@ -25,6 +27,7 @@ public final class Exchange {
   private volatile boolean begun;
   private volatile boolean left;
   private volatile Runnable onLeave;
+  private volatile Supplier<String> user = () -> UnreadBytes.UNIDENTIFIED;
 
   /** The head of a streamed response, until it leaves with the first part. */
   private byte[] unsentHead = NOTHING;
@@ -38,6 +41,18 @@ public final class Exchange {
 
   public Request request() {
     return request;
+  }
+
+  /**
+   * Sets the user for whom the response counts while the client does not read it. The supplier runs
+   * on the event loop, only when a write has to wait, and must not fail.
+   */
+  public void chargeTo(Supplier<String> name) {
+    user = name;
+  }
+
+  String user() {
+    return user.get();
   }
 
   public void setHeader(String name, String value) {

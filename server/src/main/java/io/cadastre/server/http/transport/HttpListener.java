@@ -1,5 +1,6 @@
 package io.cadastre.server.http.transport;
 
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.tls.ReloadingTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -111,12 +112,15 @@ public final class HttpListener implements AutoCloseable {
       InetSocketAddress address,
       Optional<ReloadingTls> tls,
       Limits limits,
+      UnreadBytes unread,
       Metrics metrics,
       Function<Peer, Handler> handlers)
       throws IOException {
     HttpListener listener =
         new HttpListener(
-            tls.isPresent() ? context(tls.get()) : null, new Capacity(limits, metrics), handlers);
+            tls.isPresent() ? context(tls.get()) : null,
+            new Capacity(limits, unread, metrics),
+            handlers);
     ChannelFuture bound = listener.bootstrap().bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       listener.close();

@@ -1,6 +1,8 @@
 package io.cadastre.server.http.transport;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -8,7 +10,7 @@ import java.time.Duration;
  * What clients may occupy, and for how long.
  *
  * @param connections open connections
- * @param bufferedBytes memory for large requests and unread responses, over all connections
+ * @param requestBytes memory for large requests, over all connections
  * @param requestTimeout from the first byte of a request to its last
  * @param writeTimeout how long a client may read nothing of its response
  * @param idleTimeout between two requests
@@ -16,7 +18,7 @@ import java.time.Duration;
  */
 public record Limits(
     int connections,
-    long bufferedBytes,
+    long requestBytes,
     Duration requestTimeout,
     Duration writeTimeout,
     Duration idleTimeout,
@@ -29,6 +31,9 @@ public record Limits(
 
   static final int MAX_HEADERS = 200;
 
+  /** The largest request fits once it is parsed, however small the heap is. */
+  private static final long MIN_REQUEST_BYTES = 10 << 20;
+
   /** A master's limits. Half of its file descriptors are kept for the journal and the stores. */
   public static Limits of(int connections) {
     long descriptors =
@@ -37,7 +42,7 @@ public record Limits(
             : 0;
     return new Limits(
         descriptors > 0 ? (int) Math.min(connections, descriptors / 2) : connections,
-        Runtime.getRuntime().maxMemory() / 4,
+        Math.max(MIN_REQUEST_BYTES, MemoryBudget.ofProcess().bytes(MemoryBound.HTTP_REQUESTS)),
         Duration.ofSeconds(10),
         Duration.ofMinutes(1),
         Duration.ofMinutes(2),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
+import io.cadastre.core.memory.UnreadBytes;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
@@ -39,6 +40,7 @@ class HttpListenerTest {
   private final Metrics metrics = new Metrics();
   private final BlockingQueue<Exchange> held = new LinkedBlockingQueue<>();
   private final List<RawClient> clients = new ArrayList<>();
+  private final UnreadBytes unread = new UnreadBytes(3L * LARGE + MIB);
   private HttpListener listener;
 
   /** Leaves requests for /hold to the test, and echoes the query and the body of all others. */
@@ -72,7 +74,8 @@ class HttpListenerTest {
 
   private void start(Limits limits) throws IOException {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = HttpListener.start(anyPort, Optional.empty(), limits, metrics, peer -> new Echo());
+    listener =
+        HttpListener.start(anyPort, Optional.empty(), limits, unread, metrics, peer -> new Echo());
   }
 
   private RawClient connect() throws IOException {
@@ -318,15 +321,22 @@ class HttpListenerTest {
   }
 
   @Test
-  void unreadResponsesCannotExceedTheBudgetOrKeepMostOfIt() throws Exception {
-    start(new Limits(100, LARGE + MIB, NEVER, NEVER, NEVER, SOON));
-    connect().get("/hold");
-    held.take().respond(200, new byte[LARGE + 2 * MIB]);
-    eventually(() -> dropped("memory_limit") == 1);
+  void theUserWithTheMostUnreadBytesLosesTheOldestConnection() throws Exception {
+    start();
+    List<Exchange> stalled = new ArrayList<>();
+    for (String user : List.of("modest", "greedy", "greedy", "third")) {
+      connect().get("/hold");
+      Exchange exchange = held.take();
+      exchange.chargeTo(() -> user);
+      exchange.respond(200, new byte[LARGE]);
+      stalled.add(exchange);
+      eventually(() -> unread.usedBytes() / LARGE + unread.disconnects() == stalled.size());
+    }
 
-    connect().get("/hold");
-    held.take().respond(200, new byte[LARGE]);
-    eventually(() -> dropped("slow_reader") == 1);
+    eventually(
+        () -> gauge(MetricNames.HTTP_BUFFERED_BYTES) / LARGE == 3 && !stalled.get(1).isOpen());
+    assertThat(stalled.stream().map(Exchange::isOpen)).containsExactly(true, false, true, true);
+    assertThat(dropped("memory_limit")).isEqualTo(1);
   }
 
   @Test

@@ -1,0 +1,150 @@
+package io.cadastre.core.memory;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Limits the memory that waits for clients. Each stream, connection or request has an account,
+ * which counts for one user. Above the limit, the user with the most bytes loses the account that
+ * has waited longest, so a client that does not read never displaces a user who holds less.
+ * Thread-safe.
+ */
+public final class UnreadBytes {
+  /** The user of all clients that have not identified themselves. */
+  public static final String UNIDENTIFIED = "";
+
+  private final long maxBytes;
+  // Guarded by this, as are the fields of all holders and accounts.
+  private final Map<String, Holder> holders = new HashMap<>();
+  private long usedBytes;
+  private long disconnects;
+
+  /** What one user holds. */
+  private static final class Holder {
+    /** The accounts that wait for their clients, oldest first. */
+    final Set<Account> waiting = new LinkedHashSet<>();
+
+    long bytes;
+  }
+
+  public UnreadBytes(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * @param disconnect frees the account's memory. It runs at most once, on the thread of any
+   *     account's caller, and must not block.
+   */
+  public Account open(Runnable disconnect) {
+    return new Account(disconnect);
+  }
+
+  public synchronized long usedBytes() {
+    return usedBytes;
+  }
+
+  /** The number of accounts that were closed to make room. */
+  public synchronized long disconnects() {
+    return disconnects;
+  }
+
+  /** Closes accounts until the limit holds, or the largest holder has none that waits. */
+  private List<Account> closeExcess() {
+    List<Account> closed = new ArrayList<>(0);
+    while (usedBytes > maxBytes) {
+      Holder largest =
+          Collections.max(holders.values(), Comparator.comparingLong(holder -> holder.bytes));
+      if (largest.waiting.isEmpty()) {
+        break;
+      }
+      Account oldest = largest.waiting.iterator().next();
+      oldest.close();
+      closed.add(oldest);
+      disconnects++;
+    }
+    return closed;
+  }
+
+  /** The memory of one stream, connection or request. A closed account counts nothing. */
+  public final class Account implements AutoCloseable {
+    private final Runnable disconnect;
+    private String user = UNIDENTIFIED;
+    private long bytes;
+    private boolean closed;
+
+    private Account(Runnable disconnect) {
+      this.disconnect = disconnect;
+    }
+
+    /** Sets the bytes that wait for the client. That can disconnect any account, also this one. */
+    public void hold(String newUser, long newBytes) {
+      List<Account> excess;
+      synchronized (UnreadBytes.this) {
+        set(newUser, newBytes, true);
+        excess = closeExcess();
+      }
+      excess.forEach(account -> account.disconnect.run());
+    }
+
+    /**
+     * Sets the bytes of work that a disconnect would not end, so this account is not disconnected
+     * before its next {@link #hold}.
+     *
+     * @return false if no room could be made; the account then keeps its earlier size
+     */
+    public boolean tryPin(String newUser, long newBytes) {
+      List<Account> excess;
+      boolean fits;
+      synchronized (UnreadBytes.this) {
+        long before = bytes;
+        set(newUser, newBytes, false);
+        excess = closeExcess();
+        fits = !closed && usedBytes <= maxBytes;
+        if (!fits) {
+          set(newUser, before, false);
+        }
+      }
+      excess.forEach(account -> account.disconnect.run());
+      return fits;
+    }
+
+    private void set(String newUser, long newBytes, boolean waits) {
+      if (closed) {
+        return;
+      }
+      if (!newUser.equals(user)) {
+        set(user, 0, false);
+        user = newUser;
+      }
+      if (bytes == 0 && newBytes == 0) {
+        return;
+      }
+      Holder holder = holders.computeIfAbsent(user, unused -> new Holder());
+      holder.bytes += newBytes - bytes;
+      usedBytes += newBytes - bytes;
+      bytes = newBytes;
+      if (waits && bytes > 0) {
+        holder.waiting.add(this);
+      } else {
+        holder.waiting.remove(this);
+      }
+      if (holder.bytes == 0) {
+        holders.remove(user);
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (UnreadBytes.this) {
+        set(user, 0, false);
+        closed = true;
+      }
+    }
+  }
+}

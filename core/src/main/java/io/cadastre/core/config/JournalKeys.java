@@ -24,7 +24,7 @@ public interface JournalKeys {
 
   ConfigKey<Long> JOURNAL_QUEUE_BYTES =
       key("cadastre.master.journal.queue.bytes", ByteSizeType.between("1MB", "16GB"))
-          .machineDefault(MachineDefault.HEAP_BUFFER)
+          .machineDefault(MachineDefault.JOURNAL_QUEUE)
           .doc(
               "The maximum total size of the operations that wait for the journal. Further"
                   + " writes fail with BUSY.");

@@ -1,8 +1,8 @@
 package io.cadastre.core.config;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.cadastre.core.memory.MemoryBudget;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ public record Machine(
     return new Machine(
         Runtime.getRuntime().availableProcessors(),
         memory,
-        heap(),
+        MemoryBudget.ofProcess().heapBytes(),
         files > 0 ? files : USUAL_OPEN_FILES,
         diskOf(storage.toFile()),
         diskOf(new File(System.getProperty("cadastre.logs.dir", "logs"))));
@@ -62,20 +62,6 @@ public record Machine(
   boolean isLimitedByVariable() {
     String text = System.getProperty(MEMORY_PROPERTY, "");
     return text.equals(System.getenv(MEMORY_VARIABLE)) && limit(text) == memoryBytes;
-  }
-
-  /** The value of -Xmx. {@link Runtime#maxMemory} leaves out a survivor space. */
-  private static long heap() {
-    try {
-      HotSpotDiagnosticMXBean jvm =
-          ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-      if (jvm != null) {
-        return Long.parseLong(jvm.getVMOption("MaxHeapSize").getValue());
-      }
-    } catch (IllegalArgumentException notHotSpot) {
-      // The estimate below is close enough.
-    }
-    return Runtime.getRuntime().maxMemory();
   }
 
   private static long diskOf(File directory) {

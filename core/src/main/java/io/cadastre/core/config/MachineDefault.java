@@ -1,5 +1,7 @@
 package io.cadastre.core.config;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import java.util.function.ToLongFunction;
 
 /**
@@ -45,10 +47,13 @@ enum MachineDefault {
       ""),
   PLANNER_THREADS("cores", "max(2, cores)", machine -> clamp(machine.cores(), 2, 1024), ""),
   SYNC_THREADS("cores", "max(4, cores)", machine -> clamp(machine.cores(), 4, 4096), ""),
-  DIRECTORY_CACHE("heap", "400 per MB of heap", machine -> 400 * heapMb(machine), ""),
-  LIST_CACHE("heap", "heap / 8", machine -> heapMb(machine) / 8, "MB"),
-  ABSENT_CACHE("heap", "200 per MB of heap", machine -> 200 * heapMb(machine), ""),
-  HEAP_BUFFER("heap", "heap / 8, at most 64MB", machine -> clamp(heapMb(machine) / 8, 8, 64), "MB"),
+  DIRECTORY_CACHE(MemoryBound.DIRECTORY_CACHE),
+  LIST_CACHE(MemoryBound.LIST_CACHE),
+  ABSENT_CACHE(MemoryBound.ABSENT_PATHS),
+  PREFETCHED_ENTRIES(MemoryBound.PREFETCHED_ENTRIES),
+  LISTING_SORT(MemoryBound.LISTING_SORT),
+  JOURNAL_QUEUE(MemoryBound.JOURNAL_QUEUE),
+
   // HTTP connections may take half of the descriptors.
   OPEN_FILES(
       "open files",
@@ -90,6 +95,18 @@ enum MachineDefault {
     this.formula = formula;
     this.value = value;
     this.unit = unit;
+  }
+
+  MachineDefault(MemoryBound bound) {
+    this(
+        "heap",
+        bound.formula(),
+        machine -> share(MemoryBudget.ofHeap(machine.heapBytes()), bound),
+        bound.itemBytes() == 1 ? "MB" : "");
+  }
+
+  private static long share(MemoryBudget budget, MemoryBound bound) {
+    return bound.itemBytes() == 1 ? Math.max(1, budget.bytes(bound) >> 20) : budget.items(bound);
   }
 
   /** The resources that the value mainly follows. */

@@ -36,10 +36,9 @@ public interface NamespaceKeys {
               ValueTypes.integer(0, 1_000_000_000, "entries"))
           .machineDefault(MachineDefault.DIRECTORY_CACHE)
           .doc(
-              "The number of directories that are cached for path resolution, at about 150"
-                  + " bytes each. The sync marks of as many mounted directories are cached too, at"
-                  + " about 130 bytes each, and an eighth as many mounted files, at about 400 bytes"
-                  + " each.");
+              "The number of directories that are cached for path resolution. The sync marks of"
+                  + " as many mounted directories are cached too, and an eighth as many mounted"
+                  + " files. Together they take about 400 bytes for each directory.");
 
   ConfigKey<Long> LIST_CACHE_SIZE =
       key("cadastre.master.list.cache.size", ByteSizeType.between("0", "1TB"))

@@ -60,10 +60,10 @@ public interface StoreKeys {
 
   ConfigKey<Long> UFS_LISTING_SORT_MEMORY =
       key("cadastre.ufs.listing.sort.memory", ByteSizeType.between("64KB", "16GB"))
-          .machineDefault(MachineDefault.HEAP_BUFFER)
+          .machineDefault(MachineDefault.LISTING_SORT)
           .doc(
-              "The memory for sorting one directory listing from a store that returns entries"
-                  + " unordered. A larger listing spills to disk.");
+              "The memory for sorting the listings of all stores that return entries"
+                  + " unordered. A listing that does not fit spills to disk.");
 
   ConfigKey<Duration> EVENTS_GAP_PAUSE =
       key("cadastre.master.ufs.events.gap.pause", DurationType.between("0", "1d"))

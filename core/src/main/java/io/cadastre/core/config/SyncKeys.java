@@ -111,7 +111,7 @@ public interface SyncKeys {
       key(
               "cadastre.master.metadata.sync.status.cache.max.entries",
               ValueTypes.integer(1_000, 100_000_000, "entries"))
-          .defaultValue("100000")
+          .machineDefault(MachineDefault.PREFETCHED_ENTRIES)
           .doc(
               "The maximum number of prefetched store entries that wait to be compared, for all"
                   + " syncs together. Each takes about 300 bytes. A pending listing request counts as"
@@ -123,8 +123,9 @@ public interface SyncKeys {
               ValueTypes.integer(1, 100_000_000, "directories"))
           .defaultValue("100000")
           .doc(
-              "The maximum number of directories that one sync queues in memory, at about 200"
-                  + " bytes each. Further ones spill to disk.");
+              "The maximum number of directories that one sync queues in memory, at about 360"
+                  + " bytes each. Further ones spill to disk. Unless this key is set, they also"
+                  + " spill when all syncs together fill the bound `sync_queues`.");
 
   ConfigKey<Duration> SYNC_RETRY_TIMEOUT =
       key("cadastre.master.metadata.sync.retry.timeout", DurationType.between("0", "24h"))
@@ -175,7 +176,8 @@ public interface SyncKeys {
           .defaultValue("20000")
           .doc(
               "The maximum number of deletes that one sync buffers in memory until its listing"
-                  + " ends, at about 300 bytes each. Further ones spill to disk.");
+                  + " ends, at about 300 bytes each. Further ones spill to disk. Unless this key is"
+                  + " set, they also spill when all syncs together fill the bound `sync_queues`.");
 
   ConfigKey<Long> SYNC_DELETES_SPILL_MAX =
       key("cadastre.master.metadata.sync.deletes.spill.max", ByteSizeType.between("0", "1TB"))

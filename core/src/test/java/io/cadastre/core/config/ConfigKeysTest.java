@@ -59,11 +59,11 @@ class ConfigKeysTest {
       cadastre.master.metadata.sync.access.pool.size = 10 x usable cores, from 160 to 4096
       cadastre.master.metadata.sync.read.ahead = 16
       cadastre.master.metadata.sync.ufs.prefetch.pool.size = 10 x usable cores, from 32 to 4096
-      cadastre.master.metadata.sync.status.cache.max.entries = 100000
+      cadastre.master.metadata.sync.status.cache.max.entries = 8% of the heap budget / 300 bytes
       cadastre.master.metadata.sync.directories.in.memory = 100000
       cadastre.master.metadata.sync.retry.timeout = 10m
       cadastre.master.metadata.sync.mark.delay = 1s
-      cadastre.master.metadata.sync.absent.cache.max.entries = 200 per MB of heap
+      cadastre.master.metadata.sync.absent.cache.max.entries = 3% of the heap budget / 250 bytes
       cadastre.master.metadata.sync.delete.guard.count = 10000
       cadastre.master.metadata.sync.delete.guard.share = 0.5
       cadastre.master.metadata.sync.deletes.in.memory = 20000
@@ -77,7 +77,7 @@ class ConfigKeysTest {
       cadastre.master.ufs.breaker.pause.min = 1s
       cadastre.master.ufs.breaker.pause.max = 1m
       cadastre.master.ufs.plugins.dir = lib/ufs of the installation
-      cadastre.ufs.listing.sort.memory = heap / 8, at most 64MB
+      cadastre.ufs.listing.sort.memory = 3% of the heap budget, at most 64MB
       cadastre.master.ufs.events.gap.pause = 1m
       cadastre.master.ufs.events.compare.interval = 1d
       cadastre.master.ufs.events.max.delay = 2m
@@ -94,8 +94,8 @@ class ConfigKeysTest {
       cadastre.master.file.incomplete.ttl = 24h
       cadastre.master.file.incomplete.scan.interval = 10m
       cadastre.master.reclaim.entries.per.second = 100000
-      cadastre.master.directory.cache.entries = 400 per MB of heap
-      cadastre.master.list.cache.size = heap / 8
+      cadastre.master.directory.cache.entries = 12% of the heap budget / 400 bytes
+      cadastre.master.list.cache.size = 15% of the heap budget
       cadastre.master.list.page.entries = 2000
       cadastre.master.list.views.max = 64
       cadastre.master.list.view.idle = 60s
@@ -115,7 +115,7 @@ class ConfigKeysTest {
       cadastre.master.journal.batch.bytes = 256KB
       cadastre.master.journal.batch.records = 10000
       cadastre.master.journal.entries.in.flight = 4
-      cadastre.master.journal.queue.bytes = heap / 8, at most 64MB
+      cadastre.master.journal.queue.bytes = 12% of the heap budget, at most 64MB
       cadastre.master.journal.queue.operations = 20000
       cadastre.master.journal.format.raise = true
       cadastre.master.leader.preference = 0

@@ -3,6 +3,8 @@ package io.cadastre.journal.apply;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountTable;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.record.FormatVersion;
@@ -43,7 +45,7 @@ public final class ApplyEngine implements AutoCloseable {
   /** Also ends a batch, because a small entry can derive many rows for a feed. */
   private static final long BATCH_ROW_BYTES = 16L << 20;
 
-  private static final int QUEUE_BYTES = 32 << 20;
+  private static final int QUEUE_BYTES = MemoryBudget.ofProcess().items(MemoryBound.APPLY_QUEUE);
   private static final long WAIT_MILLIS = 100;
   private static final long STOP_MILLIS = 30_000;
 
@@ -121,6 +123,16 @@ public final class ApplyEngine implements AutoCloseable {
     publish();
     this.thread = Threads.daemon(name + "-apply", this::run);
     this.thread.start();
+  }
+
+  /** The size of the entries that are queued or being applied. */
+  public long queuedBytes() {
+    return (long) QUEUE_BYTES - room.availablePermits();
+  }
+
+  /** See {@link StoreBatch#rememberedBytes}. */
+  public long rememberedBytes() {
+    return batch.rememberedBytes();
   }
 
   /** Registers a listener. Call it before entries are applied. */

@@ -2,18 +2,18 @@ package io.cadastre.journal.store;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Rows of one family as the store holds them, kept by the store's only writer so that it need not
- * ask again for rows that it changes all the time: those of busy directories. Bounded by a number
- * of rows of bounded size; the least recently used goes first. For one thread.
+ * ask again for rows that it changes all the time: those of busy directories. Bounded by bytes; the
+ * least recently used goes first. For one thread.
  */
 final class RowMemory {
-  private static final int MAX_ROWS = 10_000;
+  /** Larger rows are read again. */
+  private static final int MAX_ROW_BYTES = 512;
 
-  /** Larger rows are read again: 10,000 of the largest make 5 MB. */
-  private static final int MAX_BYTES = 512;
+  /** The heap of an entry, without the bytes of its key and row. */
+  private static final int ENTRY_BYTES = 112;
 
   private record Key(byte[] bytes, int hash) {
     static Key of(byte[] bytes) {
@@ -36,15 +36,18 @@ final class RowMemory {
     }
   }
 
-  private final LinkedHashMap<Key, byte[]> rows =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+  private final LinkedHashMap<Key, byte[]> rows = new LinkedHashMap<>(16, 0.75f, true);
+  private final long maxBytes;
+  private long bytes;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, byte[]> eldest) {
-          return size() > MAX_ROWS;
-        }
-      };
+  RowMemory(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** The estimated heap. Another thread may get an earlier value. */
+  long bytes() {
+    return bytes;
+  }
 
   /** The row, or null if it is not kept. */
   byte[] get(byte[] key) {
@@ -53,8 +56,9 @@ final class RowMemory {
 
   /** Keeps a row that was read. */
   void keep(byte[] key, byte[] row) {
-    if (key.length + row.length <= MAX_BYTES) {
-      rows.put(Key.of(key), row);
+    if (key.length + row.length <= MAX_ROW_BYTES) {
+      bytes += weight(key, row) - weight(key, rows.put(Key.of(key), row));
+      evict();
     }
   }
 
@@ -63,14 +67,30 @@ final class RowMemory {
     if (rows.isEmpty()) {
       return;
     }
-    if (row == null || key.length + row.length > MAX_BYTES) {
-      rows.remove(Key.of(key));
-    } else {
-      rows.replace(Key.of(key), row);
+    if (row == null || key.length + row.length > MAX_ROW_BYTES) {
+      bytes -= weight(key, rows.remove(Key.of(key)));
+      return;
     }
+    byte[] replaced = rows.replace(Key.of(key), row);
+    if (replaced != null) {
+      bytes += row.length - replaced.length;
+      evict();
+    }
+  }
+
+  private void evict() {
+    while (bytes > maxBytes) {
+      Key eldest = rows.keySet().iterator().next();
+      bytes -= weight(eldest.bytes(), rows.remove(eldest));
+    }
+  }
+
+  private static int weight(byte[] key, byte[] row) {
+    return row == null ? 0 : ENTRY_BYTES + key.length + row.length;
   }
 
   void clear() {
     rows.clear();
+    bytes = 0;
   }
 }

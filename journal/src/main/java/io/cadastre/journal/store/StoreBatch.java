@@ -1,9 +1,13 @@
 package io.cadastre.journal.store;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.rocksdb.WriteBatch;
@@ -25,6 +29,10 @@ public final class StoreBatch {
   /** Up to this many rows, single deletes are cheaper than one range delete. */
   private static final int MAX_SINGLE_DELETES = 100;
 
+  /** The families that callers read with {@link #getOften}. They share one bound equally. */
+  private static final Set<Family> READ_OFTEN =
+      EnumSet.of(Family.CHILDREN, Family.DIRECTORIES, Family.SYNC, Family.TOTALS);
+
   /** Stands for a row that this batch has not touched. */
   private static final byte[] UNCHANGED = new byte[0];
 
@@ -40,11 +48,17 @@ public final class StoreBatch {
   public StoreBatch(RocksInodeStore store) {
     this.store = store;
     this.absent = new AbsentRange(store);
+    long share = MemoryBudget.ofProcess().bytes(MemoryBound.APPLY_ROWS) / READ_OFTEN.size();
     for (Family family : Family.values()) {
       rows.put(family, new SortedRows());
       ranges.put(family, new TreeMap<>(Arrays::compareUnsigned));
-      memory.put(family, new RowMemory());
+      memory.put(family, new RowMemory(READ_OFTEN.contains(family) ? share : 0));
     }
+  }
+
+  /** The estimated heap of the rows that {@link #getOften} keeps. For any thread. */
+  public long rememberedBytes() {
+    return memory.values().stream().mapToLong(RowMemory::bytes).sum();
   }
 
   /**

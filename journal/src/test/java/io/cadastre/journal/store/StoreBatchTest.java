@@ -281,7 +281,7 @@ class StoreBatchTest {
 
   @Test
   void notMoreIsRememberedThanTheBound() {
-    RowMemory memory = new RowMemory();
+    RowMemory memory = new RowMemory(10_000 * 128);
     for (long i = 0; i < 20_000; i++) {
       memory.keep(KeyLayout.id(i), KeyLayout.id(i));
     }
@@ -290,6 +290,11 @@ class StoreBatchTest {
     assertThat(memory.get(KeyLayout.id(10_000))).isEqualTo(KeyLayout.id(10_000));
     memory.keep(KeyLayout.id(1), new byte[1_000]);
     assertThat(memory.get(KeyLayout.id(1))).isNull();
+
+    memory.written(KeyLayout.id(19_999), new byte[8 + 3 * 128]);
+    assertThat(memory.get(KeyLayout.id(10_003))).as("a longer row displaces three").isNull();
+    memory.written(KeyLayout.id(19_999), null);
+    assertThat(memory.bytes()).isEqualTo(9_996 * 128);
   }
 
   private void put(String key, long value) {

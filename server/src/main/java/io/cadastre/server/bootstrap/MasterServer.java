@@ -228,6 +228,7 @@ public final class MasterServer implements AutoCloseable {
       http = opened.add(new HttpParts(configuration, self, tls, unread));
       memberMetrics =
           MasterMetrics.register(metrics, status, journal, role, following.cache(), views, disk);
+      MemoryGauges.register(configuration, metrics, following, mounted, unread);
     } catch (RuntimeException | Error e) {
       opened.close();
       throw e;

@@ -6,6 +6,7 @@ import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.config.ConfigurationLoader;
 import io.cadastre.core.config.MachineReport;
+import io.cadastre.core.config.MemoryLimits;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.net.HostLookups;
@@ -120,6 +121,7 @@ public final class ServerMain {
             .map(GarbageCollectorMXBean::getName)
             .toList());
     MachineReport.overcommitment(configuration).ifPresent(log::warn);
+    MemoryLimits.excess(configuration).ifPresent(log::warn);
   }
 
   /**

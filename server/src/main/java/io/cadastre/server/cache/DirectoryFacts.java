@@ -1,5 +1,7 @@
 package io.cadastre.server.cache;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.journal.apply.AppliedView;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -24,8 +26,9 @@ public final class DirectoryFacts {
   /** The table is allocated immediately, at 4 bytes a slot. */
   private static final int MAX_SLOTS = 1 << 24;
 
-  /** The entries of each {@link SubdirectoryIndex}: about 10 MB of heap. */
-  private static final int MAX_INDEXED = 50_000;
+  /** The entries of each {@link SubdirectoryIndex}. */
+  private static final int MAX_INDEXED =
+      MemoryBudget.ofProcess().items(MemoryBound.SUBDIRECTORY_INDEX);
 
   /**
    * Reads a fact from a view. The result must depend only on the directory's {@link DirectoryState}

@@ -61,6 +61,10 @@ public final class SubdirectoryIndex {
     }
   }
 
+  public synchronized int size() {
+    return reports.size();
+  }
+
   private void remove(Key key) {
     Report known = reports.remove(key);
     if (known != null) {

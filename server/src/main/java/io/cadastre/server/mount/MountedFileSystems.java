@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -79,6 +80,7 @@ public final class MountedFileSystems implements AutoCloseable {
 
   private final UnderFileSystems registry;
   private final Settings settings;
+  private final AtomicLong sortBytes = new AtomicLong();
   private final StoreObserver observer;
   private final BooleanSupplier holdsAcls;
   private final BiConsumer<MountPoint, RequestCause> sent;
@@ -362,9 +364,15 @@ public final class MountedFileSystems implements AutoCloseable {
     return options.stream().filter(option -> !WebhookSecrets.isOption(option)).toList();
   }
 
+  /** The memory in which all stores are sorting listings. */
+  public long sortBytes() {
+    return sortBytes.get();
+  }
+
   private UfsSettings settings(Map<String, String> resolved) {
     return UfsSettings.of(MountLimits.others(resolved))
         .withListingSortMemoryBytes(settings.sortMemoryBytes())
+        .withSharedSortBytes(sortBytes)
         .withSpillDirectory(settings.spillDirectory());
   }
 

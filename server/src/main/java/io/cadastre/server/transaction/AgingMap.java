@@ -26,6 +26,10 @@ final class AgingMap<K, V> {
     this.evicted = evicted;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   /** Null if there is no entry. */
   V get(K key) {
     return entries.get(key);

@@ -2,6 +2,8 @@ package io.cadastre.server.transaction;
 
 import com.codahale.metrics.Counter;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.path.NamespacePath;
@@ -35,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Such a refusal ends when the user lists again, or when the resize expires.
  */
 public final class KeyHistory {
-  /** With a heap of 512 MB, this holds about 120,000 pages and 60,000 resizes. */
-  public static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 10;
+  /** With a heap of 512 MB, this holds about 39,000 pages and 17,000 resizes. */
+  public static final long MAX_BYTES = MemoryBudget.ofProcess().bytes(MemoryBound.KEY_HISTORY);
 
   /** Differs from the length of every object. */
   static final long UNKNOWN_SIZE = -1;
@@ -138,6 +140,15 @@ public final class KeyHistory {
             path -> WRITE_BYTES + 2 * path.length(),
             (path, nanos) -> forgottenWrites.inc());
     resizes = new AgingMap<>(25 * percent, id -> RESIZE_BYTES, (id, resize) -> forget(resize));
+  }
+
+  /** The estimated heap of all facts. */
+  public synchronized long bytes() {
+    return visits.bytes()
+        + keptVisits.bytes()
+        + sightings.bytes()
+        + writes.bytes()
+        + resizes.bytes();
   }
 
   /** Returns a time after all earlier ones, and drops the resizes that have expired by then. */

@@ -20,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A store in a directory of this host.
@@ -81,7 +82,10 @@ final class LocalUnderFileSystem implements UnderFileSystem {
     this.mover = new FileMover(tree, calls);
     this.disks = new HostDisks(settings);
     this.looks = new EntryLooks(disks::helpersEach);
-    this.sortMemory = new SortMemory(settings.listingSortMemoryBytes());
+    this.sortMemory =
+        new SortMemory(
+            settings.listingSortMemoryBytes(),
+            settings.sharedSortBytes().orElseGet(AtomicLong::new));
     this.settings = settings;
   }
 

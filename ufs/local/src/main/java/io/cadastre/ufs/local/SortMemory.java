@@ -8,10 +8,18 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SortMemory {
   private final long limitBytes;
-  private final AtomicLong usedBytes = new AtomicLong();
+  private final AtomicLong usedBytes;
 
   SortMemory(long limitBytes) {
+    this(limitBytes, new AtomicLong());
+  }
+
+  /**
+   * @param usedBytes may also count the listings of other stores
+   */
+  SortMemory(long limitBytes, AtomicLong usedBytes) {
     this.limitBytes = limitBytes;
+    this.usedBytes = usedBytes;
   }
 
   boolean tryReserve(long bytes) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,17 @@ class EntrySorterTest {
     assertThat(inMemory.entries().stream().map(UfsStatus::name))
         .isSortedAccordingTo(NamespacePath::compareNames);
     assertNothingLeft();
+  }
+
+  @Test
+  void storesShareTheirSortMemory() {
+    AtomicLong used = new AtomicLong();
+    SortMemory first = new SortMemory(100, used);
+    SortMemory second = new SortMemory(100, used);
+    assertThat(first.tryReserve(60)).isTrue();
+    assertThat(second.tryReserve(60)).isFalse();
+    first.release(60);
+    assertThat(second.tryReserve(60)).isTrue();
   }
 
   @Test

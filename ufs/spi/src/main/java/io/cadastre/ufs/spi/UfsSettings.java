@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,13 +23,16 @@ import java.util.function.Consumer;
  * @param spillDirectory the existing directory to which sorted runs are spilled
  * @param sent a store that counts its {@link UnderFileSystem#requests} calls this for each of them,
  *     with the {@link StoreDeadline#cause}
+ * @param sharedSortBytes if present, the sort memory that several stores have in use. The store
+ *     adds its own, and {@code listingSortMemoryBytes} limits the sum.
  */
 public record UfsSettings(
     Map<String, String> options,
     long listingSortMemoryBytes,
     int listingPageEntries,
     Path spillDirectory,
-    Consumer<RequestCause> sent) {
+    Consumer<RequestCause> sent,
+    Optional<AtomicLong> sharedSortBytes) {
 
   /** An option of every mount: the maximum number of concurrent requests to its store. */
   public static final String REQUESTS_CONCURRENCY = "requests.concurrency";
@@ -68,6 +72,22 @@ public record UfsSettings(
     }
   }
 
+  /** Settings for a store that has its sort memory to itself. */
+  public UfsSettings(
+      Map<String, String> options,
+      long listingSortMemoryBytes,
+      int listingPageEntries,
+      Path spillDirectory,
+      Consumer<RequestCause> sent) {
+    this(
+        options,
+        listingSortMemoryBytes,
+        listingPageEntries,
+        spillDirectory,
+        sent,
+        Optional.empty());
+  }
+
   /** Settings whose requests are reported to nobody. */
   public UfsSettings(
       Map<String, String> options,
@@ -87,20 +107,38 @@ public record UfsSettings(
   }
 
   public UfsSettings withListingSortMemoryBytes(long bytes) {
-    return new UfsSettings(options, bytes, listingPageEntries, spillDirectory, sent);
+    return new UfsSettings(
+        options, bytes, listingPageEntries, spillDirectory, sent, sharedSortBytes);
   }
 
   public UfsSettings withListingPageEntries(int entries) {
-    return new UfsSettings(options, listingSortMemoryBytes, entries, spillDirectory, sent);
+    return new UfsSettings(
+        options, listingSortMemoryBytes, entries, spillDirectory, sent, sharedSortBytes);
   }
 
   public UfsSettings withSpillDirectory(Path directory) {
-    return new UfsSettings(options, listingSortMemoryBytes, listingPageEntries, directory, sent);
+    return new UfsSettings(
+        options, listingSortMemoryBytes, listingPageEntries, directory, sent, sharedSortBytes);
   }
 
   public UfsSettings withSent(Consumer<RequestCause> listener) {
     return new UfsSettings(
-        options, listingSortMemoryBytes, listingPageEntries, spillDirectory, listener);
+        options,
+        listingSortMemoryBytes,
+        listingPageEntries,
+        spillDirectory,
+        listener,
+        sharedSortBytes);
+  }
+
+  public UfsSettings withSharedSortBytes(AtomicLong used) {
+    return new UfsSettings(
+        options,
+        listingSortMemoryBytes,
+        listingPageEntries,
+        spillDirectory,
+        sent,
+        Optional.of(used));
   }
 
   public Optional<String> option(String key) {

@@ -3,6 +3,7 @@ package io.cadastre.server.bootstrap;
 import com.sun.management.OperatingSystemMXBean;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.time.TimeSource;
@@ -56,7 +57,7 @@ record SyncParts(
             changes.resolver(),
             ufs.mounted(),
             configuration,
-            settings(configuration, ufs.spillDirectory()),
+            settings(configuration, ufs.spillDirectory(), metrics),
             pools,
             metrics,
             admission,
@@ -70,10 +71,11 @@ record SyncParts(
             new TreeChanger.Parts(changes.transactions(), changes.resolver(), ufs.access(), sync),
             pools.pace()::givesWay),
         new SyncSchedules(sync, configuration, running, metrics),
-        new Webhooks());
+        new Webhooks(MemoryGauges.pool(configuration, MemoryBound.WEBHOOK_CHANGES, metrics)));
   }
 
-  private static SyncSettings settings(Configuration configuration, Path spillDirectory) {
+  private static SyncSettings settings(
+      Configuration configuration, Path spillDirectory, Metrics metrics) {
     return new SyncSettings(
         configuration.get(ConfigKeys.SYNC_BATCH_RECORDS),
         BATCHES_IN_FLIGHT,
@@ -85,7 +87,9 @@ record SyncParts(
         configuration.get(ConfigKeys.SYNC_CONCURRENCY_LEVEL),
         configuration.get(ConfigKeys.SYNC_DIRECTORIES_IN_MEMORY),
         BUSY_WAIT_MILLIS,
-        configuration.get(ConfigKeys.SYNC_RETRY_TIMEOUT).toMillis());
+        configuration.get(ConfigKeys.SYNC_RETRY_TIMEOUT).toMillis(),
+        MemoryGauges.pool(configuration, MemoryBound.SYNC_QUEUES, metrics),
+        MemoryGauges.pool(configuration, MemoryBound.SYNC_RUNS, metrics));
   }
 
   private static SyncService.Pools pools(
@@ -107,6 +111,7 @@ record SyncParts(
     metrics.gauge(MetricNames.SYNC_WAITING, single::waiting, "single");
     metrics.gauge(MetricNames.SYNC_WAITING, recursive::waiting, "recursive");
     metrics.gauge(MetricNames.SYNC_STATUS_CACHE_ENTRIES, listings::used);
+    MemoryGauges.used(metrics, MemoryBound.PREFETCHED_ENTRIES, listings::used);
     OperatingSystemMXBean machine =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     SyncPace pace =

@@ -1,5 +1,8 @@
 package io.cadastre.server.sync;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
 import io.cadastre.server.cache.DirectoryFacts;
 import io.cadastre.server.sync.freshness.AbsentPathCache;
 import io.cadastre.server.sync.freshness.Freshness;
@@ -11,7 +14,9 @@ import io.cadastre.server.sync.run.SpanDigests;
 import io.cadastre.server.sync.run.UnreportedChanges;
 import io.cadastre.server.transaction.Failpoints;
 import io.cadastre.server.transaction.Leadership;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Holds the in-memory state of syncs for one term. Each new term starts empty. Thread-safe. */
 final class SyncMemory {
@@ -78,6 +83,23 @@ final class SyncMemory {
               new UnreportedChanges());
     }
     return term;
+  }
+
+  /** Registers the gauges of the current term's structures. */
+  void publish(Metrics registry) {
+    Map<MemoryBound, ToLongFunction<Term>> sizes =
+        Map.of(
+            MemoryBound.SYNC_MARKS, own -> own.buffer().bytes(),
+            MemoryBound.OBSERVATIONS, own -> own.observations().bytes(),
+            MemoryBound.UNREPORTED_CHANGES, own -> own.unreported().bytes(),
+            MemoryBound.ABSENT_PATHS,
+                own -> own.freshness().absent().size() * MemoryBound.ABSENT_PATHS.itemBytes());
+    sizes.forEach(
+        (bound, size) ->
+            registry.gauge(
+                MetricNames.MEMORY_USED_BYTES,
+                () -> current().map(size::applyAsLong).orElse(0L),
+                bound.label()));
   }
 
   /** Empty on a follower. */

@@ -292,7 +292,7 @@ final class SyncQueue {
               pools.listings(),
               pools.pace(),
               throttle,
-              new UnsettledDirectories(),
+              new UnsettledDirectories(settings.runMemory()),
               retries,
               term.observations(),
               term.digests(),

@@ -96,6 +96,7 @@ public final class SyncService {
     this.waiting = new WaitingReads(access);
     this.loads = new Loads(queue, memory, settings);
     this.keys = new KeySyncs(this, queue, paid);
+    memory.publish(metrics);
     metrics.gauge(
         MetricNames.SYNC_MARKS_WAITING,
         () -> memory.current().map(term -> term.buffer().waiting()).orElse(0));

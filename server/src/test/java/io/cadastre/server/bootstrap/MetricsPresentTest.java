@@ -10,12 +10,14 @@ import io.cadastre.client.ListStream;
 import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
+import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
 import io.cadastre.ufs.testing.MemoryUnderFileSystemFactory;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,6 +70,11 @@ class MetricsPresentTest {
       assertThat(value(text, "cadastre_disk_free_bytes")).isEqualTo((double) Long.MAX_VALUE);
       assertThat(value(text, "cadastre_calls_in_progress")).isZero();
       assertThat(value(text, "cadastre_journal_fenced_total")).isZero();
+      for (MemoryBound bound : EnumSet.complementOf(EnumSet.of(MemoryBound.GATEWAY_DOCUMENTS))) {
+        String label = "{bound=\"" + bound.label() + "\"}";
+        assertThat(value(text, "cadastre_memory_used_bytes" + label))
+            .isBetween(0.0, value(text, "cadastre_memory_limit_bytes" + label));
+      }
     }
   }
 

@@ -32,7 +32,7 @@ class NamespaceServiceTest {
             new PathResolver(new DirectoryCache(0)),
             null,
             configuration,
-            new SyncSettings(1, 1, 0, 0, 0, 0, null, 1, 0, 0, 0),
+            new SyncSettings(1, 1, 0, 0, 0, 0, null, 1, 0, 0, 0, null, null),
             new SyncService.Pools(null, null, null, null, pace),
             new Metrics(),
             () -> {},

@@ -2,6 +2,8 @@ package io.cadastre.server.sync.buffer;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.path.NamespacePath;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -33,13 +35,22 @@ public final class SpillQueue<T> implements AutoCloseable {
   }
 
   private final Path directory;
-  private final int inMemory;
+  private final Room room;
+  private final MemoryPool.Account memory;
   private final String contents;
   private final Codec<T> codec;
   private final Deque<T> first = new ArrayDeque<>();
   private long size;
   private Spill reading;
   private Spill writing;
+
+  /**
+   * The memory of a queue.
+   *
+   * @param maxItems the limit of this queue
+   * @param pool the limit of all queues together
+   */
+  public record Room(int maxItems, int itemBytes, MemoryPool pool) {}
 
   /** A file that is written to its end, and then read once. */
   private static final class Spill {
@@ -64,17 +75,18 @@ public final class SpillQueue<T> implements AutoCloseable {
   /**
    * @param contents one word for the items, for file names and errors
    */
-  public SpillQueue(Path directory, int inMemory, String contents, Codec<T> codec) {
+  public SpillQueue(Path directory, Room room, String contents, Codec<T> codec) {
     this.directory = directory;
-    this.inMemory = inMemory;
+    this.room = room;
+    this.memory = room.pool().open();
     this.contents = contents;
     this.codec = codec;
   }
 
-  public static SpillQueue<NamespacePath> ofPaths(Path directory, int inMemory) {
+  public static SpillQueue<NamespacePath> ofPaths(Path directory, int inMemory, MemoryPool pool) {
     return new SpillQueue<>(
         directory,
-        inMemory,
+        new Room(inMemory, MemoryBound.QUEUED_DIRECTORY_BYTES, pool),
         "directories",
         new Codec<>() {
           @Override
@@ -94,7 +106,10 @@ public final class SpillQueue<T> implements AutoCloseable {
    */
   public void add(T item) {
     try {
-      if (reading == null && writing == null && first.size() < inMemory) {
+      if (reading == null
+          && writing == null
+          && first.size() < room.maxItems()
+          && memory.tryReserve(room.itemBytes())) {
         first.add(item);
       } else {
         writing = writing == null ? new Spill(directory, contents) : writing;
@@ -124,12 +139,17 @@ public final class SpillQueue<T> implements AutoCloseable {
       return null;
     }
     try {
-      T next = first.isEmpty() ? read() : first.remove();
+      T next = first.isEmpty() ? read() : removeFirst();
       size--;
       return next;
     } catch (IOException e) {
       throw failed(e);
     }
+  }
+
+  private T removeFirst() {
+    memory.release(room.itemBytes());
+    return first.remove();
   }
 
   private T read() throws IOException {
@@ -163,6 +183,7 @@ public final class SpillQueue<T> implements AutoCloseable {
 
   @Override
   public void close() {
+    memory.close();
     try {
       for (Spill spill : Arrays.asList(reading, writing)) {
         if (spill != null) {

@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.buffer;
 
+import io.cadastre.core.memory.MemoryPool;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,12 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * comparison. Thread-safe.
  */
 public final class UnsettledDirectories {
-  /** About 6 MB of heap. */
-  static final int MAX_IDS = 100_000;
+  private static final int ID_BYTES = 64;
 
   private final Set<Long> ids = ConcurrentHashMap.newKeySet();
   private final AtomicLong additions = new AtomicLong();
+  private final MemoryPool.Account memory;
   private volatile boolean all;
+
+  public UnsettledDirectories(MemoryPool pool) {
+    memory = pool.open();
+  }
 
   /** How often {@link #add} was called. */
   public long additions() {
@@ -24,9 +29,12 @@ public final class UnsettledDirectories {
 
   public void add(long directoryId) {
     additions.incrementAndGet();
-    if (ids.size() < MAX_IDS) {
+    if (ids.contains(directoryId)) {
+      return;
+    }
+    if (memory.tryReserve(ID_BYTES)) {
       ids.add(directoryId);
-    } else if (!ids.contains(directoryId)) {
+    } else {
       all = true;
     }
   }
@@ -36,6 +44,11 @@ public final class UnsettledDirectories {
   }
 
   public boolean isEmpty() {
-    return ids.isEmpty();
+    return !all && ids.isEmpty();
+  }
+
+  /** The run has ended. */
+  public void releaseMemory() {
+    memory.close();
   }
 }

@@ -35,7 +35,9 @@ final class WorkQueue implements Planner.Work, AutoCloseable {
     this.maxOpen = maxOpen;
     this.directories =
         SpillQueue.ofPaths(
-            context.settings().spillDirectory(), context.settings().directoriesInMemory());
+            context.settings().spillDirectory(),
+            context.settings().directoriesInMemory(),
+            context.settings().queueMemory());
   }
 
   @Override

@@ -97,11 +97,19 @@ final class EventAudit {
         result.changes().size(),
         result.everything() ? "; invalidating its mounts entirely" : "");
     runs.clear();
+    found.discard();
     found = null;
     return result;
   }
 
-  void cancel() {
+  void close() {
+    cancel();
+    if (found != null) {
+      found.discard();
+    }
+  }
+
+  private void cancel() {
     runs.forEach(run -> run.progress().cancel());
   }
 }

@@ -311,7 +311,7 @@ final class EventReader implements LeaderTask, AutoCloseable {
 
   @Override
   public void close() {
-    audit.cancel();
+    audit.close();
     events.close();
     metrics.remove(MetricNames.EVENTS_BACKLOG, source);
   }

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.event;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cadastre.core.api.proto.Difference;
 import io.cadastre.core.inode.proto.InodeKind;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.mount.MountResolution;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
@@ -32,6 +33,8 @@ final class MissedChanges implements DifferenceListener {
   /** If more changes are missed, the mounts are invalidated as a whole. */
   static final int MAX_CHANGES = 10_000;
 
+  private static final int CANDIDATE_BYTES = 600;
+
   private static final Set<String> TIMES = Set.of("modified", "fingerprint");
 
   /**
@@ -53,6 +56,7 @@ final class MissedChanges implements DifferenceListener {
   private final Freshness freshness;
   private final long guardCount;
   private final long beginIndex;
+  private final MemoryPool.Account memory;
   // By key(). Guarded by this.
   private final NavigableMap<String, Candidate> candidates = new TreeMap<>();
   private volatile boolean overflowed;
@@ -61,6 +65,7 @@ final class MissedChanges implements DifferenceListener {
     this.leadership = leadership;
     this.freshness = sync.freshness(leadership);
     this.guardCount = sync.settings().guardCount();
+    this.memory = sync.settings().runMemory().open();
     try (AppliedView view = leadership.view()) {
       this.beginIndex = view.stateIndex();
     }
@@ -111,10 +116,19 @@ final class MissedChanges implements DifferenceListener {
     }
     candidates.put(key(candidate.change().getRealm(), candidate.change().getPath()), candidate);
     // In a busy store most candidates are changes whose events are still on their way.
-    if (candidates.size() >= 2 * MAX_CHANGES) {
+    if (candidates.size() >= 2 * MAX_CHANGES || !memory.tryReserve(CANDIDATE_BYTES)) {
+      int held = candidates.size();
       removeReported(view);
-      overflowed = candidates.size() > MAX_CHANGES;
+      overflowed = candidates.size() > held / 2;
+      memory.release((long) (held - candidates.size()) * CANDIDATE_BYTES);
     }
+  }
+
+  /** The audit has ended. */
+  synchronized void discard() {
+    overflowed = true;
+    candidates.clear();
+    memory.close();
   }
 
   /** Whether so much was missed that the rest of the comparison does not matter. */

@@ -3,6 +3,7 @@ package io.cadastre.server.sync.event;
 import io.cadastre.core.api.proto.PushEvents;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
@@ -18,20 +19,35 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Passes the notifications of webhooks to the readers of their mounts, on the leader. A sender
  * without a valid secret learns nothing, not even whether the mount exists. Thread-safe.
  */
 public final class Webhooks {
-  private final Map<Long, EventReader> readers = new ConcurrentHashMap<>();
+  /** The heap of a waiting request. Its changes take less than the text that describes them. */
+  private static final int REQUEST_BYTES = 512;
+
+  private record Source(EventReader reader, MemoryPool.Account memory) {}
+
+  private final Map<Long, Source> sources = new ConcurrentHashMap<>();
+  private final MemoryPool waiting;
+
+  /**
+   * @param waiting for the changes of all sources that are not journaled yet
+   */
+  public Webhooks(MemoryPool waiting) {
+    this.waiting = waiting;
+  }
 
   void add(List<MountPoint> mounts, EventReader reader) {
-    mounts.forEach(mount -> readers.put(mount.mountId(), reader));
+    Source source = new Source(reader, waiting.open());
+    mounts.forEach(mount -> sources.put(mount.mountId(), source));
   }
 
   void remove(EventReader reader) {
-    readers.values().removeIf(reader::equals);
+    sources.values().removeIf(source -> source.reader().equals(reader));
   }
 
   /**
@@ -46,7 +62,8 @@ public final class Webhooks {
     try (AppliedView view = leadership.view()) {
       mount = view.mounts().at(path).orElseThrow(() -> wrongSecret(path));
     }
-    EventReader reader = readers.get(mount.mountId());
+    Source source = sources.get(mount.mountId());
+    EventReader reader = source == null ? null : source.reader();
     WebhookSecrets secrets = WebhookSecrets.read(mount.options());
     if (!secrets.accepts(request.getSecret())) {
       // A request that does not even name the bucket is not from its store.
@@ -72,8 +89,7 @@ public final class Webhooks {
           "The leader is not receiving this mount's events; see `cadastre fs mounts`");
     }
     try {
-      return reader
-          .push(body)
+      return counted(source.memory(), body, reader::push)
           .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
           .exceptionally(
               failure -> {
@@ -88,6 +104,23 @@ public final class Webhooks {
               ? "they are not S3 event notifications"
               : e.getMessage(),
           leadership.clock().millis());
+      throw e;
+    }
+  }
+
+  /** Counts a body until its changes leave the source, even if its sender stops waiting. */
+  CompletableFuture<Void> counted(
+      MemoryPool.Account memory, String body, Function<String, CompletableFuture<Void>> source) {
+    long bytes = Math.min((long) REQUEST_BYTES + body.length(), waiting.maxBytes());
+    if (!memory.tryReserve(bytes)) {
+      throw new MetadataException(
+          ErrorCode.BUSY, "Too many changes are waiting for the journal; send it again later");
+    }
+    try {
+      // A stage whose own future has timed out does not run its action, so the caller gets a copy.
+      return source.apply(body).whenComplete((unused, failure) -> memory.release(bytes)).copy();
+    } catch (RuntimeException e) {
+      memory.release(bytes);
       throw e;
     }
   }

@@ -2,6 +2,8 @@ package io.cadastre.server.sync.freshness;
 
 import com.codahale.metrics.Counter;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.record.Records;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MarkBuffer {
   private static final Logger LOG = LoggerFactory.getLogger(MarkBuffer.class);
-  private static final int MAX_MARKS = 50_000;
+  private static final int MAX_MARKS = MemoryBudget.ofProcess().items(MemoryBound.SYNC_MARKS);
   private static final int RECORDS_PER_OPERATION = 4_000;
 
   private final Leadership leadership;
@@ -90,6 +92,14 @@ public final class MarkBuffer {
   /** The number of marks that are buffered or in flight. */
   public synchronized int waiting() {
     return waiting.size() + underWay.size();
+  }
+
+  /** The estimated heap of the buffered and retained marks. */
+  public long bytes() {
+    int marks = waiting();
+    synchronized (applied) {
+      return (long) (marks + appliedMarks) * MemoryBound.SYNC_MARKS.itemBytes() / 2;
+    }
   }
 
   public synchronized void self(long parentId, String name, long inodeId, long millis, long index) {

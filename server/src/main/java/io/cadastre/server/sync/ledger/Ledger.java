@@ -2,6 +2,7 @@ package io.cadastre.server.sync.ledger;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -39,8 +40,8 @@ import java.util.function.Predicate;
  * compared and is still in place. Thread-safe.
  */
 public final class Ledger implements AutoCloseable {
-  /** Marks that wait for the run's deletes: about 20 MB of heap. Others are not written. */
-  private static final int MAX_DEFERRED_MARKS = 50_000;
+  /** The heap of a mark that waits for the run's deletes. A mark without room is not written. */
+  private static final int DEFERRED_MARK_BYTES = 400;
 
   /** Bounds the directories whose deletes wait to be dropped, and the remembered replacements. */
   private static final int MAX_IDS = 10_000;
@@ -52,6 +53,7 @@ public final class Ledger implements AutoCloseable {
   private final SyncContext context;
   private final SyncTarget target;
   private final DeleteCollector deletes;
+  private final MemoryPool.Account memory;
 
   /** Whether apply has recorded the changes of this mount's keys since the run began. */
   private final boolean marksKeys;
@@ -80,8 +82,8 @@ public final class Ledger implements AutoCloseable {
   public Ledger(SyncContext context, SyncTarget target, AppliedView view) {
     this.context = context;
     this.target = target;
-    this.maxDeferredMarks =
-        Math.min(MAX_DEFERRED_MARKS, context.settings().deletesInMemory() * 5 / 2);
+    this.maxDeferredMarks = context.settings().deletesInMemory() * 5 / 2;
+    this.memory = context.settings().runMemory().open();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
     this.recordsSkipped = SkippedEntries.areRecorded(view);
@@ -213,7 +215,7 @@ public final class Ledger implements AutoCloseable {
       return;
     }
     synchronized (this) {
-      if (deferred.size() < maxDeferredMarks) {
+      if (deferred.size() < maxDeferredMarks && memory.tryReserve(DEFERRED_MARK_BYTES)) {
         deferred.add(mark);
       }
     }
@@ -247,6 +249,7 @@ public final class Ledger implements AutoCloseable {
     writer.finish();
     deferred.forEach(Runnable::run);
     deferred.clear();
+    memory.releaseAll();
   }
 
   private boolean mayMark(NamespacePath directory, long directoryId, long index) {
@@ -353,6 +356,8 @@ public final class Ledger implements AutoCloseable {
 
   @Override
   public void close() {
+    memory.close();
+    context.unsettled().releaseMemory();
     deletes.close();
   }
 }

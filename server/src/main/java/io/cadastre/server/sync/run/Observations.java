@@ -1,5 +1,7 @@
 package io.cadastre.server.sync.run;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.path.NamespacePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,11 +24,8 @@ import java.util.stream.Stream;
  * Thread-safe; belongs to one leadership.
  */
 public final class Observations {
-  /** About 40 MB of heap. */
-  private static final int MAX_ENTRIES = 100_000;
-
-  /** About 20 MB of heap. */
-  private static final int MAX_RESPONSES = 50_000;
+  private static final int MAX_RESPONSES = MemoryBudget.ofProcess().items(MemoryBound.OBSERVATIONS);
+  private static final int MAX_ENTRIES = 2 * MAX_RESPONSES;
 
   /** A response, with the state index at which its run received it. */
   private static final class Received {
@@ -66,6 +65,11 @@ public final class Observations {
   Observations(int maxEntries, int maxResponses) {
     this.maxEntries = maxEntries;
     this.maxResponses = maxResponses;
+  }
+
+  /** The estimated heap. An entry takes about as much as a response. */
+  public synchronized long bytes() {
+    return (entries + all.size()) * MemoryBound.OBSERVATIONS.itemBytes() / 3;
   }
 
   /**

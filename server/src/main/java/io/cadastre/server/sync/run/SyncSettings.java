@@ -1,5 +1,6 @@
 package io.cadastre.server.sync.run;
 
+import io.cadastre.core.memory.MemoryPool;
 import java.nio.file.Path;
 
 /**
@@ -15,6 +16,8 @@ import java.nio.file.Path;
  * @param directoriesInMemory the queued directories that one run holds in memory
  * @param busyWaitMillis how long the second pass waits for a locked entry
  * @param retryMillis how long a flat listing retries a failed request
+ * @param queueMemory shared by the queued directories and held deletes of all runs
+ * @param runMemory shared by the deferred marks, unsettled directories and audit candidates
  */
 public record SyncSettings(
     int batchRecords,
@@ -27,4 +30,6 @@ public record SyncSettings(
     int concurrency,
     int directoriesInMemory,
     long busyWaitMillis,
-    long retryMillis) {}
+    long retryMillis,
+    MemoryPool queueMemory,
+    MemoryPool runMemory) {}

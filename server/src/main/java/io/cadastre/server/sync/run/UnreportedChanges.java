@@ -1,5 +1,7 @@
 package io.cadastre.server.sync.run;
 
+import io.cadastre.core.memory.MemoryBound;
+import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.core.path.NamespacePath;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,21 +18,34 @@ public final class UnreportedChanges {
   /** One change proves a failure, so the others only make the count more exact. */
   private static final int MAX_PER_MOUNT = 1_000;
 
+  /** For all mounts together. Beyond it, each mount still gets {@link #MIN_PER_MOUNT}. */
+  private static final int MAX_CHANGES =
+      MemoryBudget.ofProcess().items(MemoryBound.UNREPORTED_CHANGES);
+
+  private static final int MIN_PER_MOUNT = 2;
+
   /** A change of a path, with the state index and cluster time at which a sync has found it. */
   public record Change(NamespacePath path, long stateIndex, long millis) {}
 
   // By mount id, oldest first. Guarded by this.
   private final Map<Long, Map<NamespacePath, Change>> mounts = new HashMap<>();
+  private int size;
 
   public synchronized boolean hasRoom(long mountId) {
-    return mounts.getOrDefault(mountId, Map.of()).size() < MAX_PER_MOUNT;
+    return mounts.getOrDefault(mountId, Map.of()).size()
+        < (size < MAX_CHANGES ? MAX_PER_MOUNT : MIN_PER_MOUNT);
+  }
+
+  /** The estimated heap. */
+  public synchronized long bytes() {
+    return (long) size * MemoryBound.UNREPORTED_CHANGES.itemBytes();
   }
 
   public synchronized void add(long mountId, Change change) {
     if (hasRoom(mountId)) {
-      mounts
-          .computeIfAbsent(mountId, id -> new LinkedHashMap<>())
-          .putIfAbsent(change.path(), change);
+      Map<NamespacePath, Change> changes =
+          mounts.computeIfAbsent(mountId, id -> new LinkedHashMap<>());
+      size += changes.putIfAbsent(change.path(), change) == null ? 1 : 0;
     }
   }
 
@@ -49,7 +64,7 @@ public final class UnreportedChanges {
     mounts.computeIfPresent(
         mountId,
         (id, changes) -> {
-          settled.forEach(change -> changes.remove(change.path(), change));
+          settled.forEach(change -> size -= changes.remove(change.path(), change) ? 1 : 0);
           return changes.isEmpty() ? null : changes;
         });
   }
@@ -57,5 +72,6 @@ public final class UnreportedChanges {
   /** Forgets the changes of all other mounts. */
   public synchronized void retain(Set<Long> mountIds) {
     mounts.keySet().retainAll(mountIds);
+    size = mounts.values().stream().mapToInt(Map::size).sum();
   }
 }

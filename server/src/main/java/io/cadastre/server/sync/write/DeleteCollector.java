@@ -2,6 +2,7 @@ package io.cadastre.server.sync.write;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.mount.MountPoint;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.core.shell.ShellWords;
@@ -55,7 +56,8 @@ public final class DeleteCollector implements AutoCloseable {
     this.deletes =
         new SpillQueue<>(
             settings.spillDirectory(),
-            settings.deletesInMemory(),
+            new SpillQueue.Room(
+                settings.deletesInMemory(), MemoryBound.HELD_DELETE_BYTES, settings.queueMemory()),
             "deletes",
             new DeleteCodec(target));
   }

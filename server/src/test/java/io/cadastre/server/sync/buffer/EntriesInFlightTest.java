@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
 import java.util.ArrayDeque;
@@ -20,7 +21,7 @@ class EntriesInFlightTest {
   private static final List<JournalRecord> RECORDS = List.of(Records.delete(7, "f", 8, 0));
 
   private final Deque<CompletableFuture<Long>> appended = new ArrayDeque<>();
-  private final UnsettledDirectories unsettled = new UnsettledDirectories();
+  private final UnsettledDirectories unsettled = new UnsettledDirectories(new MemoryPool(0));
   private final EntriesInFlight entries =
       new EntriesInFlight(
           records -> {

@@ -2,21 +2,25 @@ package io.cadastre.server.sync.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cadastre.core.memory.MemoryPool;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class UnsettledDirectoriesTest {
   @Test
   void beyondTheBoundEveryDirectoryIsUnsettled() {
-    UnsettledDirectories unsettled = new UnsettledDirectories();
-    LongStream.range(0, UnsettledDirectories.MAX_IDS).forEach(unsettled::add);
+    MemoryPool pool = new MemoryPool(1_000 * 64 - MemoryPool.ALLOWANCE_BYTES);
+    UnsettledDirectories unsettled = new UnsettledDirectories(pool);
+    LongStream.range(0, 1_000).forEach(unsettled::add);
     unsettled.add(0);
     assertThat(unsettled.contains(0)).isTrue();
     assertThat(unsettled.contains(-1)).isFalse();
 
-    unsettled.add(UnsettledDirectories.MAX_IDS);
+    unsettled.add(1_000);
 
-    assertThat(unsettled.contains(UnsettledDirectories.MAX_IDS)).isTrue();
+    assertThat(unsettled.contains(1_000)).isTrue();
     assertThat(unsettled.contains(-1)).isTrue();
+    unsettled.releaseMemory();
+    assertThat(pool.usedBytes()).isZero();
   }
 }

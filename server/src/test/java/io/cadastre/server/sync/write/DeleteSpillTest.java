@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cadastre.core.api.proto.LoadMetadataProgress;
 import io.cadastre.core.inode.Acl;
+import io.cadastre.core.memory.MemoryPool;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.sync.SyncFixture;
 import io.cadastre.server.sync.buffer.SpillQueue;
@@ -30,7 +31,11 @@ class DeleteSpillTest {
   @TempDir Path directory;
 
   private SpillQueue<Pending> spill(int inMemory) {
-    return new SpillQueue<>(directory, inMemory, "deletes", new DeleteCodec(ROOT));
+    return new SpillQueue<>(
+        directory,
+        new SpillQueue.Room(inMemory, 0, new MemoryPool(0)),
+        "deletes",
+        new DeleteCodec(ROOT));
   }
 
   private static Pending delete(int i) {

@@ -21,12 +21,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The notifications that a bucket sends to one mount's webhook. They wait here until they are
  * journaled, and their sender waits with them. The sender repeats whatever gets no response, so
- * this source has no position, and a new leader has no gap.
+ * this source has no position, and a new leader has no gap. The master limits their memory.
  */
 final class WebhookEvents implements StoreEvents {
-  /** Bounds the heap at about 20 MB. More are refused, and the sender retries them. */
-  private static final int MAX_WAITING_CHANGES = 10_000;
-
   /** No mount has this endpoint, so such a change is counted and invalidates nothing. */
   private static final String OUTSIDE = "outside the webhook's mount";
 
@@ -39,7 +36,6 @@ final class WebhookEvents implements StoreEvents {
 
   // Guarded by this.
   private final Deque<Delivery> waiting = new ArrayDeque<>();
-  private int waitingChanges;
   private boolean closed;
 
   WebhookEvents(UfsLocation location, S3Options options) {
@@ -98,14 +94,8 @@ final class WebhookEvents implements StoreEvents {
     if (closed) {
       throw stopped();
     }
-    if (waitingChanges >= MAX_WAITING_CHANGES) {
-      throw new MetadataException(
-          ErrorCode.BUSY,
-          waitingChanges + " changes are waiting for the journal; send it again later");
-    }
     Delivery delivery = new Delivery(changes, new CompletableFuture<>());
     waiting.add(delivery);
-    waitingChanges += changes.size();
     notifyAll();
     return delivery.journaled();
   }
@@ -161,7 +151,6 @@ final class WebhookEvents implements StoreEvents {
   private synchronized List<Delivery> remove(int count) {
     List<Delivery> removed = new ArrayList<>();
     while (removed.size() < count && !waiting.isEmpty()) {
-      waitingChanges -= waiting.element().changes().size();
       removed.add(waiting.remove());
     }
     return removed;

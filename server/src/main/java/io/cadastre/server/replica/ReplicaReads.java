@@ -223,9 +223,16 @@ public final class ReplicaReads {
         .handleAsync((answer, failure) -> passAfterSync(need, answer, failure), planner);
   }
 
-  /** Whether a read of a path may have to wait for a store, judged by the journaled marks. */
+  /** Whether a read of a path may have to wait for a store, judged by this master's marks. */
   public boolean mayNeedSync(ReadNeed need) {
-    return !verdict(need).isFresh();
+    Leadership leadership = leading.get();
+    if (leadership == null) {
+      return !verdict(need).isFresh();
+    }
+    try (AppliedView view = engine.view()) {
+      long now = leadership.clock().millis();
+      return !sync.freshness(leadership).check(view, need.query(), now).isFresh();
+    }
   }
 
   private Verdict verdict(ReadNeed need) {

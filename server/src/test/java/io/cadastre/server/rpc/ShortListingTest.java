@@ -115,7 +115,7 @@ class ShortListingTest {
     master.client().mount("/m", store.toUri().toString(), MountOptions.DEFAULT);
     assertNeedsStream(call(list("/m")));
     assertThat(entries("/m", ListOptions.DEFAULT)).hasSize(1);
-    await().until(() -> !call(list("/m")).getPage().isEmpty());
+    assertThat(call(list("/m")).getPage()).as("before the mark is journaled").isNotEmpty();
     Files.createFile(store.resolve("new"));
 
     CallRequest.Builder always = list("/m");

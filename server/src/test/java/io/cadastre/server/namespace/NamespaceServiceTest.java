@@ -12,6 +12,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.PathResolver;
 import io.cadastre.server.cache.DirectoryCache;
+import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.sync.SyncService;
 import io.cadastre.server.sync.pool.SyncPace;
 import io.cadastre.server.sync.run.SyncSettings;
@@ -46,7 +47,7 @@ class NamespaceServiceTest {
             null,
             null,
             null,
-            null,
+            new OperationFactory.Parts(null, null, null, null),
             sync,
             null,
             null);

@@ -135,7 +135,7 @@ final class Exchange {
           503, "SlowDown", "The gateway holds too many XML documents in memory; try again");
     }
     reservedBytes += bytes;
-    if (hasUnreadBody()) {
+    if (hasUnreadBody() || log.status != 0) {
       waitsForClient();
     }
   }

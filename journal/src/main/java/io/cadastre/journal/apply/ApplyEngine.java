@@ -2,9 +2,9 @@ package io.cadastre.journal.apply;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
+import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.mount.PolicyTable;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.record.FormatVersion;

@@ -154,11 +154,13 @@ class SyncRulesTest {
     sync.store.write("t/known", 1);
     sync.stat("/m/t/known");
     sync.store.write("t/known", 2);
-    long before = requests();
+    long before = sync.store.requests(StoreOperation.STATUS);
 
     assertThat(sync.client.getStatus("/m/t/known", SyncFixture.AT_ONCE).value().getSize())
         .isEqualTo(2);
-    assertThat(sync.store.fileLookups()).isEqualTo(requests() - before).isOne();
+    assertThat(sync.store.fileLookups())
+        .isEqualTo(sync.store.requests(StoreOperation.STATUS) - before)
+        .isOne();
 
     sync.store.remove("t/known");
     sync.store.write("t/known/file", 1);

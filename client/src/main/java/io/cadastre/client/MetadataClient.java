@@ -437,6 +437,11 @@ public final class MetadataClient implements AutoCloseable {
     return list(path, ListOptions.DEFAULT.withRead(call.reads()));
   }
 
+  /** As {@link #list(String)}, for the names that begin with a prefix. */
+  public ListStream listByPrefix(String path, String prefix) {
+    return list(path, ListOptions.DEFAULT.withRead(call.reads()).withPrefix(prefix));
+  }
+
   /**
    * Loads a path's metadata from its store, and blocks until the load ends. The call's timeout
    * covers finding the leader and starting the load. After that, the call waits as long as the

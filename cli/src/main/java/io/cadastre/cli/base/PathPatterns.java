@@ -2,7 +2,6 @@ package io.cadastre.cli.base;
 
 import io.cadastre.cli.format.Glob;
 import io.cadastre.client.Answer;
-import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.Page;
@@ -105,9 +104,7 @@ public final class PathPatterns {
       return;
     }
     try (ListStream pages =
-        client.list(
-            directory.toString(),
-            ListOptions.DEFAULT.withPrefix(name.split("[*?\\[\\\\]", 2)[0]))) {
+        client.listByPrefix(directory.toString(), name.split("[*?\\[\\\\]", 2)[0])) {
       while (pages.hasNext()) {
         Page page = pages.next();
         for (FileStatus entry : page.entries()) {

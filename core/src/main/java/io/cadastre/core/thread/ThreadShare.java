@@ -72,9 +72,16 @@ public final class ThreadShare implements Executor, AutoCloseable {
       return false;
     }
     Task first = Task.of(work);
-    POOL.execute(() -> runFrom(first));
+    borrow(() -> runFrom(first));
     borrowed++;
     return true;
+  }
+
+  /**
+   * The simulation replaces this, because none of its threads may serve two machines or two runs.
+   */
+  private static void borrow(Runnable task) {
+    POOL.execute(task);
   }
 
   private void runFrom(Task first) {

@@ -130,12 +130,21 @@ public final class ReadIndexService {
     }
   }
 
+  /**
+   * The newest state. A member that is to wait for it would otherwise learn of its commit only with
+   * the next heartbeat.
+   */
+  private ApplyEngine.Published publishTo(String raftId) {
+    ApplyEngine.Published published = journal.engine().published();
+    if (!raftId.isEmpty() && !raftId.equals(journal.raftId())) {
+      journal.tellCommit(raftId, published.raftIndex());
+    }
+    return published;
+  }
+
   private BarrierResponse point(
       Leadership leadership, BarrierRequest request, BarrierResponse.Builder answer) {
-    ApplyEngine.Published published = journal.engine().published();
-    if (!request.getRaftId().equals(journal.raftId())) {
-      journal.tellCommit(request.getRaftId(), published.raftIndex());
-    }
+    ApplyEngine.Published published = publishTo(request.getRaftId());
     noteReadPaths(leadership, request);
     sync.staleMounts()
         .all()
@@ -201,7 +210,7 @@ public final class ReadIndexService {
           .setUpTo(coverage.upTo());
     }
     return response
-        .setStateIndex(journal.engine().published().stateIndex())
+        .setStateIndex(publishTo(request.getRaftId()).stateIndex())
         .setClusterMillis(leadership.clock().millis())
         .setStaleReason(checked.staleReason())
         .build();

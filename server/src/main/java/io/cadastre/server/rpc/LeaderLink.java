@@ -95,7 +95,7 @@ public final class LeaderLink implements ReadIndexClient, LeaderCalls, AutoClose
 
   @Override
   public CompletableFuture<CompareResponse> compare(CompareRequest request) {
-    CompareRequest question = request.toBuilder().setGroupId(groupId).build();
+    CompareRequest question = request.toBuilder().setGroupId(groupId).setRaftId(raftId).build();
     try {
       Connection current = connection();
       return current == null ? own.compare(question) : current.compare(question);

@@ -241,7 +241,8 @@ class TwoClustersTest {
   private long londonsGaps() {
     return london.client().listMounts().value().getMountsList().stream()
         .mapToLong(mount -> mount.getEvents().getGaps())
-        .sum();
+        .max()
+        .orElseThrow();
   }
 
   private void awaitLondon() {

@@ -81,6 +81,8 @@ class RequestParityTest {
           List.of("Caller.origin"),
           "only a master sets them, for a webhook and for a feed's own sync",
           List.of("CallRequest.push_events", "SyncOptions.skip_refused"),
+          "only the source for Spark must know whether a file is open",
+          List.of("CallRequest.open_files"),
           "only the Hadoop and Python clients look up files in order to open them",
           List.of("SyncOptions.balance"),
           "the client waits until a load ends, and HTTP cannot limit a load either",

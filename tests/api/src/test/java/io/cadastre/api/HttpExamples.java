@@ -53,6 +53,7 @@ final class HttpExamples {
     post("/v1/mkdir", "{'path':'/d/e'}");
     get("/v1/status?path=/d");
     post("/v1/batch/status", "{'paths':['/d','/missing']}");
+    post("/v1/batch/open", "{'paths':['/d']}");
     get("/v1/status?path=/d/f");
     get("/v1/wait?path=/d/f");
     get("/v1/list?path=/d");

@@ -2,6 +2,7 @@ package io.cadastre.server.simulation.agent;
 
 import io.cadastre.server.simulation.network.GrpcCalls;
 import io.cadastre.server.simulation.scheduler.JdkCalls;
+import io.cadastre.server.simulation.threads.SharedThreads;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
@@ -53,9 +54,10 @@ public final class Agent implements ClassFileTransformer {
 
   private static Redirections projectRedirections() {
     try {
-      return Redirections.of(JdkCalls.class, GrpcCalls.class, Class.forName(SDK_CALLS));
+      return Redirections.of(
+          JdkCalls.class, GrpcCalls.class, SharedThreads.class, Class.forName(SDK_CALLS));
     } catch (ClassNotFoundException withoutS3) {
-      return Redirections.of(JdkCalls.class, GrpcCalls.class);
+      return Redirections.of(JdkCalls.class, GrpcCalls.class, SharedThreads.class);
     }
   }
 

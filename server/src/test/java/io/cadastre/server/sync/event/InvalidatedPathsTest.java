@@ -212,6 +212,7 @@ class InvalidatedPathsTest {
       for (int i = 0; i < 50_000; i++) {
         buffer.entry(id, "other-" + i, older.stateIndex());
       }
+      buffer.flush();
       await().until(() -> buffer.waiting() == 0);
       assertThat(new StaleEntries(older, buffer, id, DirectoryState.read(older, id)).names())
           .containsExactly("new");

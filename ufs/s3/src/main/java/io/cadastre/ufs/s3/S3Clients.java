@@ -93,7 +93,7 @@ final class S3Clients {
           .overrideConfiguration(
               override ->
                   override
-                      .scheduledExecutorService(RequestTimeouts.SCHEDULER)
+                      .scheduledExecutorService(RequestTimeouts.scheduler())
                       .retryStrategy(retries(options)))
           .build();
     } catch (SdkException | IllegalArgumentException e) {
@@ -132,7 +132,7 @@ final class S3Clients {
                 override ->
                     payer(override, options)
                         .apiCallAttemptTimeout(options.requestTimeout())
-                        .scheduledExecutorService(RequestTimeouts.SCHEDULER)
+                        .scheduledExecutorService(RequestTimeouts.scheduler())
                         .addExecutionInterceptor(meter)
                         .addExecutionInterceptor(new ListPages())
                         .addExecutionInterceptor(new HiddenErrors())

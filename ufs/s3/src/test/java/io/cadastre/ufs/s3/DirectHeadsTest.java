@@ -288,6 +288,6 @@ class DirectHeadsTest {
     } finally {
       open.forEach(UnderFileSystem::close);
     }
-    assertThat(RequestTimeouts.SCHEDULER.isShutdown()).isFalse();
+    assertThat(RequestTimeouts.scheduler().isShutdown()).isFalse();
   }
 }

@@ -6,6 +6,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ import software.amazon.awssdk.utils.DateUtils;
  */
 public final class DirectHeads {
   private final AwsCredentialsProvider credentials;
+  private final ScheduledExecutorService timeouts = RequestTimeouts.scheduler();
 
   /** The SDK calls its HTTP client on the caller's thread, and passes it no context. */
   private final ThreadLocal<SdkCall> sdkCalls = new ThreadLocal<>();
@@ -130,8 +132,7 @@ public final class DirectHeads {
           late.set(true);
           exchange.abort();
         };
-    Future<?> timer =
-        RequestTimeouts.SCHEDULER.schedule(abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    Future<?> timer = timeouts.schedule(abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
     try {
       return exchange.call();
     } catch (IOException | RuntimeException e) {

@@ -15,11 +15,16 @@ public final class RequestTimeouts {
 
   private static final long IDLE_SECONDS = 30;
 
-  public static final ScheduledExecutorService SCHEDULER = scheduler();
+  private static final ScheduledExecutorService SCHEDULER = create();
 
   private RequestTimeouts() {}
 
-  private static ScheduledExecutorService scheduler() {
+  /** Call it once for each client. */
+  public static ScheduledExecutorService scheduler() {
+    return SCHEDULER;
+  }
+
+  private static ScheduledExecutorService create() {
     ScheduledThreadPoolExecutor scheduler =
         Threads.scheduler(THREADS, Threads.named("s3-timeouts"));
     scheduler.setRemoveOnCancelPolicy(true);

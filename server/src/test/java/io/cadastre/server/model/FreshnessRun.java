@@ -95,26 +95,20 @@ final class FreshnessRun implements Run {
   }
 
   private Map<String, String> drawSettings() {
-    return Map.of(
+    return Map.ofEntries(
         // Longer than a pause and a held response together, so a healthy store never times out.
-        "cadastre.master.ufs.deadline",
-        "3s",
-        "cadastre.master.ufs.events.gap.pause",
-        "0",
-        "cadastre.master.metadata.sync.invalidated.rate",
-        dice.oneOf("0", "200"),
-        "cadastre.master.metadata.sync.concurrency.level",
-        dice.oneOf("1", "3"),
-        "cadastre.master.metadata.sync.mark.delay",
-        dice.oneOf("10ms", "1s"),
-        "cadastre.master.metadata.sync.read.ahead",
-        dice.oneOf("1", "16"),
-        "cadastre.master.file.incomplete.scan.interval",
-        "1s",
-        "cadastre.master.file.incomplete.ttl",
-        leaseMillis + "ms",
-        "cadastre.user.file.metadata.load.type",
-        "ONCE");
+        Map.entry("cadastre.master.ufs.deadline", "3s"),
+        Map.entry("cadastre.master.ufs.events.gap.pause", "0"),
+        // In a seed that lasts a minute, a sample would count against the limits of
+        // BackgroundCosts. EventsRun limits the requests of samples.
+        Map.entry("cadastre.master.ufs.events.sample.interval", "0"),
+        Map.entry("cadastre.master.metadata.sync.invalidated.rate", dice.oneOf("0", "200")),
+        Map.entry("cadastre.master.metadata.sync.concurrency.level", dice.oneOf("1", "3")),
+        Map.entry("cadastre.master.metadata.sync.mark.delay", dice.oneOf("10ms", "1s")),
+        Map.entry("cadastre.master.metadata.sync.read.ahead", dice.oneOf("1", "16")),
+        Map.entry("cadastre.master.file.incomplete.scan.interval", "1s"),
+        Map.entry("cadastre.master.file.incomplete.ttl", leaseMillis + "ms"),
+        Map.entry("cadastre.user.file.metadata.load.type", "ONCE"));
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.cadastre.journal.record.proto.PutPeer;
 import io.cadastre.journal.record.proto.PutPosition;
 import io.cadastre.server.effects.Invalidations;
 import io.cadastre.server.transaction.Leadership;
+import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.spi.StorePlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** What operators want of the clusters that share stores, and what these tell each other. */
@@ -109,7 +111,8 @@ public final class ClusterCommands {
    * Waits until the changes of a cluster are known here up to an index: reads that begin later show
    * what the store has of them.
    *
-   * @return fails with DEADLINE_EXCEEDED if that takes too long
+   * @return fails with DEADLINE_EXCEEDED if that takes too long, and with NOT_LEADER if the term
+   *     ends first
    * @throws MetadataException NOT_LEADER; INVALID_ARGUMENT if that cluster is not followed
    */
   public CompletableFuture<AwaitResult> await(AwaitCluster request) {
@@ -118,10 +121,7 @@ public final class ClusterCommands {
     PeerState state =
         following
             .state(leadership, peer.getClusterId())
-            .orElseThrow(
-                () ->
-                    MetadataException.invalid(
-                        "cluster", peer.getName() + " shares no mounted store with this cluster"));
+            .orElseThrow(() -> notFollowed(leadership, peer));
     long patience =
         Math.min(MAX_WAIT_MILLIS, Math.max(1, Integer.toUnsignedLong(request.getTimeoutMillis())));
     return state
@@ -129,6 +129,9 @@ public final class ClusterCommands {
         .orTimeout(patience, TimeUnit.MILLISECONDS)
         .handle(
             (unused, failure) -> {
+              if (failure != null && !(failure instanceof TimeoutException)) {
+                throw MetadataExceptions.unwrap(failure);
+              }
               if (failure != null) {
                 // The caller's time is up, so nobody asks again.
                 throw new MetadataException(
@@ -143,6 +146,18 @@ public final class ClusterCommands {
               }
               return AwaitResult.getDefaultInstance();
             });
+  }
+
+  /** A subscription starts shortly after an election or a mount, so the caller retries. */
+  private static MetadataException notFollowed(Leadership leadership, PutPeer peer) {
+    try (AppliedView view = leadership.view()) {
+      return Following.isShared(peer, Following.followedMounts(view))
+          ? new MetadataException(
+              ErrorCode.UNAVAILABLE,
+              "The subscription to " + peer.getName() + " has not started yet")
+          : MetadataException.invalid(
+              "cluster", peer.getName() + " shares no mounted store with this cluster");
+    }
   }
 
   private String join(Leadership leadership, JoinClusters join) throws InterruptedException {

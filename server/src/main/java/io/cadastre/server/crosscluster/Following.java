@@ -73,8 +73,7 @@ public final class Following implements LeaderTask {
     }
     try (AppliedView view = leadership.view()) {
       ClusterRegistry registry = ClusterRegistry.of(view);
-      Map<MountPoint, StorePlace> mounted =
-          registry.own().isEmpty() ? Map.of() : Places.mounted(view);
+      Map<MountPoint, StorePlace> mounted = followedMounts(view);
       List<PutPeer> sharing =
           registry.others().stream()
               .map(Peer::getEntry)
@@ -87,7 +86,12 @@ public final class Following implements LeaderTask {
     return PERIOD_MILLIS;
   }
 
-  private static boolean isShared(PutPeer peer, Map<MountPoint, StorePlace> mounted) {
+  /** The mounts for which peers are followed: none before this cluster has joined. */
+  static Map<MountPoint, StorePlace> followedMounts(AppliedView view) {
+    return ClusterRegistry.of(view).own().isEmpty() ? Map.of() : Places.mounted(view);
+  }
+
+  static boolean isShared(PutPeer peer, Map<MountPoint, StorePlace> mounted) {
     List<StorePlace> theirs = ClusterRegistry.places(peer);
     return mounted.values().stream().anyMatch(place -> Places.isShared(place, theirs));
   }

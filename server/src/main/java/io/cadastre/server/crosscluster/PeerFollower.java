@@ -82,6 +82,18 @@ final class PeerFollower implements Runnable {
 
   @Override
   public void run() {
+    try {
+      follow();
+    } finally {
+      state.end(
+          leadership.isClosed()
+              ? new MetadataException(ErrorCode.NOT_LEADER, "This master is no longer the leader")
+              : new MetadataException(
+                  ErrorCode.UNAVAILABLE, "The subscription to the other cluster has ended"));
+    }
+  }
+
+  private void follow() {
     while (!stopped && !leadership.isClosed()) {
       try {
         if (!once()) {

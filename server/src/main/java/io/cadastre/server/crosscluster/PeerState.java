@@ -1,6 +1,7 @@
 package io.cadastre.server.crosscluster;
 
 import io.cadastre.core.api.proto.ChangeBatch;
+import io.cadastre.core.error.MetadataException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ final class PeerState {
   private long behindMillis;
   private long received;
   private String trouble = "";
+  private MetadataException ending;
   private final SortedMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
 
   /**
@@ -56,11 +58,28 @@ final class PeerState {
     reached.forEach(one -> one.complete(null));
   }
 
-  /** Completes once its changes are known up to here; whoever gives up leaves it alone. */
+  /**
+   * Completes when the peer's changes have been received up to this index, and fails after {@link
+   * #end}. Each caller gets its own future.
+   */
   synchronized CompletableFuture<Void> await(long stateIndex) {
-    return knownIndex >= stateIndex
-        ? CompletableFuture.completedFuture(null)
+    if (knownIndex >= stateIndex) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return ending != null
+        ? CompletableFuture.failedFuture(ending)
         : waiting.computeIfAbsent(stateIndex, index -> new CompletableFuture<>()).copy();
+  }
+
+  /** Fails all waits, because this master will receive no more changes for them. */
+  void end(MetadataException reason) {
+    List<CompletableFuture<Void>> abandoned;
+    synchronized (this) {
+      ending = reason;
+      abandoned = List.copyOf(waiting.values());
+      waiting.clear();
+    }
+    abandoned.forEach(one -> one.completeExceptionally(reason));
   }
 
   synchronized void failed(String why) {

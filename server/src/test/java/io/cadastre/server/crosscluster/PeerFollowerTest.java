@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.core.api.proto.AwaitCluster;
 import io.cadastre.core.api.proto.ChangeBatch;
 import io.cadastre.core.api.proto.ChangePosition;
 import io.cadastre.core.api.proto.ExchangeRequest;
@@ -14,6 +15,7 @@ import io.cadastre.core.api.proto.StorePlaceName;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.inode.InodeRow;
+import io.cadastre.core.metrics.Metrics;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.Records;
 import io.cadastre.journal.record.proto.JournalRecord;
@@ -26,6 +28,7 @@ import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
 import io.cadastre.journal.store.SyncRow;
+import io.cadastre.server.mount.StaleMounts;
 import io.cadastre.server.transaction.LeadershipOfOne;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -288,5 +292,43 @@ class PeerFollowerTest {
     assertThat(other.questions).containsExactly("first", "after 0", "after 0");
     follower.once();
     assertThat(other.questions).endsWith("after 6");
+  }
+
+  private Following following() {
+    String ownId = ClusterRegistryUpdater.registry(one.leadership()).ownId();
+    journal(
+        Records.of(PutPeer.newBuilder().setClusterId(ownId).setName("own").setVersion(1).build()));
+    return new Following(other, new StaleMounts(), 1_000, new Metrics());
+  }
+
+  private CompletableFuture<?> awaitFutureChange(Following following) {
+    ClusterRegistryUpdater updater = new ClusterRegistryUpdater(other, () -> null);
+    return new ClusterCommands(one::leadership, one.engine(), other, updater, following)
+        .await(
+            AwaitCluster.newBuilder()
+                .setCluster("peer")
+                .setStateIndex(1_000_000)
+                .setTimeoutMillis(600_000)
+                .build());
+  }
+
+  @Test
+  void awaitIsSentToTheNextLeaderWhenTheTermEnds() {
+    Following following = following();
+    following.runOnce(one.leadership());
+    CompletableFuture<?> waiting = awaitFutureChange(following);
+    one.leadership().close();
+    assertThatThrownBy(() -> waiting.get(20, TimeUnit.SECONDS))
+        .cause()
+        .isInstanceOfSatisfying(
+            MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_LEADER));
+  }
+
+  @Test
+  void awaitIsRetriedUntilANewLeaderFollowsThePeer() {
+    Following following = following();
+    assertThatThrownBy(() -> awaitFutureChange(following))
+        .isInstanceOfSatisfying(
+            MetadataException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
   }
 }

@@ -464,7 +464,8 @@ class SyncRulesTest {
     sync.store.write("t/last", 1);
     start(true);
     files("/m");
-    Gate split = holdResponse(StoreOperation.LIST_FLAT, "t");
+    // Every range waits: one that ran ahead could list t/keep before its removal.
+    Gate split = sync.store.faults().on(StoreOperation.LIST_FLAT).at("t").pause();
     Gate lookup = sync.store.faults().on(StoreOperation.STATUS).at("t/keep").times(1).pause();
     CompletableFuture<?> read = supplyAsync(() -> files("/m/t", AT_ONCE));
     split.awaitArrival();

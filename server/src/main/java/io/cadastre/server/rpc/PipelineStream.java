@@ -133,7 +133,7 @@ final class PipelineStream implements StreamObserver<RequestFrame> {
     }
     if (frame.hasCaller()) {
       lastCaller = frame.getCaller();
-      // An authenticated stream counts for its sender, whoever its calls are for.
+      // An authenticated stream is charged to its principal, not to the users of its calls.
       if (principal.proof() == null) {
         UnreadResponses.chargeTo(lastCaller.getUser());
       }

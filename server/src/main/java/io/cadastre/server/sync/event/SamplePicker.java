@@ -90,7 +90,7 @@ record SamplePicker(AppliedView view, Freshness freshness, MountPoint mount, Ran
                         }));
   }
 
-  /** A sample that leaves no mark takes its turn by chance. */
+  /** A sample that writes no mark is sorted first or last at random. */
   private long listedMillis(Sample sample) {
     return directory(sample.path())
         .filter(

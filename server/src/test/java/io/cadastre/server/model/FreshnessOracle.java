@@ -212,6 +212,7 @@ final class FreshnessOracle {
 
   private final Invariants invariants;
   private final LongSupplier nanos;
+  private final boolean bucket;
   private final Map<String, List<Version>> versions = new TreeMap<>();
   private final Map<String, Version> current = new TreeMap<>();
   private final List<Call> calls = new ArrayList<>();
@@ -222,7 +223,9 @@ final class FreshnessOracle {
   /**
    * @param initial the value of every path that the store will ever have
    */
-  FreshnessOracle(Invariants invariants, LongSupplier nanos, Map<String, StoreValue> initial) {
+  FreshnessOracle(
+      Invariants invariants, LongSupplier nanos, Map<String, StoreValue> initial, boolean bucket) {
+    this.bucket = bucket;
     this.invariants = invariants;
     this.nanos = nanos;
     initial.forEach((path, value) -> current.put(path, add(new Version(path, value, 0))));
@@ -282,13 +285,36 @@ final class FreshnessOracle {
     if (open != null) {
       open.deferred.add(change);
     }
-    for (String path : change.values().keySet()) {
+    // Entries precede their directory.
+    for (String path : new TreeMap<>(change.values()).descendingKeySet()) {
       for (Version version : versions.get(path)) {
-        if (version.until <= change.number() && version.movedBy < change.number()) {
+        if (version.until <= change.number()
+            && version.movedBy < change.number()
+            && !isImpliedByEntry(version, change)) {
           announce(version, change);
         }
       }
     }
+  }
+
+  /**
+   * A bucket reports keys, not directories. After the event of a key is lost, its directory stays
+   * with it.
+   */
+  private boolean isImpliedByEntry(Version version, StoreChange change) {
+    return bucket
+        && !change.byCall()
+        && version.value.isDirectory()
+        && change.values().get(version.path).isAbsent()
+        && versions.values().stream()
+            .flatMap(List::stream)
+            .filter(
+                entry -> !entry.path.isEmpty() && UfsPath.parent(entry.path).equals(version.path))
+            .anyMatch(
+                entry ->
+                    !entry.value.isAbsent()
+                        && entry.until <= change.number()
+                        && entry.outdatedStep == NEVER);
   }
 
   private void announce(Version version, StoreChange change) {
@@ -367,14 +393,27 @@ final class FreshnessOracle {
    * @param own whether a path shows this mount's store
    */
   void check(Read read, Map<String, StoreValue> shown, Predicate<String> own, String what) {
+    boolean ofFile = mayListFile(read, shown);
     shown.forEach(
         (path, value) -> {
           boolean inDirectory =
               !path.isEmpty() && StoreValue.DIRECTORY.equals(shown.get(UfsPath.parent(path)));
           if (own.test(path)) {
-            check(read, path, value, inDirectory, isBelowFile(path, shown), what);
+            check(read, path, value, inDirectory, ofFile || isBelowFile(path, shown), what);
           }
         });
+  }
+
+  /** An empty window does not say whether its path is a directory or a file. */
+  private boolean mayListFile(Read read, Map<String, StoreValue> shown) {
+    return !shown.containsKey(read.top)
+        && shown.values().stream().allMatch(StoreValue::isAbsent)
+        && versions.get(read.top).stream()
+            .anyMatch(
+                version ->
+                    version.value.isFile()
+                        && version.outdatedStep > read.step
+                        && read.isRecentEnough(version, false, false));
   }
 
   private static boolean isBelowFile(String path, Map<String, StoreValue> shown) {

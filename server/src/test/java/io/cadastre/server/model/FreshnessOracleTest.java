@@ -26,7 +26,8 @@ class FreshnessOracleTest {
           () -> nanos,
           Map.of(
               "", DIRECTORY, "a", DIRECTORY, "a/f", FILE, "a/g", ABSENT, "b", ABSENT, "b/f", ABSENT,
-              "b/g", ABSENT));
+              "b/g", ABSENT),
+          true);
 
   @Test
   void anEntryIsJudgedByTheIntervalOfItsDirectory() {
@@ -75,8 +76,42 @@ class FreshnessOracleTest {
     assertRejected("ANNOUNCED", () -> read(ANY, ANY, stale));
   }
 
+  @Test
+  void anEmptyWindowMayMissNewEntriesOnlyWhileItsPathMayBeAFile() {
+    Tolerance always = new Tolerance(FreshnessOracle.ANY_AGE, LoadType.ALWAYS);
+    Runnable window =
+        () ->
+            oracle.check(
+                oracle.beginRead("b", path -> always),
+                Map.of("b/f", ABSENT),
+                path -> true,
+                "a window");
+    change(Map.of("b", FILE), false);
+    change(Map.of("b", DIRECTORY, "b/f", FILE), false);
+    window.run();
+    read(always, always, Map.of("b", DIRECTORY));
+    assertRejected("FRESH", window);
+  }
+
+  @Test
+  void aRemovedDirectoryStaysOnlyWithAKeyWhoseEventIsLost() {
+    oracle.announce(outside(Map.of("a/g", FILE, "b", DIRECTORY, "b/f", FILE)));
+    outside(Map.of("a/f", ABSENT));
+    oracle.announce(outside(Map.of("a", ABSENT, "a/g", ABSENT, "b", ABSENT, "b/f", ABSENT)));
+    read(ANY, ANY, Map.of("a", DIRECTORY));
+    assertRejected("ANNOUNCED", () -> read(ANY, ANY, Map.of("a/g", FILE)));
+    assertRejected("ANNOUNCED", () -> read(ANY, ANY, Map.of("b", DIRECTORY)));
+  }
+
+  private StoreChange outside(Map<String, StoreValue> values) {
+    return record(new StoreChange(++changes, values, false), false);
+  }
+
   private StoreChange change(Map<String, StoreValue> values, boolean own) {
-    StoreChange change = new StoreChange(++changes, values, true);
+    return record(new StoreChange(++changes, values, true), own);
+  }
+
+  private StoreChange record(StoreChange change, boolean own) {
     oracle.changed(change, own);
     nanos++;
     return change;

@@ -197,7 +197,9 @@ final class SharedStore implements AutoCloseable {
     site.client().mount(point, memory.uri(), options);
     mounts.add(
         new Mount(
-            site, point, new FreshnessOracle(world.invariants, world.scheduler::now, values)));
+            site,
+            point,
+            new FreshnessOracle(world.invariants, world.scheduler::now, values, bucket)));
   }
 
   void setInnerMount(InnerMount mounted) {

@@ -11,6 +11,7 @@ import io.cadastre.cli.crosscluster.CrossClusterCommand;
 import io.cadastre.cli.diagnostics.ConfigCommand;
 import io.cadastre.cli.diagnostics.DebugCommand;
 import io.cadastre.cli.diagnostics.LogLevelCommand;
+import io.cadastre.cli.drill.DrillCommand;
 import io.cadastre.cli.fs.FsCommand;
 import io.cadastre.cli.gateway.GatewayCommand;
 import io.cadastre.cli.journal.JournalCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.ScopeType;
   ReportCommand.class,
   TopCommand.class,
   HealthCommand.class,
+  DrillCommand.class,
   ConfigCommand.class,
   LogLevelCommand.class,
   DebugCommand.class,

@@ -1,6 +1,7 @@
 package io.cadastre.cli;
 
 import io.cadastre.cli.base.CliEnvironment;
+import io.cadastre.cli.base.CommandGroup;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.tools.StorageTools;
 import io.cadastre.core.error.ErrorCode;
@@ -123,7 +124,11 @@ final class CliReference {
       if (command.getSubcommands().isEmpty()) {
         details(page, command);
       } else {
-        description(page, command.getCommandSpec());
+        if (command.getCommand() instanceof CommandGroup) {
+          description(page, command.getCommandSpec());
+        } else {
+          details(page, command);
+        }
         commands(page, command);
       }
     }

@@ -151,4 +151,29 @@ public interface BackupTools {
 
   /** Looks at a backup and at the storage that it is to become; changes nothing. */
   Restore restore(Place repository, Moment moment, Target target, Consumer<String> progress);
+
+  /**
+   * A restore to the newest state that a repository holds.
+   *
+   * @param rows of the backup
+   * @param replayedEntries of the archived log after the backup
+   * @param millis the cluster time of the state
+   */
+  record Rehearsal(
+      String backup,
+      String clusterId,
+      long epoch,
+      long rows,
+      long replayedEntries,
+      long stateIndex,
+      long millis,
+      Restore restore) {}
+
+  /**
+   * Plans the restore of a clone into a new directory. Unlike a restore to the end of the log, it
+   * fails if the newest backup is damaged, instead of using an older one.
+   *
+   * @param backup the id; empty for the newest
+   */
+  Rehearsal rehearse(Place repository, String backup, Path storageDir, Consumer<String> progress);
 }

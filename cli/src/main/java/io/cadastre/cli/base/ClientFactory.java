@@ -64,7 +64,7 @@ public final class ClientFactory {
   }
 
   /** For a command that applies --timeout to itself, and reports its own retries. */
-  static MetadataClientBuilder builderIgnoringTimeout(
+  public static MetadataClientBuilder builderIgnoringTimeout(
       CliContext context, ClusterAddress address, Optional<String> typedUser) {
     Duration timeout = address.configuration().get(ConfigKeys.USER_CALL_TIMEOUT);
     return builder(context, address, typedUser, timeout)

@@ -12,7 +12,7 @@ public enum ExitCodes {
   NO(
       1,
       "The path does not exist; for `test` and `exists`: false; for `fs wait`: timed out; an"
-          + " online check or `diff` found a difference; a mount check failed"),
+          + " online check or `diff` found a difference; a mount check failed; for `drill`: no failover happened"),
   USAGE(
       2,
       "Invalid command, option, path or value, or a missing confirmation; nothing was"
@@ -25,7 +25,7 @@ public enum ExitCodes {
           + " empty, or has changed"),
   UNAVAILABLE(5, "Unavailable or timed out: no leader, unreachable masters or store, or overload"),
   UNKNOWN(6, "It is not known whether the change took effect; check before you retry"),
-  PARTIAL(7, "Partial success; the output lists what failed"),
+  PARTIAL(7, "Partial success; the output lists what failed; for `drill`: a limit was exceeded"),
   INTERNAL(8, "Internal error, corrupt data, or a local failure (disk full, missing program)"),
   DECLINED(9, "You declined a confirmation prompt; nothing was done"),
   INTERRUPTED(130, "Interrupted");

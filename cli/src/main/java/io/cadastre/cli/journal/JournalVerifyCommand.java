@@ -5,15 +5,12 @@ import io.cadastre.cli.base.ClientFactory;
 import io.cadastre.cli.base.ClusterLocator;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.JournalTools;
-import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.Table;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.CheckStateResult;
 import io.cadastre.core.api.proto.StateHashResult;
 import io.cadastre.core.json.Json;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,7 +25,6 @@ import picocli.CommandLine.Option;
           + " is damage."
     })
 final class JournalVerifyCommand extends CliCommand {
-  private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(3);
 
   @Option(names = "--dir", paramLabel = "DIR", description = "Storage directory to check.")
   private Path dir;
@@ -41,17 +37,7 @@ final class JournalVerifyCommand extends CliCommand {
   private ExitCodes online() {
     var address = new ClusterLocator(context().options(), context().environment()).locate();
     try (MetadataClient client = ClientFactory.open(context(), address)) {
-      CheckStateResult result = client.admin().followCheck(0, PROGRESS_PERIOD);
-      while (result.getRunning()) {
-        output()
-            .progressAnywhere(
-                "hashing: "
-                    + result.getMembersList().stream()
-                        .map(JournalVerifyCommand::progress)
-                        .collect(Collectors.joining(", ")));
-        result = client.admin().followCheck(result.getIndex(), PROGRESS_PERIOD);
-      }
-      output().clearProgress();
+      CheckStateResult result = StateCheck.run(client, output());
       print(result);
       return switch (result.getVerdict()) {
         case "EQUAL" -> ExitCodes.OK;
@@ -59,15 +45,6 @@ final class JournalVerifyCommand extends CliCommand {
         default -> ExitCodes.PARTIAL;
       };
     }
-  }
-
-  private static String progress(StateHashResult member) {
-    long expected = member.getExpectedRows();
-    return member.getNode()
-        + " "
-        + SizeText.count(member.getRows())
-        + " rows"
-        + (expected > member.getRows() ? " of about " + SizeText.count(expected) : "");
   }
 
   private void print(CheckStateResult result) {

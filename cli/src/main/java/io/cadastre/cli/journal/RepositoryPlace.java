@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
  * options. Without any: where the masters of this configuration file keep their backups, or those
  * of the local cluster that commands go to.
  */
-final class RepositoryPlace {
+public final class RepositoryPlace {
   private static final String FILE = "file:";
 
   @Option(
@@ -82,7 +82,7 @@ final class RepositoryPlace {
    *
    * @throws CliFailure as above; NO if there is no such directory
    */
-  BackupTools.Place existing(CliContext context, String text) {
+  public BackupTools.Place existing(CliContext context, String text) {
     BackupTools.Place place = of(context, text);
     if (!isStore(place.uri()) && !Files.isDirectory(Path.of(place.uri()))) {
       throw new CliFailure(

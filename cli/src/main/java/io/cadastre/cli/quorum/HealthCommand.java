@@ -28,7 +28,6 @@ import picocli.CommandLine.Command;
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  static final long SILENT_MILLIS = 5_000;
 
   @Override
   protected Optional<Duration> defaultTimeout() {
@@ -38,11 +37,7 @@ public final class HealthCommand extends ClusterCommand {
   @Override
   protected ExitCodes run(MetadataClient client) {
     QuorumInfo quorum = servingQuorum(client);
-    List<QuorumMember> silent =
-        quorum.getMembersList().stream()
-            .filter(member -> !member.getNode().equals(quorum.getLeader()))
-            .filter(member -> member.getLastContactMillis() > SILENT_MILLIS)
-            .toList();
+    List<QuorumMember> silent = ClusterHealth.unreachable(quorum);
     List<QuorumMember> unready =
         quorum.getMembersList().stream()
             .filter(member -> !silent.contains(member) && !follows(member))

@@ -5,6 +5,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.NodeAnswer;
 import io.cadastre.core.api.proto.NodeInfo;
+import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
@@ -28,13 +29,8 @@ import picocli.CommandLine.Parameters;
     })
 final class QuorumWaitCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final Duration ONE_QUESTION = Duration.ofSeconds(2);
+
   private static final long PAUSE_MILLIS = 200;
-
-  /** The state of a member that is in step, as the leader says it. */
-  private static final String SERVING = "serving";
-
-  private static final String NOBODY_LEADS = "there is no leader";
 
   @Parameters(
       arity = "0..1",
@@ -95,22 +91,10 @@ final class QuorumWaitCommand extends ClusterCommand {
 
   /** Why not every member serves; empty if all do, which is printed. */
   private String missingOfAll(MetadataClient client) {
-    List<QuorumMember> members;
-    try {
-      members = client.withTimeout(ONE_QUESTION).admin().askedQuorum().getMembersList();
-    } catch (MetadataException e) {
-      if (!e.code().retryable()) {
-        throw e;
-      }
-      return NOBODY_LEADS;
-    }
-    String missing =
-        members.stream()
-            .filter(member -> !state(member).equals(SERVING))
-            .map(member -> member.getNode() + " is not serving: it is " + state(member))
-            .collect(Collectors.joining("; "));
+    Optional<QuorumInfo> quorum = ClusterHealth.ask(client);
+    String missing = quorum.map(ClusterHealth::notServing).orElse(ClusterHealth.NO_LEADER);
     if (missing.isEmpty()) {
-      print(members);
+      print(quorum.orElseThrow().getMembersList());
     }
     return missing;
   }
@@ -142,14 +126,6 @@ final class QuorumWaitCommand extends ClusterCommand {
         .findFirst();
   }
 
-  /** A leader of a release before format level 4 says only when it has heard a member. */
-  static String state(QuorumMember member) {
-    if (!member.getState().isEmpty()) {
-      return member.getState();
-    }
-    return member.getLastContactMillis() <= HealthCommand.SILENT_MILLIS ? SERVING : "away";
-  }
-
   /** Why it does not serve; empty if it does. */
   private String state(Optional<NodeInfo> found, Optional<NodeInfo> leader) {
     if (found.isEmpty()) {
@@ -163,9 +139,9 @@ final class QuorumWaitCommand extends ClusterCommand {
       return "";
     }
     if (leader.isEmpty() || info.getLeader().isEmpty()) {
-      return NOBODY_LEADS;
+      return ClusterHealth.NO_LEADER;
     }
-    if (!info.getState().isEmpty() && !info.getState().equals(SERVING)) {
+    if (!info.getState().isEmpty() && !info.getState().equals(ClusterHealth.SERVING)) {
       return "it is " + info.getState();
     }
     if (wanted < 0) {
@@ -180,7 +156,7 @@ final class QuorumWaitCommand extends ClusterCommand {
   private void checkIsAsked(MetadataClient client, List<NodeAnswer> answers) {
     List<QuorumMember> members;
     try {
-      members = client.withTimeout(ONE_QUESTION).admin().quorum().getMembersList();
+      members = client.withTimeout(ClusterHealth.REQUEST_TIMEOUT).admin().quorum().getMembersList();
     } catch (MetadataException e) {
       // Nobody leads, so nobody knows.
       return;

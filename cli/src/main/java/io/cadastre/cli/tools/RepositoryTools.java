@@ -335,6 +335,32 @@ final class RepositoryTools implements BackupTools {
     };
   }
 
+  @Override
+  public Rehearsal rehearse(
+      Place place, String backup, Path storageDir, Consumer<String> progress) {
+    RestorePlan plan;
+    try (RepositoryFiles files = open(place)) {
+      Repository repository = new Repository(files);
+      plan = RestorePlan.find(repository, repository.find(backup).id(), RestorePoint.END);
+    }
+    Manifest manifest = plan.backup().manifest();
+    Restore restore =
+        restore(
+            place,
+            new Moment(manifest.id(), plan.stateIndex(), null, false),
+            new Target(storageDir, "drill", null, false, List.of()),
+            progress);
+    return new Rehearsal(
+        manifest.id(),
+        manifest.source().clusterId(),
+        manifest.source().epoch(),
+        manifest.hash().rows(),
+        plan.entries(),
+        plan.stateIndex(),
+        plan.millis(),
+        restore);
+  }
+
   /**
    * If the place is the folder of one Raft group: the backups of the repository around it, where
    * later epochs of the cluster are. Empty if access to that repository is denied.

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * The installed Chromium without a window, driven by its DevTools protocol. It reaches this machine
  * only. Used by one thread.
  */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
 
   private final Path profile;
   private final Process process;
@@ -36,7 +36,7 @@ final class Chromium implements AutoCloseable {
   private final Map<Long, CompletableFuture<Map<?, ?>>> answers = new ConcurrentHashMap<>();
   private long last;
 
-  Chromium(String address) throws Exception {
+  public Chromium(String address) throws Exception {
     profile = Files.createTempDirectory("chromium");
     List<String> command =
         new ArrayList<>(
@@ -122,7 +122,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Waits until an expression is true. */
-  void waitFor(String expression) {
+  public void waitFor(String expression) {
     await(expression).atMost(Waits.TIMEOUT).until(() -> Boolean.TRUE.equals(value(expression)));
   }
 

@@ -6,7 +6,7 @@ import io.cadastre.core.api.proto.QuorumMember;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class QuorumWaitCommandTest {
+class ClusterHealthTest {
   /** The leader is the last one to be upgraded. */
   @ParameterizedTest
   @CsvSource({"'', 200, serving", "'', 60000, away", "catching up, 200, catching up"})
@@ -14,6 +14,6 @@ class QuorumWaitCommandTest {
     QuorumMember member =
         QuorumMember.newBuilder().setState(said).setLastContactMillis(heardMillis).build();
 
-    assertThat(QuorumWaitCommand.state(member)).isEqualTo(state);
+    assertThat(ClusterHealth.state(member)).isEqualTo(state);
   }
 }

@@ -1,0 +1,247 @@
+package io.cadastre.cli.drill;
+
+import io.cadastre.cli.base.BackupTools;
+import io.cadastre.cli.base.CliCommand;
+import io.cadastre.cli.base.CliFailure;
+import io.cadastre.cli.base.ClientFactory;
+import io.cadastre.cli.base.ClusterAddress;
+import io.cadastre.cli.base.ClusterLocator;
+import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.base.JournalTools;
+import io.cadastre.cli.format.SizeText;
+import io.cadastre.cli.format.TimeText;
+import io.cadastre.cli.journal.RepositoryPlace;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.Served;
+import io.cadastre.core.api.proto.QuorumInfo;
+import io.cadastre.core.error.IoErrors;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.json.Json;
+import io.cadastre.journal.snapshot.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "restore",
+    description = {
+      "Test a restore: load the latest backup and the archived log into a scratch directory, and verify the result. Reports how long"
+          + " that took, and which changes of the running cluster it lacks. Changes neither the cluster nor a store.",
+      "Exit code: 0 if the drill passed, 1 if there is no backup, 4 if the backup is of another cluster, 7 if the loss exceeds"
+          + " --max-loss, 8 if the backup is damaged or the disk is too small."
+    })
+final class DrillRestoreCommand extends CliCommand {
+  private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The running cluster, before the backup was chosen. */
+  private record Live(String masters, String clusterId, long epoch, long stateIndex) {}
+
+  @Option(
+      names = "--from",
+      paramLabel = "REPOSITORY",
+      description =
+          "Backup repository: a directory or a store URI. Default: cadastre.master.backup.repository in the configuration file.")
+  private String repository;
+
+  @Mixin private RepositoryPlace place;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "ID",
+      description = "Backup to start from, as listed by `journal backups`. Default: the newest.")
+  private String backup;
+
+  @Option(
+      names = "--in",
+      paramLabel = "DIR",
+      description =
+          "Local directory in which the drill creates, and then removes, its scratch directory. For a realistic time, use a disk like the masters'. Default: the temporary directory.")
+  private Path parent;
+
+  @Option(
+      names = "--max-loss",
+      paramLabel = "DURATION",
+      description = "Fail if the restored state lacks changes and is older than this.")
+  private String maxLoss;
+
+  @Option(
+      names = "--offline",
+      description = "Do not contact the cluster. The loss is then the age of the restored state.")
+  private boolean offline;
+
+  @Override
+  protected ExitCodes run() throws Exception {
+    Optional<Duration> limit =
+        Optional.ofNullable(maxLoss)
+            .map(text -> context().duration(text, "--max-loss", Duration.ofHours(1)));
+    BackupTools.Place from = place.existing(context(), repository);
+    Optional<Live> live = offline ? Optional.empty() : live();
+    return Interruption.guard(
+        output(),
+        () -> {
+          Path scratch = scratch();
+          try {
+            return rehearse(from, scratch.resolve("master"), live, limit);
+          } finally {
+            remove(scratch);
+          }
+        });
+  }
+
+  private Optional<Live> live() {
+    ClusterAddress address =
+        new ClusterLocator(context().options(), context().environment()).locate();
+    try (MetadataClient client = ClientFactory.open(context(), address)) {
+      MetadataClient brief =
+          context().options().timeout() == null ? client.withTimeout(CLUSTER_TIMEOUT) : client;
+      Served served = brief.exists("/").served();
+      QuorumInfo quorum = brief.admin().quorum();
+      return Optional.of(
+          new Live(
+              address.masters().toString(),
+              quorum.getClusterId(),
+              quorum.getEpoch(),
+              served.stateIndex()));
+    } catch (MetadataException e) {
+      output()
+          .warn(
+              "The backup is not compared with the cluster at "
+                  + address.masters()
+                  + ": "
+                  + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Path scratch() {
+    Path directory =
+        parent != null
+            ? parent
+            : Path.of(
+                context()
+                    .environment()
+                    .variable("TMPDIR")
+                    .orElse(System.getProperty("java.io.tmpdir")));
+    try {
+      return Files.createTempDirectory(directory, "cadastre-drill-").toAbsolutePath();
+    } catch (IOException e) {
+      throw CliFailure.usage(
+          "Cannot create a directory in "
+              + directory
+              + ": "
+              + IoErrors.text(e)
+              + ". Pass --in with a writable directory.");
+    }
+  }
+
+  private void remove(Path scratch) {
+
+    try {
+      DirectoryTree.delete(scratch);
+    } catch (IOException e) {
+      output().warn("Cannot remove " + scratch + ": " + IoErrors.text(e));
+    }
+  }
+
+  private ExitCodes rehearse(
+      BackupTools.Place from, Path storage, Optional<Live> live, Optional<Duration> limit)
+      throws InterruptedException {
+    long nowMillis = System.currentTimeMillis();
+    long began = System.nanoTime();
+    JournalTools tools = context().journalTools();
+    BackupTools.Rehearsal plan =
+        tools
+            .backups()
+            .rehearse(from, backup == null ? "" : backup, storage, output()::progressAnywhere);
+    live.filter(cluster -> !cluster.clusterId().equals(plan.clusterId()))
+        .ifPresent(
+            cluster -> {
+              throw new CliFailure(
+                  ExitCodes.CONFLICT,
+                  "Backup "
+                      + plan.backup()
+                      + " is of cluster "
+                      + plan.clusterId()
+                      + ", but the masters "
+                      + cluster.masters()
+                      + " are cluster "
+                      + cluster.clusterId()
+                      + ". Name the right repository or masters, or pass --offline.");
+            });
+    plan.restore().run();
+    long restoreMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+    JournalTools.Verification verified = tools.verify(storage, output()::progressAnywhere);
+    output().clearProgress();
+    // State indexes of different epochs cannot be subtracted.
+    Optional<Long> lostEntries =
+        live.filter(cluster -> cluster.epoch() == plan.epoch())
+            .map(cluster -> Math.max(0, cluster.stateIndex() - plan.stateIndex()));
+    long lossMillis =
+        lostEntries.equals(Optional.of(0L)) ? 0 : Math.max(0, nowMillis - plan.millis());
+    Verdict verdict = Verdict.PASSED;
+    String reason = "The backup was restored and verified.";
+    if (!verified.ok()) {
+      verdict = Verdict.GUARANTEE_BROKEN;
+      reason = "The restored storage is damaged. " + String.join(" ", verified.problems());
+    } else if (limit.isPresent() && lossMillis > limit.get().toMillis()) {
+      verdict = Verdict.LIMIT_EXCEEDED;
+      reason =
+          "The backup is intact, but its state is "
+              + TimeText.elapsed(lossMillis)
+              + " old, and --max-loss is "
+              + TimeText.elapsed(limit.get().toMillis())
+              + ".";
+    }
+    if (json()) {
+      output()
+          .json(
+              Json.object()
+                  .put("verdict", verdict)
+                  .put("exitCode", verdict.exit.code())
+                  .put("reason", reason)
+                  .put("backup", plan.backup())
+                  .put("clusterId", plan.clusterId())
+                  .put("rows", plan.rows())
+                  .put("replayedEntries", plan.replayedEntries())
+                  .put("restoredIndex", plan.stateIndex())
+                  .time("restoredTime", plan.millis())
+                  .put("restoreMillis", restoreMillis)
+                  .put("lostEntries", lostEntries.orElse(null))
+                  .put("lossMillis", lossMillis));
+    } else {
+      line("Backup", plan.backup() + ", " + SizeText.count(plan.rows()) + " rows");
+      line("Archived log", SizeText.count(plan.replayedEntries()) + " entries replayed");
+      line(
+          "Restored state",
+          "index " + SizeText.count(plan.stateIndex()) + " of " + Json.utc(plan.millis()));
+      line("Restore took", TimeText.elapsed(restoreMillis));
+      line("Would be lost", loss(lostEntries, lossMillis));
+      output().line(verdict.text() + ": " + reason);
+    }
+    return verdict.exit;
+  }
+
+  private static String loss(Optional<Long> entries, long millis) {
+    String period = " of the last " + TimeText.elapsed(millis);
+    return entries
+        .map(
+            count ->
+                count == 0
+                    ? "nothing"
+                    : SizeText.count(count)
+                        + (count == 1 ? " journal entry" : " journal entries")
+                        + period)
+        .orElse("any changes" + period);
+  }
+
+  private void line(String name, String value) {
+    output().line(String.format(Locale.ROOT, "%-16s%s", name, value));
+  }
+}

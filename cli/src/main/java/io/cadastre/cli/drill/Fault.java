@@ -1,0 +1,115 @@
+package io.cadastre.cli.drill;
+
+import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.quorum.ClusterHealth;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.QuorumInfo;
+import io.cadastre.core.api.proto.QuorumMember;
+import io.cadastre.core.error.MetadataException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * One way to make the leader give way to another master. Used by the drill's thread, for one round.
+ */
+interface Fault {
+  /** What happens to this leader, for people. */
+  String describe(String leader);
+
+  /** Whether the leader goes down, so that the other voters must be a majority. */
+  boolean stopsLeader();
+
+  /** How long a failover may take after {@link #inject}, unless the operator says otherwise. */
+  Duration failoverTimeout();
+
+  /**
+   * Causes the fault, and returns when that has ended.
+   *
+   * @return what may explain a missing failover; usually empty
+   */
+  String inject(QuorumInfo quorum) throws InterruptedException;
+
+  /** Undoes the fault. It is also called after a failed or interrupted {@link #inject}. */
+  void recover() throws InterruptedException;
+
+  /** The leader hands over to another voter. */
+  record Transfer(MetadataClient client, String voter) implements Fault {
+    /** One transfer to each voter, so that the present leader is the last. */
+    static List<Fault> toEachVoter(MetadataClient client, QuorumInfo quorum) {
+      return quorum.getMembersList().stream()
+          .filter(QuorumMember::getVoter)
+          .map(QuorumMember::getNode)
+          .sorted(Comparator.comparing(quorum.getLeader()::equals))
+          .<Fault>map(voter -> new Transfer(client, voter))
+          .toList();
+    }
+
+    @Override
+    public String describe(String leader) {
+      return "transfer to " + voter;
+    }
+
+    @Override
+    public boolean stopsLeader() {
+      return false;
+    }
+
+    @Override
+    public Duration failoverTimeout() {
+      return Duration.ofSeconds(30);
+    }
+
+    @Override
+    public String inject(QuorumInfo quorum) {
+      try {
+        client.admin().transferLeadership(voter);
+        return "";
+      } catch (MetadataException e) {
+        if (ExitCodes.of(e.code()) == ExitCodes.DENIED || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        throw new DrillEnded(
+            Verdict.NO_FAILOVER, "The transfer to " + voter + " failed: " + e.getMessage());
+      }
+    }
+
+    @Override
+    public void recover() {}
+  }
+
+  /** A person stops the leader, and starts it again. */
+  record Manual(Consumer<String> instructions) implements Fault {
+    @Override
+    public String describe(String leader) {
+      return "manual fault of " + leader;
+    }
+
+    @Override
+    public boolean stopsLeader() {
+      return true;
+    }
+
+    @Override
+    public Duration failoverTimeout() {
+      return Duration.ofMinutes(10);
+    }
+
+    @Override
+    public String inject(QuorumInfo quorum) {
+      instructions.accept(
+          "Now stop or disconnect the leader, "
+              + quorum.getLeader()
+              + " at "
+              + ClusterHealth.leader(quorum).getClientAddress()
+              + ".");
+      return "";
+    }
+
+    @Override
+    public void recover() {
+      instructions.accept("If you have stopped or disconnected a master, bring it back now.");
+    }
+  }
+}

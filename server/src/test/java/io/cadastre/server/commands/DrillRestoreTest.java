@@ -1,0 +1,139 @@
+package io.cadastre.server.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.testing.Waits;
+import io.cadastre.server.badinput.Said;
+import io.cadastre.server.badinput.Shell;
+import io.cadastre.server.testing.TestMaster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** `cadastre drill restore` beside a running master. */
+class DrillRestoreTest {
+  @TempDir Path directory;
+  private Path repository;
+  private Path scratch;
+  private TestMaster master;
+  private Shell shell;
+
+  @BeforeEach
+  void createDirectories() throws IOException {
+    repository = Files.createDirectory(directory.resolve("backups"));
+    scratch = Files.createDirectory(directory.resolve("scratch"));
+  }
+
+  @AfterEach
+  void stop() {
+    master.close();
+    assertThat(scratch).isEmptyDirectory();
+  }
+
+  private void start(String name, Map<String, String> settings) {
+    master = TestMaster.in(directory.resolve(name)).withRatis().with(settings).start();
+    shell = new Shell(directory, master.address());
+    shell.run("fs", "mkdir", "/a").succeeds();
+  }
+
+  private void backUp() {
+    shell.run("journal", "backup", repository.toString()).succeeds();
+  }
+
+  private Said drill(String... options) {
+    return shell.run(
+        Stream.concat(
+                Stream.of(
+                    "drill",
+                    "restore",
+                    "--from",
+                    repository.toString(),
+                    "--in",
+                    scratch.toString()),
+                Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private long figure(String name) {
+    return ((Number) ((Map<?, ?>) JsonReader.read(drill("--json").succeeds().out())).get(name))
+        .longValue();
+  }
+
+  @Test
+  void itCountsTheChangesSinceTheBackup() {
+    start("master", Map.of());
+    drill().refuses(1, "There is no backup");
+    backUp();
+    long before = figure("lostEntries");
+    shell.run("fs", "mkdir", "/b").succeeds();
+    assertThat(figure("lostEntries")).isGreaterThan(before);
+    assertThat(drill("--max-loss", "1h").succeeds().out())
+        .containsPattern("Would be lost +[0-9]+ journal entr")
+        .contains("PASSED");
+    Said late = drill("--max-loss", "1ms");
+    assertThat(late.exit()).isEqualTo(7);
+    assertThat(late.out()).contains("LIMIT EXCEEDED");
+  }
+
+  @Test
+  void itReplaysTheArchivedLog() {
+    start(
+        "master",
+        Map.of(
+            "cadastre.master.backup.repository",
+            repository.toString(),
+            "cadastre.master.archive.interval",
+            "100ms"));
+    await()
+        .atMost(Waits.TIMEOUT)
+        .until(() -> shell.run("journal", "backup", repository.toString()).exit() == 0);
+    shell.run("fs", "mkdir", "/b").succeeds();
+    await().atMost(Waits.TIMEOUT).until(() -> figure("lostEntries") == 0);
+    assertThat(figure("replayedEntries")).isPositive();
+  }
+
+  @Test
+  void aDamagedNewestBackupFailsAlthoughAnOlderOneIsIntact() throws IOException {
+    start("master", Map.of());
+    backUp();
+    Set<Path> older = files();
+    shell.run("fs", "mkdir", "/b").succeeds();
+    backUp();
+    for (Path file : files().stream().filter(file -> !older.contains(file)).toList()) {
+      byte[] intact = Files.readAllBytes(file);
+      byte[] damaged = intact.clone();
+      damaged[damaged.length / 2] ^= 1;
+      Files.write(file, damaged);
+      assertThat(drill().exit()).as(file.toString()).isEqualTo(8);
+      Files.write(file, intact);
+    }
+    assertThat(files()).hasSizeGreaterThan(older.size() + 1);
+    drill().succeeds();
+  }
+
+  @Test
+  void theBackupOfAnotherClusterIsNoPass() {
+    start("other", Map.of());
+    backUp();
+    master.close();
+    start("master", Map.of());
+    drill().refuses(4, "is of cluster", "--offline");
+    assertThat(drill("--offline").succeeds().out()).contains("any changes of the last");
+  }
+
+  private Set<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(repository)) {
+      return all.filter(Files::isRegularFile).collect(Collectors.toSet());
+    }
+  }
+}

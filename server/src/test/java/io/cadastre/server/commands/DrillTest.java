@@ -1,0 +1,260 @@
+package io.cadastre.server.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.FileOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
+import io.cadastre.core.api.proto.FileStatus;
+import io.cadastre.core.json.JsonReader;
+import io.cadastre.core.testing.Needs;
+import io.cadastre.core.testing.Tool;
+import io.cadastre.core.testing.Waits;
+import io.cadastre.server.badinput.Said;
+import io.cadastre.server.badinput.Shell;
+import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.http.Chromium;
+import io.cadastre.server.testing.MasterCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** `cadastre drill` on three masters. The test plays the operator, or the bug. */
+class DrillTest {
+  private static final String PATIENT = "--timeout=" + Waits.TIMEOUT.toSeconds() + "s";
+
+  @TempDir Path directory;
+  private MasterCluster cluster;
+  private MetadataClient client;
+  private Shell shell;
+
+  /** A drill on a thread of its own. */
+  private final class Running {
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final CompletableFuture<Said> result = new CompletableFuture<>();
+    private final Thread thread;
+
+    Running(String... options) {
+      thread = new Thread(() -> result.complete(shell.run(err, arguments(options))));
+      thread.start();
+    }
+
+    boolean hasNoted(String words) {
+      return err.toString(StandardCharsets.UTF_8).contains(words);
+    }
+
+    void awaitNote(String words) {
+      await().atMost(Waits.TIMEOUT).until(() -> result.isDone() || hasNoted(words));
+      assertThat(hasNoted(words)).as(() -> String.valueOf(result.getNow(null))).isTrue();
+    }
+  }
+
+  private void start() {
+    use(new MasterCluster(directory.resolve("masters")));
+  }
+
+  private void use(MasterCluster started) {
+    cluster = started;
+    client = cluster.client();
+    shell = new Shell(directory, String.join(",", cluster.addresses()));
+    shell.run("quorum", "wait").succeeds();
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  private static String[] arguments(String... options) {
+    return Stream.concat(Stream.of("drill", "--json", "--interval=300ms"), Stream.of(options))
+        .toArray(String[]::new);
+  }
+
+  private static Map<Object, Object> result(Said said, int exit) {
+    assertThat(said.exit()).as(said.toString()).isEqualTo(exit);
+    return new HashMap<>((Map<?, ?>) JsonReader.read(said.out()));
+  }
+
+  private List<String> names(String path) {
+    List<String> names = new ArrayList<>();
+    try (ListStream pages = client.list(path)) {
+      pages.forEachRemaining(
+          page -> page.entries().stream().map(FileStatus::getName).forEach(names::add));
+    }
+    return names;
+  }
+
+  private String firstWriter() {
+    return "/" + names("/").get(0) + "/writer-1";
+  }
+
+  @Test
+  void transfersReachEachVoterAndLeaveNothingBehind() {
+    start();
+    client.createDirectory("/kept");
+    Map<Object, Object> result = result(shell.run(arguments(PATIENT)), 0);
+    assertThat(result).containsEntry("verdict", "PASSED").containsEntry("replicas", "EQUAL");
+    assertThat(result.get("rounds").toString())
+        .contains("transfer to m1", "transfer to m2", "transfer to m3");
+    assertThat(names("/")).containsExactly("kept");
+
+    assertThat(result(shell.run(arguments(PATIENT, "--max-pause=0", "--no-compare")), 7))
+        .containsEntry("verdict", "LIMIT_EXCEEDED")
+        .containsEntry("replicas", "NOT_COMPARED");
+  }
+
+  @Test
+  void theOperatorsCommandsGetTheLeaderAndRunInOrder() throws Exception {
+    start();
+    Path failed = directory.resolve("failed");
+    Path recovered = directory.resolve("recovered");
+    Running drill =
+        new Running(
+            PATIENT,
+            "--fault=echo $CADASTRE_LEADER $CADASTRE_LEADER_HOST:$CADASTRE_LEADER_PORT >" + failed,
+            "--recover=echo $CADASTRE_LEADER >" + recovered);
+    await().atMost(Waits.TIMEOUT).until(() -> Files.exists(failed) && Files.size(failed) > 0);
+    int leader = Files.readString(failed).charAt(1) - '1';
+    assertThat(failed).hasContent(MasterCluster.name(leader) + " " + cluster.address(leader));
+    cluster.kill(leader);
+    await().atMost(Waits.TIMEOUT).until(() -> Files.exists(recovered));
+    assertThat(drill.result).as("a drill whose old leader is down").isNotDone();
+    cluster.start(leader);
+    Map<Object, Object> result = result(drill.result.join(), 0);
+    assertThat(recovered).hasContent(MasterCluster.name(leader));
+    assertThat(((Number) result.get("returnMillis")).longValue()).isPositive();
+    assertThat(((Number) result.get("writePauseMillis")).longValue()).isGreaterThan(100);
+  }
+
+  @Test
+  void aCommandThatDoesNothingIsNoPass() {
+    start();
+    assertThat(
+            result(shell.run(arguments("--fault=exit 3", "--timeout=5s")), 1)
+                .get("reason")
+                .toString())
+        .contains("No failover happened", "exited with 3");
+    assertThat(
+            result(shell.run(arguments("--fault=exit 127", PATIENT)), 1).get("reason").toString())
+        .contains("cannot find");
+    assertThat(names("/")).isEmpty();
+  }
+
+  @Test
+  void aLostWriteAndARepeatedChangeFailTheDrillAndAreKept() {
+    start();
+    Running lost = new Running("--wait", PATIENT);
+    lost.awaitNote("Now stop");
+    client.delete(firstWriter(), DeleteOptions.DEFAULT.withRecursive(true));
+    Map<Object, Object> result = result(lost.result.join(), 8);
+    assertThat(result).containsEntry("lostWrites", 1L).containsEntry("repeatedChanges", 0L);
+    assertThat(result.get("remaining").toString())
+        .contains("cadastre fs rm -R " + result.get("directory"));
+    shell.run("fs", "rm", "-R", result.get("directory").toString()).succeeds();
+
+    Running repeated = new Running("--wait", PATIENT);
+    repeated.awaitNote("Now stop");
+    await()
+        .atMost(Waits.TIMEOUT)
+        .until(() -> Collections.disjoint(names(firstWriter()), List.of("0", "1", "3")));
+    client.createFile(firstWriter() + "/1", FileOptions.DEFAULT.withComplete(true));
+    assertThat(result(repeated.result.join(), 8)).containsEntry("repeatedChanges", 1L);
+  }
+
+  @Test
+  void aFollowerWithoutAReadBarrierFailsTheDrill() {
+    use(
+        MasterCluster.partitionable(
+            directory.resolve("masters"), Map.of("cadastre.test.failpoints", "read-barrier=skip")));
+    cluster.makeLeader(1);
+    Running drill = new Running("--wait", PATIENT);
+    await().atMost(Waits.TIMEOUT).until(() -> drill.result.isDone() || drill.hasNoted("Now stop"));
+    cluster.network().isolate(0);
+    Map<Object, Object> result = result(drill.result.join(), 8);
+    assertThat(result.get("reason").toString()).startsWith("m1 listed");
+    assertThat(((Number) result.get("staleReads")).longValue()).as(result.toString()).isPositive();
+  }
+
+  @Test
+  void mastersWithDifferentStatesFailTheDrill() {
+    use(new MasterCluster(directory.resolve("masters"), PlantedBug.SKIPPED_APPLY, Map.of()));
+    cluster.makeLeader(1);
+    for (int i = 0; i < 100; i++) {
+      client.createDirectory("/d" + i);
+    }
+    assertThat(result(shell.run(arguments(PATIENT)), 8)).containsEntry("replicas", "DIFFERENT");
+  }
+
+  @Test
+  void noFaultStartsWhileAMasterIsDown() {
+    start();
+    cluster.kill((cluster.leader() + 1) % MasterCluster.SIZE);
+    Path ran = directory.resolve("ran");
+    assertThat(
+            result(shell.run(arguments("--fault=: >" + ran, "--timeout=5s")), 4)
+                .get("reason")
+                .toString())
+        .contains("No fault was started");
+    assertThat(ran).doesNotExist();
+    assertThat(names("/")).isEmpty();
+  }
+
+  @Test
+  void aSecondDrillIsRefusedAndAnInterruptRecoversAndCleansUp() {
+    start();
+    Path recovered = directory.resolve("recovered");
+    Running first = new Running(PATIENT, "--fault=:", "--recover=: >" + recovered);
+    first.awaitNote("Round 1");
+    assertThat(result(shell.run(arguments(PATIENT)), 4).get("reason").toString())
+        .contains("another drill");
+    first.thread.interrupt();
+    assertThat(result(first.result.join(), 130)).containsEntry("remaining", List.of());
+    assertThat(recovered).exists();
+    assertThat(names("/")).isEmpty();
+  }
+
+  @Test
+  void aDrillStaysOutOfMounts() throws IOException {
+    start();
+    Path store = Files.createDirectory(directory.resolve("store"));
+    client.mount("/m", store.toUri().toString(), MountOptions.DEFAULT.withWritable(true));
+    shell.run("drill", "--in", "/m").refuses(2, "is on the mount /m", "--in");
+    shell.run("drill", "--recover", "true").refuses(2, "needs --fault");
+    shell
+        .run("drill", "--report", directory.resolve("no/report.html").toString())
+        .refuses(2, "--report");
+    assertThat(store).isEmptyDirectory();
+  }
+
+  @Test
+  @Needs(Tool.CHROMIUM)
+  void theReportShowsEachRoundAndKeepsNamesAsText() throws Exception {
+    start();
+    String hostile = "/<img src=x onerror=alert(1)>&amp;";
+    client.createDirectory(hostile);
+    Path report = directory.resolve("report.html");
+    result(shell.run(arguments(PATIENT, "--in", hostile, "--report", report.toString())), 0);
+    try (Chromium browser = new Chromium(report.toUri().toString())) {
+      browser.waitFor("document.body.innerText.includes('" + hostile + "')");
+      browser.waitFor("document.images.length == 0 && document.title == 'Failover drill: PASSED'");
+      browser.waitFor(
+          "document.querySelectorAll('svg .fault').length == 3 && document.querySelectorAll('svg .leader').length >= 4");
+    }
+  }
+}

@@ -49,7 +49,7 @@
     <Logger name="org.apache.ratis.grpc.server" level="WARN">
       <BurstFilter level="WARN" rate="0.1" maxBurst="20"/>
     </Logger>
-    <!-- Rate-limited: each stream that is reset with unsent data logs a stack trace. -->
+    <!-- Rate-limited: a client that breaks the protocol causes a stack trace for each stream. -->
     <Logger name="io.grpc" level="WARN">
       <BurstFilter level="WARN" rate="0.1" maxBurst="20"/>
     </Logger>

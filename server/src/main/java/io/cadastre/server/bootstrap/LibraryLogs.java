@@ -26,15 +26,18 @@ final class LibraryLogs extends Handler {
   @Override
   public void publish(LogRecord entry) {
     String name = entry.getLoggerName() == null ? "java.util.logging" : entry.getLoggerName();
-    org.slf4j.event.Level level = level(entry.getLevel());
+    org.slf4j.event.Level level = level(entry);
     LoggerFactory.getLogger(name)
         .atLevel(level)
         .setCause(entry.getThrown())
         .log(() -> formatter.formatMessage(entry));
   }
 
-  private static org.slf4j.event.Level level(Level level) {
-    int value = level.intValue();
+  static org.slf4j.event.Level level(LogRecord entry) {
+    if (reportsDiscardedData(entry)) {
+      return org.slf4j.event.Level.DEBUG;
+    }
+    int value = entry.getLevel().intValue();
     if (value >= Level.SEVERE.intValue()) {
       return org.slf4j.event.Level.ERROR;
     } else if (value >= Level.WARNING.intValue()) {
@@ -43,6 +46,17 @@ final class LibraryLogs extends Handler {
     return value >= Level.INFO.intValue()
         ? org.slf4j.event.Level.INFO
         : org.slf4j.event.Level.DEBUG;
+  }
+
+  /**
+   * Netty fails the writes that still wait for flow control when their stream closes, and gRPC's
+   * server warns of that. It only means that the peer has cancelled or disconnected, or that this
+   * master has reset the stream. gRPC and Ratis each shade the classes, so only names can match.
+   */
+  private static boolean reportsDiscardedData(LogRecord entry) {
+    return entry.getThrown() != null
+        && entry.getThrown().getClass().getName().endsWith(".Http2Exception$StreamException")
+        && "Stream closed before write could take place".equals(entry.getThrown().getMessage());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.cadastre.core.memory;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -31,6 +30,7 @@ public final class UnreadBytes {
     final Set<Account> waiting = new LinkedHashSet<>();
 
     long bytes;
+    long pinnedBytes;
   }
 
   public UnreadBytes(long maxBytes) {
@@ -54,13 +54,19 @@ public final class UnreadBytes {
     return disconnects;
   }
 
-  /** Closes accounts until the limit holds, or the largest holder has none that waits. */
-  private List<Account> closeExcess() {
+  /**
+   * Closes waiting accounts until the limit holds, or only users with less than this one have any.
+   */
+  private List<Account> closeExcess(String user) {
     List<Account> closed = new ArrayList<>(0);
     while (usedBytes > maxBytes) {
       Holder largest =
-          Collections.max(holders.values(), Comparator.comparingLong(holder -> holder.bytes));
-      if (largest.waiting.isEmpty()) {
+          holders.values().stream()
+              .filter(holder -> !holder.waiting.isEmpty())
+              .max(Comparator.comparingLong(holder -> holder.bytes))
+              .orElse(null);
+      Holder own = holders.get(user);
+      if (largest == null || (own != null && largest.bytes < own.bytes)) {
         break;
       }
       Account oldest = largest.waiting.iterator().next();
@@ -87,14 +93,14 @@ public final class UnreadBytes {
       List<Account> excess;
       synchronized (UnreadBytes.this) {
         set(newUser, newBytes, true);
-        excess = closeExcess();
+        excess = closeExcess(newUser);
       }
       excess.forEach(account -> account.disconnect.run());
     }
 
     /**
      * Sets the bytes of work that a disconnect would not end, so this account is not disconnected
-     * before its next {@link #hold}.
+     * before its next {@link #hold}. One user cannot pin the whole limit.
      *
      * @return false if no room could be made; the account then keeps its earlier size
      */
@@ -104,8 +110,10 @@ public final class UnreadBytes {
       synchronized (UnreadBytes.this) {
         long before = bytes;
         set(newUser, newBytes, false);
-        excess = closeExcess();
-        fits = !closed && usedBytes <= maxBytes;
+        Holder own = holders.get(newUser);
+        boolean fair = own == null || own.pinnedBytes <= MemoryPool.fairBytes(maxBytes);
+        excess = fair ? closeExcess(newUser) : List.of();
+        fits = fair && !closed && usedBytes <= maxBytes;
         if (!fits) {
           set(newUser, before, false);
         }
@@ -128,6 +136,7 @@ public final class UnreadBytes {
       Holder holder = holders.computeIfAbsent(user, unused -> new Holder());
       holder.bytes += newBytes - bytes;
       usedBytes += newBytes - bytes;
+      holder.pinnedBytes += (waits ? 0 : newBytes) - (holder.waiting.contains(this) ? 0 : bytes);
       bytes = newBytes;
       if (waits && bytes > 0) {
         holder.waiting.add(this);

@@ -67,4 +67,22 @@ class UnreadBytesTest {
     assertThat(disconnected).containsExactly("stalled");
     assertThat(unread.usedBytes()).isEqualTo(95);
   }
+
+  @Test
+  void aUserWhoseStoreHangsLeavesRoomForOthers() {
+    for (int i = 0; i < 100; i++) {
+      open("hanging").tryPin("alice", 1);
+    }
+
+    assertThat(open("healthy").tryPin("bob", 10)).isTrue();
+  }
+
+  @Test
+  void aLargerHolderOfPinnedBytesDoesNotShieldAStalledClient() {
+    assertThat(open("hanging").tryPin("alice", 60)).isTrue();
+    open("stalled").hold("bob", 40);
+
+    assertThat(open("healthy").tryPin("carol", 10)).isTrue();
+    assertThat(disconnected).containsExactly("stalled");
+  }
 }

@@ -19,7 +19,7 @@ public final class UnsettledDirectories {
   private volatile boolean all;
 
   public UnsettledDirectories(MemoryPool pool) {
-    memory = pool.open();
+    memory = pool.openFair();
   }
 
   /** How often {@link #add} was called. */

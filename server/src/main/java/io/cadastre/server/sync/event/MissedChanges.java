@@ -65,7 +65,7 @@ final class MissedChanges implements DifferenceListener {
     this.leadership = leadership;
     this.freshness = sync.freshness(leadership);
     this.guardCount = sync.settings().guardCount();
-    this.memory = sync.settings().runMemory().open();
+    this.memory = sync.settings().runMemory().openFair();
     try (AppliedView view = leadership.view()) {
       this.beginIndex = view.stateIndex();
     }

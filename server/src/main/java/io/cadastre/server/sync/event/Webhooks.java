@@ -42,8 +42,12 @@ public final class Webhooks {
   }
 
   void add(List<MountPoint> mounts, EventReader reader) {
-    Source source = new Source(reader, waiting.open());
+    Source source = new Source(reader, newAccount());
     mounts.forEach(mount -> sources.put(mount.mountId(), source));
+  }
+
+  MemoryPool.Account newAccount() {
+    return waiting.openFair();
   }
 
   void remove(EventReader reader) {

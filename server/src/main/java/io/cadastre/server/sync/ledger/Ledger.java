@@ -83,7 +83,7 @@ public final class Ledger implements AutoCloseable {
     this.context = context;
     this.target = target;
     this.maxDeferredMarks = context.settings().deletesInMemory() * 5 / 2;
-    this.memory = context.settings().runMemory().open();
+    this.memory = context.settings().runMemory().openFair();
     this.maxIds = Math.min(MAX_IDS, context.settings().deletesInMemory() / 2);
     this.deletes = new DeleteCollector(context, target);
     this.recordsSkipped = SkippedEntries.areRecorded(view);

@@ -8,8 +8,23 @@ import org.junit.jupiter.api.Test;
 
 class UnsettledDirectoriesTest {
   @Test
+  void aRunThatOverflowsLeavesRoomForOthers() {
+    MemoryPool shared = new MemoryPool(1 << 20);
+    UnsettledDirectories large = new UnsettledDirectories(shared);
+    UnsettledDirectories other = new UnsettledDirectories(shared);
+    for (long id = 0; !large.contains(-1); id++) {
+      large.add(id);
+    }
+    for (long id = 0; id < 1_000; id++) {
+      other.add(id);
+    }
+
+    assertThat(other.contains(-1)).isFalse();
+  }
+
+  @Test
   void beyondTheBoundEveryDirectoryIsUnsettled() {
-    MemoryPool pool = new MemoryPool(1_000 * 64 - MemoryPool.ALLOWANCE_BYTES);
+    MemoryPool pool = new MemoryPool((1_000 * 64 - MemoryPool.ALLOWANCE_BYTES) * 8 / 7);
     UnsettledDirectories unsettled = new UnsettledDirectories(pool);
     LongStream.range(0, 1_000).forEach(unsettled::add);
     unsettled.add(0);

@@ -240,7 +240,9 @@ class StoreEventsTest {
 
     auditAfter(() -> IntStream.range(0, files).forEach(i -> store.write("z/" + i, 1)));
 
-    assertThat(source().getMissed()).isEqualTo(2 * MissedChanges.MAX_CHANGES);
+    // The share of the heap may end the collection first.
+    assertThat(source().getMissed())
+        .isBetween(MissedChanges.MAX_CHANGES + 1L, 2L * MissedChanges.MAX_CHANGES);
     assertThat(keptChanges()).endsWith("/*");
     assertThat(client.exists("/m/z/9999").value()).isTrue();
   }

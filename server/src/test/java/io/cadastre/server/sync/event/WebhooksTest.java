@@ -38,6 +38,20 @@ class WebhooksTest {
   }
 
   @Test
+  void aSourceThatIsStuckLeavesRoomForOthers() {
+    MemoryPool.Account stuck = webhooks.newAccount();
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 100; i++) {
+                assertThat(push(stuck, "x".repeat(1_000))).isNotDone();
+              }
+            })
+        .isInstanceOf(MetadataException.class);
+
+    assertThat(push(webhooks.newAccount(), "x".repeat(18_000))).isNotDone();
+  }
+
+  @Test
   void aBodyThatItsSourceRefusesCountsNothing() {
     assertThatThrownBy(
             () ->

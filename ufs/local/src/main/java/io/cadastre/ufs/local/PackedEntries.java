@@ -85,7 +85,7 @@ final class PackedEntries {
       freeBytes -= bytes;
       return true;
     }
-    if (!memory.tryReserve(bytes)) {
+    if (!memory.tryReserve(reservedBytes, bytes)) {
       return false;
     }
     reservedBytes += bytes;

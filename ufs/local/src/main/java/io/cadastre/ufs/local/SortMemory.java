@@ -1,5 +1,6 @@
 package io.cadastre.ufs.local;
 
+import io.cadastre.core.memory.MemoryPool;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,8 +23,14 @@ final class SortMemory {
     this.usedBytes = usedBytes;
   }
 
-  boolean tryReserve(long bytes) {
-    if (usedBytes.addAndGet(bytes) <= limitBytes) {
+  /**
+   * A listing leaves some memory to the others, because it keeps its own while its store hangs.
+   *
+   * @param heldBytes what this listing has reserved so far
+   */
+  boolean tryReserve(long heldBytes, long bytes) {
+    long others = usedBytes.getAndAdd(bytes) - heldBytes;
+    if (heldBytes + bytes <= MemoryPool.fairBytes(limitBytes - others)) {
       return true;
     }
     usedBytes.addAndGet(-bytes);

@@ -135,15 +135,20 @@ class EntrySorterTest {
     assertNothingLeft();
   }
 
+  /** Without any memory, the time of a sort grows with the square of the entries. */
   @Test
-  void storesShareTheirSortMemory() {
-    AtomicLong used = new AtomicLong();
-    SortMemory first = new SortMemory(100, used);
-    SortMemory second = new SortMemory(100, used);
-    assertThat(first.tryReserve(60)).isTrue();
-    assertThat(second.tryReserve(60)).isFalse();
-    first.release(60);
-    assertThat(second.tryReserve(60)).isTrue();
+  void aListingThatHangsLeavesSortMemoryForOtherStores() {
+    ByteBuffer entry = new EntryCodec().encode(new EntryCodec.Name("x".repeat(100), true));
+    for (long limit = 1 << 20; limit < 6 << 20; limit += 50_000) {
+      AtomicLong used = new AtomicLong();
+      PackedEntries hanging = new PackedEntries(new SortMemory(limit, used));
+      PackedEntries other = new PackedEntries(new SortMemory(limit, used));
+      while (hanging.add(entry)) {}
+      while (other.add(entry)) {}
+
+      assertThat(other.count()).as("limit %d", limit).isGreaterThan(400);
+      assertThat(used.get()).isLessThanOrEqualTo(limit);
+    }
   }
 
   @Test

@@ -106,7 +106,9 @@ enum MachineDefault {
   }
 
   private static long share(MemoryBudget budget, MemoryBound bound) {
-    return bound.itemBytes() == 1 ? Math.max(1, budget.bytes(bound) >> 20) : budget.items(bound);
+    return bound.itemBytes() == 1
+        ? Math.max(1, bound.itemsIn(budget.bytes(bound)) >> 20)
+        : budget.items(bound);
   }
 
   /** The resources that the value mainly follows. */

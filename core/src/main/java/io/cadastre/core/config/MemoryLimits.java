@@ -28,7 +28,7 @@ public final class MemoryLimits {
 
   public static long bytes(Configuration configuration, MemoryBound bound) {
     if (KEYS.containsKey(bound)) {
-      return configuration.get(KEYS.get(bound)).longValue() * bound.itemBytes();
+      return bound.bytesOf(configuration.get(KEYS.get(bound)).longValue());
     }
     long share = budget(configuration).bytes(bound);
     if (bound != MemoryBound.SYNC_QUEUES) {

@@ -26,10 +26,11 @@ public enum MemoryBound {
   UNREPORTED_CHANGES(Area.HEAP, 1, 640),
   WEBHOOK_CHANGES(Area.HEAP, 2, 1),
   LISTING_SORT(Area.HEAP, 3, 1, 64),
-  JOURNAL_QUEUE(Area.HEAP, 12, 1, 64),
+  /** An item is one encoded byte, also in {@link #APPLY_QUEUE}. */
+  JOURNAL_QUEUE(Area.HEAP, 15, 1, 64),
   APPLY_QUEUE(Area.HEAP, 3, 1, 32),
   APPLY_ROWS(Area.HEAP, 2, 1, 16),
-  HTTP_REQUESTS(Area.HEAP, 14, 1),
+  HTTP_REQUESTS(Area.HEAP, 11, 1),
   /** Leaves the rest to Raft's buffers, to requests, and to the slack of the allocators. */
   UNREAD_RESPONSES(Area.DIRECT, 25, 1),
   /** Parsed documents take several times as much heap as their text. */
@@ -83,8 +84,23 @@ public enum MemoryBound {
     return itemBytes;
   }
 
+  /** The estimated memory of this many items. */
+  public long bytesOf(long items) {
+    return countsEncodedBytes() ? items * 3 / 2 : items * itemBytes;
+  }
+
+  /** The number of items that fit into this much memory. */
+  public long itemsIn(long bytes) {
+    return countsEncodedBytes() ? bytes * 2 / 3 : bytes / itemBytes;
+  }
+
+  /** The objects of a record take half as much heap again as its encoding. */
+  private boolean countsEncodedBytes() {
+    return this == JOURNAL_QUEUE || this == APPLY_QUEUE;
+  }
+
   long maxBytes() {
-    return maxBytes;
+    return countsEncodedBytes() ? bytesOf(maxBytes) : maxBytes;
   }
 
   /** The name in metrics and in the manual. */
@@ -102,6 +118,7 @@ public enum MemoryBound {
           case GATEWAY_HEAP -> "gateway's heap";
         }
         + (itemBytes > 1 ? " / " + itemBytes + " bytes" : "")
+        + (countsEncodedBytes() ? " / 1.5" : "")
         + (maxBytes < (long) Integer.MAX_VALUE << 20 ? ", at most " + (maxBytes >> 20) + "MB" : "");
   }
 }

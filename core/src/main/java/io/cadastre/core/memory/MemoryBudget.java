@@ -51,7 +51,7 @@ public record MemoryBudget(long heapBytes, long directBytes) {
 
   /** The number of items that fit into a bound. */
   public int items(MemoryBound bound) {
-    return (int) Math.min(1_000_000_000, bytes(bound) / bound.itemBytes());
+    return (int) Math.min(1_000_000_000, bound.itemsIn(bytes(bound)));
   }
 
   /** An option that is not set is {@link Runtime#maxMemory}, which leaves out a survivor space. */

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Publishes the limit and the use of a master's memory bounds. The HTTP port and the state of a
- * term's syncs publish their own use. Stateless.
+ * Publishes the limit and the use of a master's memory bounds. The HTTP port publishes its own
+ * limit and use, and the state of a term's syncs publishes its use. Stateless.
  */
 final class MemoryGauges {
   private MemoryGauges() {}
@@ -27,7 +27,7 @@ final class MemoryGauges {
       MountedFileSystems stores,
       UnreadBytes unread) {
     for (MemoryBound bound : MemoryBound.values()) {
-      if (bound.area() != MemoryBound.Area.GATEWAY_HEAP) {
+      if (bound.area() != MemoryBound.Area.GATEWAY_HEAP && bound != MemoryBound.HTTP_REQUESTS) {
         long limit = MemoryLimits.bytes(configuration, bound);
         metrics.gauge(MetricNames.MEMORY_LIMIT_BYTES, () -> limit, bound.label());
       }
@@ -56,11 +56,11 @@ final class MemoryGauges {
   }
 
   /**
-   * @param items in the unit of {@link MemoryBound#itemBytes}
+   * @param items in the unit of {@link MemoryBound#bytesOf}
    */
   static void used(Metrics metrics, MemoryBound bound, LongSupplier items) {
     metrics.gauge(
-        MetricNames.MEMORY_USED_BYTES, () -> items.getAsLong() * bound.itemBytes(), bound.label());
+        MetricNames.MEMORY_USED_BYTES, () -> bound.bytesOf(items.getAsLong()), bound.label());
   }
 
   private static LongSupplier leading(JournalParts parts, ToLongFunction<Leadership> value) {

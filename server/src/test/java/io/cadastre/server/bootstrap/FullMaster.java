@@ -9,19 +9,17 @@ import io.cadastre.client.LoadOptions;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountOptions;
 import io.cadastre.core.api.proto.CallRequest;
-import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.MetadataServiceGrpc;
 import io.cadastre.core.api.proto.ShortList;
 import io.cadastre.core.memory.MemoryBound;
 import io.cadastre.core.memory.MemoryBudget;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.server.testing.UnreadCalls;
 import io.cadastre.ufs.testing.MemoryStore;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.lang.ref.Reference;
@@ -49,13 +47,13 @@ final class FullMaster {
     this.client = master.client();
   }
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     try (TestMaster master = TestMaster.in(Path.of(arguments[0])).withRatis().withHttp().start()) {
       new FullMaster(master).run(Integer.parseInt(arguments[1]));
     }
   }
 
-  private void run(int rounds) throws InterruptedException {
+  private void run(int rounds) throws IOException, InterruptedException {
     write("fixed");
     client.mount("/m", store.uri(), MountOptions.DEFAULT);
     client.loadMetadata("/m", RELOAD, progress -> {});
@@ -88,7 +86,7 @@ final class FullMaster {
   }
 
   /** Also checks each bound's estimate against the heap that its structure retains. */
-  private List<Object> fillHeap() {
+  private List<Object> fillHeap() throws IOException {
     FullStructures structures =
         new FullStructures(master, client.getStatus("/m/fixed").value().getId());
     List<Object> full = new ArrayList<>();
@@ -121,18 +119,7 @@ final class FullMaster {
     for (int calls = 0; metric("cadastre_memory_disconnects_total") == 0; calls += 200) {
       assertThat((long) calls).isLessThan(maxCalls);
       for (int i = 0; i < 200; i++) {
-        ClientCall<CallRequest, CallResponse> call =
-            channel.newCall(MetadataServiceGrpc.getCallMethod(), CallOptions.DEFAULT);
-        call.start(
-            new ClientCall.Listener<>() {
-              @Override
-              public void onHeaders(Metadata headers) {
-                answered.release();
-              }
-            },
-            new Metadata());
-        call.sendMessage(request);
-        call.halfClose();
+        UnreadCalls.start(channel, MetadataServiceGrpc.getCallMethod(), request, answered::release);
       }
       answered.acquire(200);
     }

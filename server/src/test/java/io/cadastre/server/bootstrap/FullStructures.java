@@ -26,6 +26,9 @@ import io.cadastre.server.testing.TestMaster;
 import io.cadastre.server.transaction.KeyHistory;
 import io.cadastre.ufs.spi.UfsFlatListing;
 import io.cadastre.ufs.spi.UfsStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -56,8 +59,12 @@ record FullStructures(TestMaster master, long directoryId) {
     return NamespacePath.of("/lake/warehouse/sales/" + partition(number));
   }
 
+  private Path scratch(MemoryBound bound) throws IOException {
+    return Files.createDirectory(master.directory().resolveSibling(bound.label()));
+  }
+
   /** Returns what keeps the memory reachable. */
-  Object fill(MemoryBound bound) {
+  Object fill(MemoryBound bound) throws IOException {
     int items = BUDGET.items(bound);
     return switch (bound) {
       case LIST_CACHE -> blocks(items);
@@ -71,9 +78,12 @@ record FullStructures(TestMaster master, long directoryId) {
       case SYNC_QUEUES -> queues(items);
       case SYNC_RUNS -> unsettled(items);
       case UNREPORTED_CHANGES -> unreported(items);
-      // These stay full only while a disk, a store or a client stalls. Arrays take their place.
-      case WEBHOOK_CHANGES, LISTING_SORT, JOURNAL_QUEUE, APPLY_QUEUE, APPLY_ROWS, HTTP_REQUESTS ->
-          new byte[items >> 16][1 << 16];
+      case LISTING_SORT -> StalledStructures.listings(scratch(bound), items);
+      case JOURNAL_QUEUE -> StalledStructures.journalQueue(items);
+      case APPLY_QUEUE -> StalledStructures.applyQueue(scratch(bound), items);
+      case APPLY_ROWS -> StalledStructures.rememberedRows(scratch(bound), items);
+      // These count an upper bound of what a parser makes of a body. Arrays take their place.
+      case WEBHOOK_CHANGES, HTTP_REQUESTS -> new byte[items >> 16][1 << 16];
       case UNREAD_RESPONSES, GATEWAY_DOCUMENTS ->
           throw new IllegalArgumentException(bound + " is not in a master's heap");
     };

@@ -40,6 +40,8 @@ final class Capacity {
     metrics.gauge(MetricNames.HTTP_BUFFERED_BYTES, () -> requests.usedBytes() + unreadHere.get());
     metrics.gauge(
         MetricNames.MEMORY_USED_BYTES, requests::usedBytes, MemoryBound.HTTP_REQUESTS.label());
+    metrics.gauge(
+        MetricNames.MEMORY_LIMIT_BYTES, requests::maxBytes, MemoryBound.HTTP_REQUESTS.label());
     for (Drop reason : Drop.values()) {
       count(reason, 0);
     }

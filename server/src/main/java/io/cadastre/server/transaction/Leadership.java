@@ -177,6 +177,11 @@ public final class Leadership implements AutoCloseable {
     return applied;
   }
 
+  /** Like {@link #append}, but blocks while the journal's queue is full. */
+  public CompletableFuture<Long> appendBlocking(List<JournalRecord> records) {
+    return FullQueue.retry(() -> append(records));
+  }
+
   /**
    * Waits while {@link BackPressure} holds background writes back, but not beyond this term. Call
    * it before each batch of such writes, without any path lock.

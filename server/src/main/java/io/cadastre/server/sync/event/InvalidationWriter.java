@@ -125,7 +125,7 @@ public final class InvalidationWriter {
 
   void append(List<JournalRecord> records) throws InterruptedException {
     try {
-      leadership.append(List.copyOf(records)).get();
+      leadership.appendBlocking(List.copyOf(records)).get();
     } catch (ExecutionException e) {
       throw MetadataExceptions.unwrap(e);
     }

@@ -199,7 +199,7 @@ public final class Ledger implements AutoCloseable {
     }
     try {
       if (!records.isEmpty()) {
-        context.leadership().append(records).join();
+        context.leadership().appendBlocking(records).join();
       }
     } catch (CompletionException | MetadataException e) {
       MetadataException failure = MetadataExceptions.unwrap(e);

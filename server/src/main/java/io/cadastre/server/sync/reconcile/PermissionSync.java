@@ -94,7 +94,7 @@ public record PermissionSync(SyncContext context, SyncTarget target) {
               directory.row(), InodeRow.mtimeMillis(directory.row()), now, body.get());
       JournalRecord update =
           Records.update(directory.parentId(), target.path().name(), directory.id(), row);
-      context.leadership().append(List.of(update)).get();
+      context.leadership().appendBlocking(List.of(update)).get();
     }
   }
 

@@ -338,7 +338,7 @@ public final class SyncTasks implements LeaderTask {
   private static void append(Leadership leadership, List<JournalRecord> records)
       throws InterruptedException {
     try {
-      leadership.append(records).get();
+      leadership.appendBlocking(records).get();
     } catch (ExecutionException e) {
       throw MetadataExceptions.unwrap(e);
     }

@@ -256,7 +256,7 @@ public final class DeleteCollector implements AutoCloseable {
                 .setGuardMillis(reason.isEmpty() ? 0 : context.leadership().clock().millis())
                 .build();
       }
-      context.leadership().append(List.of(Records.of(row))).get();
+      context.leadership().appendBlocking(List.of(Records.of(row))).get();
     } catch (ExecutionException e) {
       MetadataException cause = MetadataExceptions.unwrap(e);
       context.progress().fail(path, cause.code(), cause.getMessage());

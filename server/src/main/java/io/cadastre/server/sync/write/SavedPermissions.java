@@ -168,7 +168,7 @@ final class SavedPermissions {
     unsupported = view.formatLevel() < FormatVersion.HIDDEN_ENTRIES;
     if (bytes > MAX_APPEND_BYTES && !unsupported) {
       try {
-        context.leadership().append(List.copyOf(records)).join();
+        context.leadership().appendBlocking(List.copyOf(records)).join();
       } catch (CompletionException e) {
         throw MetadataExceptions.unwrap(e);
       }

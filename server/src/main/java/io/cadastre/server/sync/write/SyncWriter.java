@@ -79,7 +79,7 @@ public final class SyncWriter extends Decisions {
     this.records = new DecisionRecords(context, evidence);
     this.inFlight =
         new EntriesInFlight(
-            context.leadership()::append,
+            context.leadership()::appendBlocking,
             context.settings().batchesInFlight(),
             context.unsettled());
     this.secondPass = new SecondPass(context, places, records, evidence, inFlight, deletes);

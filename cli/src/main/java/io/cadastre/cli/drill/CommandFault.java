@@ -61,7 +61,7 @@ final class CommandFault implements Fault {
 
   @Override
   public String describe(String leader) {
-    return "fault of " + leader;
+    return "fault on " + leader;
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -138,7 +139,10 @@ final class Drill {
     notes.accept(
         "Working in " + directory.path() + ", with " + settings.rate() + " changes a second.");
     workload.start(directory.path(), quorum.getMembersList(), settings.rate());
-    awaitSteady(HEALTH_TIMEOUT, Verdict.REFUSED, "No fault was started");
+    awaitSteady(
+        Collections.max(List.of(HEALTH_TIMEOUT, timeout(HEALTH_TIMEOUT))),
+        Verdict.REFUSED,
+        "No fault was started");
     directory
         .runningDrill()
         .ifPresent(
@@ -217,12 +221,12 @@ final class Drill {
     timeline.faultBegan();
     try {
       open = fault;
-      Term term = awaitFailover(before, fault.failoverTimeout(), fault.inject(before));
+      Term term = awaitFailover(before, fault, fault.inject(before));
       timeline.failoverEnded();
       notes.accept("  " + term.leader() + " is the leader of term " + term.number() + ".");
       fault.recover();
       open = null;
-      awaitSteady(RETURN_TIMEOUT, Verdict.UNAVAILABLE, "The cluster did not recover");
+      awaitSteady(timeout(RETURN_TIMEOUT), Verdict.UNAVAILABLE, "The cluster did not recover");
       returned =
           OptionalLong.of(
               timeline.outages().stream()
@@ -241,37 +245,47 @@ final class Drill {
               description,
               before.getLeader(),
               began,
-              failover(before),
+              failover(before, fault),
               timeline.longestPause(Call.WRITE, began),
               timeline.longestPause(Call.READ, began),
               returned));
     }
   }
 
-  private Optional<Term> failover(QuorumInfo before) {
+  private Duration timeout(Duration usual) {
+    return settings.timeout().orElse(usual);
+  }
+
+  private Optional<Term> failover(QuorumInfo before, Fault fault) {
     return timeline.terms().stream()
         .filter(
-            term -> term.number() > before.getTerm() && !term.leader().equals(before.getLeader()))
+            term ->
+                term.number() > before.getTerm()
+                    && !term.leader().equals(before.getLeader())
+                    && fault.accepts(term.leader()))
         .findFirst();
   }
 
   /** Waits until another master has acknowledged a change, and all callers are served again. */
-  private Term awaitFailover(QuorumInfo before, Duration usualTimeout, String hint)
+  private Term awaitFailover(QuorumInfo before, Fault fault, String hint)
       throws InterruptedException {
-    Duration timeout = settings.timeout().orElse(usualTimeout);
+    Duration timeout = timeout(fault.failoverTimeout());
     long began = timeline.now();
     String missing =
         await(
             timeout,
             () ->
-                failover(before).filter(term -> workload.hasResumed(term.fromMillis())).isPresent()
+                failover(before, fault)
+                        .filter(term -> workload.hasResumed(term.fromMillis()))
+                        .isPresent()
                     ? ""
                     : "waiting for a new leader");
     if (missing.isEmpty()) {
-      return failover(before).orElseThrow();
+      return failover(before, fault).orElseThrow();
     }
     String within = " within " + TimeText.elapsed(timeout.toMillis());
-    if (failover(before).isPresent() || timeline.lastWriteMillis() < (began + timeline.now()) / 2) {
+    if (failover(before, fault).isPresent()
+        || timeline.lastWriteMillis() < (began + timeline.now()) / 2) {
       throw new DrillEnded(Verdict.UNAVAILABLE, "The callers were not served again" + within + ".");
     }
     throw new DrillEnded(
@@ -289,10 +303,9 @@ final class Drill {
    * Waits until every master has served all reads for the interval. One read would not do: a leader
    * that is shutting down hands over first, and serves for a moment longer.
    */
-  private void awaitSteady(Duration usualTimeout, Verdict otherwise, String failure)
+  private void awaitSteady(Duration timeout, Verdict otherwise, String failure)
       throws InterruptedException {
     long began = timeline.now();
-    Duration timeout = settings.timeout().orElse(usualTimeout);
     String missing = await(timeout.plus(settings.interval()), () -> unsteady(began));
     if (!missing.isEmpty()) {
       throw new DrillEnded(
@@ -391,9 +404,7 @@ final class Drill {
 
   /** Waits until every master serves a read. Returns the masters that do not, or an empty text. */
   private String awaitAnswers(Duration usualTimeout) throws InterruptedException {
-    long end =
-        timeline.now()
-            + Math.min(usualTimeout.toMillis(), settings.timeout().orElse(usualTimeout).toMillis());
+    long end = timeline.now() + Math.min(usualTimeout.toMillis(), timeout(usualTimeout).toMillis());
     while (true) {
       String silent =
           quorum.getMembersList().stream()

@@ -143,8 +143,7 @@ public final class DrillCommand extends ClusterCommand {
             Optional.ofNullable(maxPause)
                 .map(text -> context().duration(text, "--max-pause", Duration.ofSeconds(5))),
             !noCompare);
-    DrillDirectory directory =
-        new DrillDirectory(client.withTimeout(timeoutOr(Duration.ofSeconds(30))), parent);
+    DrillDirectory directory = new DrillDirectory(client, parent);
     QuorumInfo quorum = client.admin().quorum();
     List<Fault> faults =
         IntStream.range(0, rounds)
@@ -166,7 +165,7 @@ public final class DrillCommand extends ClusterCommand {
     }
     return manual
         ? List.of(new Fault.Manual(this::note))
-        : Fault.Transfer.toEachVoter(client, quorum);
+        : Fault.Transfer.toEachVoter(client, quorum, this::note);
   }
 
   private void note(String text) {

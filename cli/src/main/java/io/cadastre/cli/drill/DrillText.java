@@ -33,7 +33,7 @@ final class DrillText {
       lines.addAll(table.lines());
       lines.add("");
       figures(result)
-          .forEach((name, value) -> lines.add(String.format(Locale.ROOT, "%-26s%s", name, value)));
+          .forEach((name, value) -> lines.add(String.format(Locale.ROOT, "%-28s%s", name, value)));
       lines.add("");
     }
     result.violations().descriptions().stream()

@@ -9,6 +9,7 @@ import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +18,11 @@ import java.util.function.Consumer;
 interface Fault {
   /** What happens to this leader, for people. */
   String describe(String leader);
+
+  /** Whether the drill's aim is reached once this master is the leader. */
+  default boolean accepts(String newLeader) {
+    return true;
+  }
 
   /** Whether the leader goes down, so that the other voters must be a majority. */
   boolean stopsLeader();
@@ -35,20 +41,29 @@ interface Fault {
   void recover() throws InterruptedException;
 
   /** The leader hands over to another voter. */
-  record Transfer(MetadataClient client, String voter) implements Fault {
+  record Transfer(MetadataClient client, String voter, Consumer<String> notes) implements Fault {
+    /** On a busy cluster, another voter can win the election. */
+    private static final int ATTEMPTS = 3;
+
     /** One transfer to each voter, so that the present leader is the last. */
-    static List<Fault> toEachVoter(MetadataClient client, QuorumInfo quorum) {
+    static List<Fault> toEachVoter(
+        MetadataClient client, QuorumInfo quorum, Consumer<String> notes) {
       return quorum.getMembersList().stream()
           .filter(QuorumMember::getVoter)
           .map(QuorumMember::getNode)
           .sorted(Comparator.comparing(quorum.getLeader()::equals))
-          .<Fault>map(voter -> new Transfer(client, voter))
+          .<Fault>map(voter -> new Transfer(client, voter, notes))
           .toList();
     }
 
     @Override
     public String describe(String leader) {
       return "transfer to " + voter;
+    }
+
+    @Override
+    public boolean accepts(String newLeader) {
+      return newLeader.equals(voter);
     }
 
     @Override
@@ -62,16 +77,28 @@ interface Fault {
     }
 
     @Override
-    public String inject(QuorumInfo quorum) {
-      try {
-        client.admin().transferLeadership(voter);
-        return "";
-      } catch (MetadataException e) {
-        if (ExitCodes.of(e.code()) == ExitCodes.DENIED || Thread.currentThread().isInterrupted()) {
-          throw e;
+    public String inject(QuorumInfo quorum) throws InterruptedException {
+      for (int attempt = 1; ; attempt++) {
+        try {
+          client.admin().transferLeadership(voter);
+          return "";
+        } catch (MetadataException e) {
+          if (ExitCodes.of(e.code()) == ExitCodes.DENIED
+              || Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
+          if (attempt == ATTEMPTS) {
+            throw new DrillEnded(
+                Verdict.NO_FAILOVER,
+                voter
+                    + " did not become the leader in "
+                    + ATTEMPTS
+                    + " attempts. "
+                    + e.getMessage());
+          }
+          notes.accept("  " + e.getMessage());
+          TimeUnit.SECONDS.sleep(1);
         }
-        throw new DrillEnded(
-            Verdict.NO_FAILOVER, "The transfer to " + voter + " failed: " + e.getMessage());
       }
     }
 
@@ -83,7 +110,7 @@ interface Fault {
   record Manual(Consumer<String> instructions) implements Fault {
     @Override
     public String describe(String leader) {
-      return "manual fault of " + leader;
+      return "manual fault on " + leader;
     }
 
     @Override

@@ -145,10 +145,14 @@ class DrillTest {
   @Test
   void aCommandThatDoesNothingIsNoPass() {
     start();
-    assertThat(
-            result(shell.run(arguments("--fault=exit 3", "--timeout=5s")), 1)
-                .get("reason")
-                .toString())
+    // An election on an overloaded host is a failover too, so such a run is repeated.
+    Said said;
+    long term;
+    do {
+      term = cluster.term();
+      said = shell.run(arguments("--fault=exit 3", "--timeout=6s"));
+    } while (cluster.term() != term);
+    assertThat(result(said, 1).get("reason").toString())
         .contains("No failover happened", "exited with 3");
     assertThat(
             result(shell.run(arguments("--fault=exit 127", PATIENT)), 1).get("reason").toString())
@@ -205,11 +209,9 @@ class DrillTest {
   void noFaultStartsWhileAMasterIsDown() {
     start();
     cluster.kill((cluster.leader() + 1) % MasterCluster.SIZE);
+    await().atMost(Waits.TIMEOUT).until(() -> shell.run("health").exit() == 7);
     Path ran = directory.resolve("ran");
-    assertThat(
-            result(shell.run(arguments("--fault=: >" + ran, "--timeout=5s")), 4)
-                .get("reason")
-                .toString())
+    assertThat(result(shell.run(arguments("--fault=: >" + ran)), 4).get("reason").toString())
         .contains("No fault was started");
     assertThat(ran).doesNotExist();
     assertThat(names("/")).isEmpty();

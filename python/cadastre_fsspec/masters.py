@@ -98,7 +98,9 @@ class Masters:
         sent = False
         limited = 0
         progress_id = ""
-        for attempt, master in enumerate(itertools.cycle(self._routing.order(change)), 1):
+        turns = enumerate(itertools.cycle(self._routing.order(change)), 1)
+        attempt, master = next(turns)
+        while True:
             try:
                 result = self._send(master, route, data, headers, read, owner)
                 self._routing.served(master)
@@ -134,7 +136,7 @@ class Masters:
                 progress_id = refusal.progress_id
                 headers = headers | {"Cadastre-Progress-Id": progress_id}
                 end = time.monotonic() + self._timeout
-                continue
+                continue  # With the same master, because the next one may be frozen.
             limited += refusal.retry == "limited"
             if refusal.retry not in RETRIES or limited == _MAX_LIMITED_ATTEMPTS:
                 break
@@ -143,6 +145,7 @@ class Masters:
                 break
             if end_of_round or refusal.retry != "elsewhere":
                 time.sleep(PAUSE_SECONDS)
+            attempt, master = next(turns)
         unknown = ". It is not known whether the change took effect" if change and sent else ""
         no_answer = NoAnswer(f"{master}/v1/{route}: {refusal.text}{unknown}")
         no_answer.temporary = refusal.retry in RETRIES

@@ -113,6 +113,12 @@ def test_a_change_outlasts_the_timeout_while_it_advances(serve: Serve) -> None:
     assert server.changes[0]["Cadastre-Progress"] == "1000ms"
 
 
+def test_a_master_that_reports_progress_gets_the_next_attempt_too(serve: Serve) -> None:
+    servers = [serve(*map(running, range(4)), OK + b"{}") for _ in range(2)]
+    CadastreFileSystem([server.address for server in servers], timeout=0).rm_file("/t")
+    assert sorted(bool(server.changes) for server in servers) == [False, True]
+
+
 def test_the_default_timeout_outlasts_the_lock_of_an_interrupted_change(serve: Serve, monkeypatch: pytest.MonkeyPatch) -> None:
     server = serve(*[error(503, "LOCK_TIMEOUT", retry="later", outcome="attempt_failed")] * 5, OK + b"{}")
     # Each attempt waits 10 s for the lock.

@@ -55,6 +55,24 @@ final class LargeChangesTest {
   }
 
   @Test
+  void aSyncIsNotShownAsAChangeThatCanBeCancelled() {
+    MetadataException report =
+        new MetadataException(ErrorCode.DEADLINE_EXCEEDED, "still running")
+            .with(ErrorInfos.PROGRESS, "7 entries compared")
+            .with(ErrorInfos.PROGRESS_ID, "1.1-1");
+    master.answer =
+        call ->
+            master.calls.size() < 2
+                ? CallResponse.newBuilder().setError(ErrorInfos.toProto(report))
+                : FakeMaster.done();
+
+    Result result = cli.run("fs", "rm", "-R", "--yes", "/a");
+
+    assertThat(result.exit()).isZero();
+    assertThat(result.err()).contains("7 entries compared").doesNotContain("fs cancel");
+  }
+
+  @Test
   void tasksListsChangesWithoutControlCharacters() {
     RunningChange.Builder rename =
         RunningChange.newBuilder()

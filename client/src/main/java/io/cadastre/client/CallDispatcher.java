@@ -304,8 +304,7 @@ final class CallDispatcher implements PipelinedConnection.Listener, LeaderFinder
       if (call.followsProgress() && error.context().containsKey(ErrorInfos.PROGRESS_ID)) {
         call.running(error.context().get(ErrorInfos.PROGRESS_ID), System.nanoTime());
         route(call);
-        String progress = error.context().get(ErrorInfos.PROGRESS);
-        loop.later(() -> settings.retry().waiting().listener().running(progress));
+        loop.later(() -> settings.retry().waiting().report(error));
         return;
       }
       if (advice.retry() == RetryAdvice.Retry.ELSEWHERE && call.settings.pin() == null) {

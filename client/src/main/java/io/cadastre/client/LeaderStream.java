@@ -114,12 +114,7 @@ class LeaderStream<Q, T> implements AutoCloseable {
           close();
           progressId = e.context().get(ErrorInfos.PROGRESS_ID);
           end = System.nanoTime() + settings.timeout().toNanos();
-          engine
-              .settings()
-              .retry()
-              .waiting()
-              .listener()
-              .running(e.context().get(ErrorInfos.PROGRESS));
+          engine.settings().retry().waiting().report(e);
           continue;
         }
         storeErrors = RetryPolicy.countStoreError(storeErrors, e);

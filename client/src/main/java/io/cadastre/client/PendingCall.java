@@ -6,6 +6,7 @@ import io.cadastre.core.api.proto.Caller;
 import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.ReadLevel;
 import io.cadastre.core.api.proto.SyncOptions;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -123,7 +124,9 @@ final class PendingCall<T> {
     if (!operation.mutation()) {
       return CallErrors.readDeadline(lastError);
     }
-    if (lastError != null && lastError.context().containsKey(ErrorInfos.PROGRESS)) {
+    if (lastError != null
+        && lastError.code() == ErrorCode.OUTCOME_UNKNOWN
+        && lastError.context().containsKey(ErrorInfos.PROGRESS)) {
       return CallErrors.stalled(lastError.context().get(ErrorInfos.PROGRESS));
     }
     return sent || maybeExecuted

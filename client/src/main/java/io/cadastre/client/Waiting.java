@@ -1,5 +1,8 @@
 package io.cadastre.client;
 
+import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 
 /**
@@ -24,17 +27,37 @@ public record Waiting(Duration patience, Listener listener) {
     void noLeaderYet(boolean answered, boolean refused);
 
     /**
-     * A rename or recursive delete is still running in its store, or a listing or count still waits
-     * for its sync. Called about once a second for a change, and four times in each timeout for a
-     * sync. It must not block.
+     * A rename or recursive delete is still running in its store. Called about once a second. It
+     * must not block.
      *
      * @param progress one line for a user
      */
     default void running(String progress) {}
+
+    /**
+     * A listing, a count or a delete still waits for its sync, and has changed nothing. Called
+     * while the sync advances: up to four times in each timeout for a read, and about once a second
+     * for a delete. It must not block.
+     *
+     * @param progress one line for a user
+     */
+    default void syncing(String progress) {
+      running(progress);
+    }
   }
 
   /** Keeps retrying, and notifies no listener. */
   public static final Waiting SILENTLY = new Waiting(Duration.ZERO, (answered, refused) -> {});
+
+  /** Passes a master's report of progress to the listener. */
+  void report(MetadataException progress) {
+    String text = progress.context().get(ErrorInfos.PROGRESS);
+    if (progress.code() == ErrorCode.DEADLINE_EXCEEDED) {
+      listener.syncing(text);
+    } else {
+      listener.running(text);
+    }
+  }
 
   public Waiting {
     Checks.require(!patience.isNegative(), "patience", "0 or more expected");

@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /**
  * Tells the user, on standard error, that a command waits for a cluster, and until when, or for a
- * rename or delete that is still running.
+ * sync, rename or delete that is still running.
  *
  * @param timeout how long a call may take
  * @param patience how long all masters may refuse connections; zero: as long as that
@@ -39,15 +39,23 @@ record WaitNotice(CliContext context, ClusterAddress address, Duration timeout, 
 
   @Override
   public void running(String progress) {
+    report(
+        "Still running in the store. Ctrl-C stops only the waiting; to stop the change, run"
+            + " `cadastre fs cancel PATH`",
+        progress);
+  }
+
+  @Override
+  public void syncing(String progress) {
+    report("Still syncing with the store; press Ctrl-C to stop waiting", progress);
+  }
+
+  private void report(String notice, String progress) {
     if (context.json()) {
       context.output().note(Json.object().put("progress", progress).toString());
       return;
     }
-    context
-        .output()
-        .noteOnce(
-            "Still running in the store. Ctrl-C stops only the waiting; to stop the change, run"
-                + " `cadastre fs cancel PATH`");
+    context.output().noteOnce(notice);
     context.output().progressAnywhere(ListingFormat.printable(progress));
   }
 }

@@ -43,6 +43,7 @@ public record ListScope(ListRequest request, NamespacePath path, ListToken token
         && (covered == 0
             || (request.getLimit() > 0
                 && request.getLimit() <= covered
+                && request.getNamePrefix().equals(token.getNamePrefix())
                 && !request.getAllowNewerView()));
   }
 

@@ -12,7 +12,7 @@ import io.cadastre.journal.store.RowCursor;
  *
  * @param after the names are greater; empty from the first name
  * @param prefix the names begin with it
- * @param entries how many entries from the start are needed
+ * @param entries how many of those names are needed
  */
 public record Window(String after, String prefix, long entries) {
   public static final Window WHOLE = new Window("", "", Long.MAX_VALUE);
@@ -23,7 +23,7 @@ public record Window(String after, String prefix, long entries) {
    * @param limit 0 for none
    */
   public static Window of(String after, String prefix, long limit) {
-    boolean limited = limit > 0 && limit < Integer.MAX_VALUE && prefix.isEmpty();
+    boolean limited = limit > 0 && limit < Integer.MAX_VALUE;
     return new Window(start(after, prefix), prefix, limited ? limit + 1 : Long.MAX_VALUE);
   }
 
@@ -45,6 +45,11 @@ public record Window(String after, String prefix, long entries) {
     return NamespacePath.compareNames(after, before) >= 0 ? after : before;
   }
 
+  /** Whether this name counts towards {@link #entries}. */
+  public boolean includes(String name) {
+    return name.startsWith(prefix) && NamespacePath.compareNames(name, after) > 0;
+  }
+
   /** Whether this name follows all names with the prefix. */
   public boolean endsBefore(String name) {
     return !name.startsWith(prefix) && NamespacePath.compareNames(name, prefix) > 0;
@@ -55,15 +60,16 @@ public record Window(String after, String prefix, long entries) {
     if (endsBefore(upTo)) {
       return true;
     }
-    if (entries == Long.MAX_VALUE) {
+    if (entries == Long.MAX_VALUE || !includes(upTo)) {
       return false;
     }
+    byte[] first =
+        includes(prefix)
+            ? KeyLayout.child(directoryId, prefix)
+            : KeyLayout.after(KeyLayout.child(directoryId, after));
     long found = 0;
     try (RowCursor rows =
-        view.scan(
-            Family.CHILDREN,
-            KeyLayout.after(KeyLayout.child(directoryId, after)),
-            KeyLayout.after(KeyLayout.child(directoryId, upTo)))) {
+        view.scan(Family.CHILDREN, first, KeyLayout.after(KeyLayout.child(directoryId, upTo)))) {
       for (; rows.valid() && found < entries; rows.next()) {
         found++;
       }

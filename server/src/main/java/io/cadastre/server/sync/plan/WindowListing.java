@@ -94,10 +94,7 @@ public final class WindowListing {
     if (!begun || page.last() || page.upTo().isEmpty()) {
       return false;
     }
-    found +=
-        page.entries().stream()
-            .filter(entry -> NamespacePath.compareNames(entry.key(), window.after()) > 0)
-            .count();
+    found += page.entries().stream().filter(entry -> window.includes(entry.key())).count();
     boolean ends =
         found >= window.entries()
             || window.endsBefore(page.upTo())

@@ -89,6 +89,11 @@ final class ChangeRun {
 
   /** Syncs what the first attempt needs. */
   CompletableFuture<String> prepare() {
+    if (request.hasDelete()
+        && syncs().resumesDelete(call, NamespacePath.of(request.getDelete().getPath()))) {
+      // The earlier attempt has passed the other steps.
+      return NOTHING.thenCompose(unused -> syncDeleted());
+    }
     return NOTHING
         .thenCompose(unused -> syncAncestors())
         .thenCompose(unused -> each(paths, this::syncFirst))
@@ -123,6 +128,7 @@ final class ChangeRun {
     }
     return syncs()
         .beforeDelete(
+            call,
             NamespacePath.of(delete.getPath()),
             delete.getRecursive() ? SyncDepth.ALL : SyncDepth.CHILDREN,
             request.getChangeSync());

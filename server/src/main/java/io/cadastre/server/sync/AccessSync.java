@@ -242,10 +242,7 @@ final class AccessSync {
               false,
               callers.untilNanos()),
           demand,
-          run ->
-              (origin == How.Origin.ACCESS ? run.outlivingCallers() : run)
-                  .limitedToEntries(due.query().maxEntries())
-                  .run(),
+          run -> run.outlivingCallers().limitedToEntries(due.query().maxEntries()).run(),
           due.query().window());
     }
   }

@@ -10,6 +10,8 @@ import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Read;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.sync.freshness.Verdict;
+import io.cadastre.server.sync.freshness.Window;
+import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,15 +21,23 @@ import java.util.concurrent.CompletableFuture;
  * stale reason, such as the guard's. A failed sync fails the change, whatever its options say.
  */
 public record ChangeSyncs(
-    AccessSync.Parts parts, Leadership leadership, User user, long deadlineNanos) {
+    AccessSync.Parts parts,
+    WaitingReads waiting,
+    Leadership leadership,
+    User user,
+    long deadlineNanos) {
   private static final CompletableFuture<String> NOTHING_DUE =
       CompletableFuture.completedFuture("");
 
-  private AccessSync access(NamespacePath path, SyncDepth depth, SyncOptions options) {
+  private static Query query(NamespacePath path, SyncDepth depth, SyncOptions options) {
     SyncOptions strict =
         options.getAllowStale() ? options.toBuilder().clearAllowStale().build() : options;
+    return new Query(path, depth, strict, false);
+  }
+
+  private AccessSync access(NamespacePath path, SyncDepth depth, SyncOptions options) {
     return new AccessSync(
-        parts, leadership, user, new Query(path, depth, strict, false), deadlineNanos, true);
+        parts, leadership, user, query(path, depth, options), deadlineNanos, true);
   }
 
   private CompletableFuture<String> sync(NamespacePath path, SyncDepth depth, SyncOptions options) {
@@ -111,9 +121,10 @@ public record ChangeSyncs(
   /**
    * Syncs the entries that a delete would remove from a directory, if a sync interval makes them
    * due. Without an interval nothing is loaded, so the delete refuses entries that were never seen.
+   * The sync can outlast the call, as that of a listing can.
    */
   public CompletableFuture<String> beforeDelete(
-      NamespacePath path, SyncDepth depth, SyncOptions options) {
+      CallContext call, NamespacePath path, SyncDepth depth, SyncOptions options) {
     try (AppliedView view = leadership.view()) {
       Read read = parts.memory().rules().read(view, new Query(path, depth, options)).orElse(null);
       // A directory with a mount below it cannot be deleted.
@@ -125,6 +136,15 @@ public record ChangeSyncs(
         return NOTHING_DUE;
       }
     }
-    return sync(path, depth, options);
+    // One entry is enough to refuse a delete that is not recursive.
+    Window needed = depth == SyncDepth.ALL ? Window.WHOLE : Window.of("", "", 1);
+    return waiting
+        .await(leadership, call, query(path, depth, options).within(needed))
+        .thenApply(Verdict::staleReason);
+  }
+
+  /** Whether an earlier attempt of this call has stopped waiting in {@link #beforeDelete}. */
+  public boolean resumesDelete(CallContext call, NamespacePath path) {
+    return waiting.isPaused(leadership, call, path);
   }
 }

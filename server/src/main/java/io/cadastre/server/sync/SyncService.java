@@ -139,7 +139,7 @@ public final class SyncService {
   }
 
   public ChangeSyncs changes(Leadership leadership, User user, long deadlineNanos) {
-    return new ChangeSyncs(access, leadership, user, deadlineNanos);
+    return new ChangeSyncs(access, waiting, leadership, user, deadlineNanos);
   }
 
   public AncestorSyncs ancestors() {

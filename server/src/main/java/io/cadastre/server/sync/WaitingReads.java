@@ -3,13 +3,16 @@ package io.cadastre.server.sync;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.proto.OperationId;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.path.NamespacePath;
 import io.cadastre.server.admission.User;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.Verdict;
 import io.cadastre.server.sync.run.SyncContext;
+import io.cadastre.server.transaction.CallContext;
 import io.cadastre.server.transaction.Leadership;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Lets a read wait for a sync that takes longer than one call. The call ends at its deadline, or
  * earlier with a progress id if its client asks for that. The sync continues, and a call with that
  * id resumes the wait. So the response still shows the store as it was after the first call began.
+ * A delete reads its subtree in the same way, but its operation id identifies the wait.
  * Thread-safe; used on the leader.
  */
 final class WaitingReads {
@@ -76,14 +80,12 @@ final class WaitingReads {
       return new AccessSync(parts, leadership, user, query, now + (deadlineNanos - now) / 2, false)
           .next();
     }
+    String progressId = options.getProgressId();
+    int end = progressId.indexOf(END_OF_READ_ID);
     Access earlier =
-        find(options.getProgressId())
-            .filter(read -> read.leadership() == leadership && read.user().equals(user))
-            .orElse(null);
+        end < 0 ? null : find(progressId.substring(0, end), leadership, user).orElse(null);
     if (earlier != null && earlier.query().equals(query)) {
-      paused.invalidate(earlier.id());
-      earlier.access().keepWaiting(deadlineNanos);
-      return await(earlier, periodNanos, deadlineNanos);
+      return resume(earlier, periodNanos, deadlineNanos);
     }
     AccessSync access = new AccessSync(parts, leadership, user, query, deadlineNanos, false);
     CompletableFuture<Verdict> result = access.next();
@@ -99,11 +101,46 @@ final class WaitingReads {
         deadlineNanos);
   }
 
-  private Optional<Access> find(String progressId) {
-    int end = progressId.indexOf(END_OF_READ_ID);
-    return end < 0
-        ? Optional.empty()
-        : Optional.ofNullable(paused.getIfPresent(progressId.substring(0, end)));
+  /** Syncs what a change depends on, or resumes the wait of its earlier attempt. */
+  CompletableFuture<Verdict> await(Leadership leadership, CallContext change, Query query) {
+    String id = id(leadership, change.operationId());
+    User user = change.caller().share();
+    Access earlier = find(id, leadership, user).orElse(null);
+    if (earlier != null && earlier.query().equals(query)) {
+      return resume(earlier, change.progressNanos(), change.deadlineNanos());
+    }
+    AccessSync access =
+        new AccessSync(parts, leadership, user, query, change.deadlineNanos(), true);
+    return await(
+        new Access(id, 0, 0, leadership, user, query, access, access.next()),
+        change.progressNanos(),
+        change.deadlineNanos());
+  }
+
+  /** Whether an earlier attempt of this change has left a wait for this path to resume. */
+  boolean isPaused(Leadership leadership, CallContext change, NamespacePath path) {
+    return find(id(leadership, change.operationId()), leadership, change.caller().share())
+        .filter(earlier -> earlier.query().path().equals(path))
+        .isPresent();
+  }
+
+  private static String id(Leadership leadership, OperationId change) {
+    return leadership.term()
+        + "."
+        + Long.toHexString(change.getClient())
+        + "."
+        + Long.toHexString(change.getSequence());
+  }
+
+  private Optional<Access> find(String id, Leadership leadership, User user) {
+    return Optional.ofNullable(paused.getIfPresent(id))
+        .filter(read -> read.leadership() == leadership && read.user().equals(user));
+  }
+
+  private CompletableFuture<Verdict> resume(Access read, long periodNanos, long deadlineNanos) {
+    paused.invalidate(read.id());
+    read.access().keepWaiting(deadlineNanos);
+    return await(read, periodNanos, deadlineNanos);
   }
 
   private CompletableFuture<Verdict> await(Access read, long periodNanos, long deadlineNanos) {

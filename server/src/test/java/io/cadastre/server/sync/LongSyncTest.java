@@ -3,9 +3,11 @@ package io.cadastre.server.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cadastre.client.DeleteOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.client.MountOptions;
 import io.cadastre.client.RetrySettings;
 import io.cadastre.client.Waiting;
 import io.cadastre.core.api.ErrorInfos;
@@ -25,7 +27,10 @@ import io.cadastre.server.transaction.MetadataExceptions;
 import io.cadastre.ufs.testing.StoreOperation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +56,7 @@ class LongSyncTest {
     sync = new SyncFixture(directory).with("cadastre.master.ufs.deadline", "5m");
     IntStream.range(0, PAGES).forEach(i -> sync.store.write("d/f" + i, 1));
     sync.store.setPageEntries(1);
-    sync.start();
+    sync.start(MountOptions.DEFAULT.withWritable(true));
     sync.stat("/m/d");
     sync.store.faults().on(StoreOperation.LIST).run(listings::incrementAndGet);
     sync.store.faults().on(StoreOperation.PAGE).run(permits::acquireUninterruptibly);
@@ -121,9 +126,7 @@ class LongSyncTest {
   }
 
   /** Each report comes after a quarter of the timeout, and frees the next page. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theClientWaitsBeyondItsTimeout(boolean counts) {
+  private MetadataClient impatientClient(Runnable onReport) {
     Waiting.Listener listener =
         new Waiting.Listener() {
           @Override
@@ -131,16 +134,42 @@ class LongSyncTest {
 
           @Override
           public void running(String progress) {
-            permits.release();
+            onReport.run();
           }
         };
-    try (MetadataClient client =
-        MetadataClient.builder()
-            .masters(sync.master.address())
-            .user("admin")
-            .callTimeout(Duration.ofSeconds(4))
-            .retry(RetrySettings.DEFAULT.withWaiting(new Waiting(Duration.ZERO, listener)))
-            .build()) {
+    return MetadataClient.builder()
+        .masters(sync.master.address())
+        .user("admin")
+        .callTimeout(Duration.ofSeconds(4))
+        .retry(RetrySettings.DEFAULT.withWaiting(new Waiting(Duration.ZERO, listener)))
+        .build();
+  }
+
+  @Test
+  void aDeleteWaitsBeyondItsTimeoutAndSyncsOnce() {
+    sync.client.setPolicy("/m", Map.of("cadastre.user.file.metadata.sync.interval", "0"));
+    AtomicInteger lookups = new AtomicInteger();
+    sync.store.faults().on(StoreOperation.STATUS).run(lookups::incrementAndGet);
+    List<Integer> requests = new CopyOnWriteArrayList<>();
+    Runnable onReport =
+        () -> {
+          requests.add(lookups.get() + listings.get());
+          // The delete's own check lists the directory again.
+          permits.release(requests.size() < PAGES - 1 ? 1 : 100);
+        };
+
+    try (MetadataClient client = impatientClient(onReport)) {
+      client.delete("/m/d", DeleteOptions.DEFAULT.withRecursive(true));
+    }
+
+    assertThat(sync.exists("/m/d")).isFalse();
+    assertThat(requests.subList(0, PAGES - 1)).containsOnly(requests.get(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theClientWaitsBeyondItsTimeout(boolean counts) {
+    try (MetadataClient client = impatientClient(permits::release)) {
       MetadataClient due = client.withReadOptions(SyncFixture.AT_ONCE);
       if (counts) {
         assertThat(due.count("/m/d").value().getFiles()).isEqualTo(PAGES);

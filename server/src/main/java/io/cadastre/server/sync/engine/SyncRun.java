@@ -139,7 +139,7 @@ public final class SyncRun {
     return this;
   }
 
-  /** For a read, whose retry can use what the run has done. */
+  /** For a call, whose retry can use what the run has done. */
   public SyncRun outlivingCallers() {
     context.run().outlivesCallers = depth != SyncDepth.SELF;
     return this;

@@ -1,6 +1,7 @@
 package io.cadastre.stores.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.client.CountOptions;
@@ -134,6 +135,35 @@ class PartialReadCostTest {
     // The windows have left no mark, and have outdated the one that existed.
     testbed.bucket.remove(keys + "flat/" + name(12_000));
     assertThat(list("/flat", ListOptions.DEFAULT)).hasSize(LARGE - 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLimitEndsTheSyncOfACommonPrefix(boolean loaded) throws Exception {
+    // These names lie between the start of the window and the prefix, and do not count.
+    IntStream.range(0, 1_500).forEach(number -> write("flat/e~" + number));
+    fillFlat(loaded);
+    testbed.bucket.remove(keys + "flat/" + name(0));
+    ListOptions first = ListOptions.DEFAULT.withRead(ALWAYS_DUE).withPrefix("f").withLimit(10);
+
+    withinBudget(1, () -> assertThat(list("/flat", first)).isEqualTo(names(1, 11)));
+    withinBudget(
+        1,
+        () ->
+            assertThat(list("/flat", first.withStartAfter(name(1_999))))
+                .isEqualTo(names(2_000, 2_010)));
+  }
+
+  @Test
+  void aDeleteThatIsNotRecursiveNeedsOnlyTheFirstEntries() throws Exception {
+    fillFlat(true);
+    testbed.client.setPolicy(root, Map.of("cadastre.user.file.metadata.sync.interval", "0"));
+
+    withinBudget(
+        1,
+        () ->
+            assertThatThrownBy(() -> testbed.client.delete(root + "/flat", DeleteOptions.DEFAULT))
+                .hasMessageContaining("Directory not empty"));
   }
 
   @Test

@@ -93,7 +93,8 @@ final class PendingCall<T> {
     return settings.retries()
         && (operation.request().hasRename()
             || operation.request().hasDelete()
-            || operation.request().hasCount());
+            || operation.request().hasCount()
+            || operation.request().hasReadFeed());
   }
 
   /**
@@ -160,6 +161,11 @@ final class PendingCall<T> {
       request
           .getCountBuilder()
           .setSync(withProgress(request.getCount().getSync(), settings, progressId));
+    }
+    if (request.hasReadFeed() && followsProgress()) {
+      request
+          .getReadFeedBuilder()
+          .setSync(withProgress(request.getReadFeed().getSync(), settings, progressId));
     }
     if (id != null) {
       if (!maybeExecuted) {

@@ -35,9 +35,9 @@ public record Waiting(Duration patience, Listener listener) {
     default void running(String progress) {}
 
     /**
-     * A listing, a count or a delete still waits for its sync, and has changed nothing. Called
-     * while the sync advances: up to four times in each timeout for a read, and about once a second
-     * for a delete. It must not block.
+     * A listing, a count, a watch or a delete still waits for its sync, and has changed nothing.
+     * Called while the sync advances: up to four times in each timeout for a read, and about once a
+     * second for a delete. It must not block.
      *
      * @param progress one line for a user
      */

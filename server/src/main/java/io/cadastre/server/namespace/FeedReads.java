@@ -1,5 +1,6 @@
 package io.cadastre.server.namespace;
 
+import io.cadastre.core.api.ErrorInfos;
 import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.FeedInfo;
@@ -22,6 +23,7 @@ import io.cadastre.server.namespace.feed.FeedWaiters;
 import io.cadastre.server.sync.freshness.Query;
 import io.cadastre.server.sync.freshness.SyncDepth;
 import io.cadastre.server.transaction.Failpoints;
+import io.cadastre.server.transaction.MetadataExceptions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -195,8 +197,13 @@ public final class FeedReads {
               : Math.max(RECHECK_NANOS, STALE_PAUSE_FACTOR * readNanos);
       return waiters
           .await(end, invalidation, Math.min(left, pause))
-          .thenComposeAsync(
-              unused -> attempt(System.nanoTime()), call.caller().share().on(planner));
+          .thenComposeAsync(unused -> attempt(System.nanoTime()), call.caller().share().on(planner))
+          .exceptionallyCompose(
+              failure ->
+                  // The next call could not resume this sync, so it starts from the last page.
+                  MetadataExceptions.unwrap(failure).context().containsKey(ErrorInfos.PROGRESS_ID)
+                      ? CompletableFuture.completedFuture(response)
+                      : CompletableFuture.failedFuture(failure));
     }
   }
 }

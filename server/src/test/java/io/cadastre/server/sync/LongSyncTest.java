@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.FeedOptions;
+import io.cadastre.client.Feeds;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -11,6 +13,7 @@ import io.cadastre.client.MountOptions;
 import io.cadastre.client.RetrySettings;
 import io.cadastre.client.Waiting;
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.api.FeedStart;
 import io.cadastre.core.api.proto.CallRequest;
 import io.cadastre.core.api.proto.SyncOptions;
 import io.cadastre.core.error.ErrorCode;
@@ -164,6 +167,35 @@ class LongSyncTest {
 
     assertThat(sync.exists("/m/d")).isFalse();
     assertThat(requests.subList(0, PAGES - 1)).containsOnly(requests.get(0));
+  }
+
+  @Test
+  void aWatchWaitsBeyondItsTimeout() {
+    sync.client.feeds().create("/m/d", FeedOptions.DEFAULT);
+
+    try (MetadataClient client = impatientClient(permits::release)) {
+      client.withReadOptions(SyncFixture.AT_ONCE).feeds().watch("/m/d", FeedStart.NOW);
+    }
+
+    assertThat(sync.isKnown("/m/d/f" + (PAGES - 1))).isTrue();
+    assertThat(listings).hasValue(1);
+  }
+
+  @Test
+  void aLongSyncThatBeginsDuringAPollEndsThatPollWithoutChanges() {
+    // For the load, the poll's first sync, and one page of its second sync.
+    permits.release(2 * PAGES);
+    sync.names("/m/d");
+    sync.client.feeds().create("/m/d", FeedOptions.DEFAULT);
+    String now =
+        sync.client.feeds().read("/m/d", FeedStart.NOW, 0, Duration.ZERO).value().getPosition();
+
+    try (MetadataClient client = impatientClient(() -> {})) {
+      Feeds due = client.withReadOptions(SyncFixture.AT_ONCE).feeds();
+
+      assertThat(due.read("/m/d", now, 0, Duration.ofSeconds(2)).value().getChangesList())
+          .isEmpty();
+    }
   }
 
   @ParameterizedTest

@@ -178,7 +178,7 @@ record FeedRoutes(ApiSources sources, ApiCalls calls) {
             .setWaitMillis((int) wait)
             .setLimit(saturated(arguments.count("limit").orElse(0L)))
             .setRecent(saturated(arguments.count("recent").orElse(0L)))
-            .setSync(ReadFields.sync(exchange));
+            .setSync(ReadFields.longSync(exchange));
     int given = ReadFields.timeoutMillis(arguments);
     long timeout = given == 0 ? sources.calls().defaultTimeoutMillis() : given;
     calls.look(

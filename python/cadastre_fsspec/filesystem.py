@@ -33,7 +33,8 @@ from .newfile import NewCompressedFile, NewFile, NewTextFile
 from .options import warn_of_bare_number, warn_of_unknown
 from .pairing import local, pair_copies, pair_moves
 from .paths import PathLike, Paths, normalize, topmost
-from .patterns import checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, name_prefix
+from .patterns import (checked_pattern, directory_steps, expand_to_remove, is_name_with_wildcards, is_pattern, name_prefix,
+                       prefix_pattern)
 from .plans import Pairs
 from .reading import Reader, is_absent
 from .stores import Drivers, StoreFile, is_object
@@ -170,7 +171,13 @@ class CadastreFileSystem(AbstractFileSystem):
         if kwargs.get("refresh"):
             self.invalidate_cache(path)
         fields = "" if detail and not kwargs.get("_names_only") else NAME_FIELDS
-        found = self._find(path, maxdepth, withdirs, fields, kwargs.get("_pattern", ""))
+        if prefix := kwargs.get("prefix"):
+            # As in s3fs and gcsfs: the text with which the path relative to `path` must begin.
+            start = path.rstrip("/") + "/" + prefix
+            below = self._find(path, maxdepth, withdirs, fields, prefix_pattern(path, prefix))
+            found = {name: entry for name, entry in below.items() if name.startswith(start)}
+        else:
+            found = self._find(path, maxdepth, withdirs, fields, kwargs.get("_pattern", ""))
         return found if detail else list(found)
 
     def glob(self, path: PathLike, *args: Any, **kwargs: Any) -> Any:

@@ -47,6 +47,12 @@ def name_prefix(pattern: str, root: str) -> str:
     return re.split(r"[*?[/]", pattern[len(top):])[0] if pattern.startswith(top) else ""
 
 
+def prefix_pattern(root: str, prefix: str) -> str:
+    """A pattern that matches at least the paths below `root` that begin with this text."""
+    top = root.rstrip("/") + "/"
+    return top + name_prefix(top + prefix, root) + "**"
+
+
 def may_enter(directory: str, steps: Sequence[str]) -> bool:
     return not steps or fnmatchcase(directory.rpartition("/")[2], steps[0])
 

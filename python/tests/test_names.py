@@ -76,6 +76,12 @@ def test_find_follows_fsspec(fs: CadastreFileSystem, local: Place, maxdepth: Any
     assert list(fs.find(local.path + "/a", maxdepth, withdirs, detail=True)) == [local.path + "/a"]
 
 
+def test_find_takes_the_prefix_of_s3fs(fs: CadastreFileSystem, local: Place) -> None:
+    fill(fs, local, "a", "d/b", "d/c", "d[1]/x", "d1/x", "e")
+    for prefix, names in {"d": ["d/b", "d/c", "d1/x", "d[1]/x"], "d/b": ["d/b"], "d[1]/": ["d[1]/x"], "z": []}.items():
+        assert fs.find(local.path, prefix=prefix) == [f"{local.path}/{name}" for name in names]
+
+
 def test_store_files_gives_uris_and_sizes(fs: CadastreFileSystem, place: Place) -> None:
     fill(fs, place, "d/1.parquet", "d/e/22.parquet", "d/_SUCCESS", "d/dir.parquet/x", ODD_NAME)
     root = fs.info(place.path)["storeUri"]

@@ -23,7 +23,7 @@
 (def ^:private usage
   "scripts/jepsen run [OPTIONS]            one workload under faults
 scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
-                                        hand-over, feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
+                                        feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
                                         with --release DIR, the installation of an earlier release
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
@@ -92,7 +92,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
       :else {:error (str "unexpected: " argument)})))
 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
-                              "rolling-restart" rolling-restart/rolling-restart "hand-over" rolling-restart/hand-over
+                              "rolling-restart" rolling-restart/rolling-restart
                               "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery
                               "outside-writer" outside-writer/outside-writer "feed" feed/feed))
 

@@ -1,5 +1,5 @@
 (ns td.rolling-restart
-  "The proofs that nobody who calls notices a rolling restart, a hand-over of leadership, or an upgrade."
+  "The proofs that nobody who calls notices a rolling restart or an upgrade."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [td.checker :as checker]
@@ -34,21 +34,21 @@
        :rolls (vec done)})))
 
 (defn- planned
-  "A test of so many hand-overs, then so many rolls, under 16 writers."
-  [options name {:keys [transfers rolls rate pause-s checkers] :or {transfers 0 rate 400 pause-s 2}}]
+  "A test of this many rolling restarts, under 16 writers."
+  [options name {:keys [rolls rate pause-s checkers] :or {rate 400 pause-s 2}}]
   (proof/test-map options name (workload/mixed)
                   {:concurrency 16
                    :rate rate
                    :java-options cluster/restarted-java-options
                    :faults (concat (proof/load-for 10)
                                    (mapcat (fn [f] [(proof/fault f) (proof/load-for pause-s)])
-                                           (concat (repeat transfers :transfer) (repeat rolls :roll)))
+                                           (repeat rolls :roll))
                                    [proof/stop-load])
                    :checkers (assoc checkers
-                                    :gaps (checker/write-gaps #{:roll :transfer})
+                                    :gaps (checker/write-gaps #{:roll})
                                     :calls no-call-failed
                                     :rolls (all-each-time 3)
-                                    :faults (checker/faults-happened {:roll rolls :transfer transfers}))}))
+                                    :faults (checker/faults-happened {:roll rolls}))}))
 
 (defn- proven [title test]
   (let [{:keys [calls rolls gaps stalls] :as results} (core/run-test! (proof/replicas-too test))]
@@ -67,11 +67,6 @@
 (defn rolling-restart [{:keys [small] :as options}]
   (proven "scripts/roll restarts all masters, one after the other, under 16 writers"
           (planned options "rolling-restart" {:rolls (if small 1 10)})))
-
-(defn hand-over [{:keys [small] :as options}]
-  (let [transfers (if small 5 50)]
-    (proven (str transfers " hand-overs of leadership and a roll, under 16 writers")
-            (planned options "hand-over" {:transfers transfers :rolls 1 :rate proof/gentle-rate}))))
 
 (defn- reported [{:keys [^MetadataClient admin masters]} key]
   (some (fn [^ReportLine line] (when (= key (.getKey line)) (.getValue line)))

@@ -53,6 +53,9 @@
     <Logger name="io.grpc" level="WARN">
       <BurstFilter level="WARN" rate="0.1" maxBurst="20"/>
     </Logger>
+    <!-- gRPC warns of each failed host lookup. The failure also appears in the error of the request. -->
+    <Logger name="io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
+    <Logger name="org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
     <!-- Hadoop logs every retry. The final failure appears in the error of the request. -->
     <Logger name="org.apache.hadoop" level="ERROR"/>
     <Root level="WARN">

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.RollingRandomAccessFileAppender;
 import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
@@ -54,6 +55,9 @@ class LogConfigurationTest {
       context.getLogger("org.apache.ratis.server.RaftServer").info("chatter");
       context.getLogger("org.apache.ratis.server.RaftServer").warn("slow follower");
       context.getLogger("io.grpc.netty").info("chatter");
+      for (String prefix : List.of("", "org.apache.ratis.thirdparty.")) {
+        context.getLogger(prefix + "io.grpc.internal.ManagedChannelImpl").warn("Failed to resolve");
+      }
     } finally {
       context.stop();
     }

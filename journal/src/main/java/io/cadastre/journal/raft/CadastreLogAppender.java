@@ -2,6 +2,9 @@ package io.cadastre.journal.raft;
 
 import io.cadastre.journal.raft.proto.PeerState;
 import io.cadastre.journal.raft.proto.TermStart;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.reflect.Method;
 import java.util.List;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -17,7 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' log appender, with five changes.
+ * Ratis' log appender, with six changes.
+ *
+ * <p>It waits for a follower that is still starting ({@link StartingPeers}).
  *
  * <p>It notes when each append was sent, for the lease.
  *
@@ -49,6 +54,7 @@ final class CadastreLogAppender extends GrpcLogAppender {
   private final SendTimes sendTimes;
   private final LeaseClock lease;
   private final PeerExchange peers;
+  private final StartingPeers starting;
   private final AppenderSignal signal = new AppenderSignal(this, this::hasNothingToSend);
 
   /** Whether the follower has compared its history with this leader's, and accepted it. */
@@ -71,8 +77,10 @@ final class CadastreLogAppender extends GrpcLogAppender {
       FollowerInfo follower,
       SendTimes sendTimes,
       LeaseClock lease,
-      PeerExchange peers) {
+      PeerExchange peers,
+      StartingPeers starting) {
     super(server, state, follower);
+    this.starting = starting;
     this.peers = peers;
     this.sendTimes = sendTimes;
     this.lease = lease;
@@ -84,14 +92,43 @@ final class CadastreLogAppender extends GrpcLogAppender {
       FollowerInfo follower,
       LeaseClock lease,
       CommitNews news,
-      PeerExchange peers) {
+      PeerExchange peers,
+      StartingPeers starting) {
     SendTimes sendTimes = new SendTimes();
     LeaderState listening =
         new AcknowledgingLeaderState(state, sendTimes, lease.follow(state, follower));
     CadastreLogAppender appender =
-        new CadastreLogAppender(server, listening, follower, sendTimes, lease, peers);
+        new CadastreLogAppender(server, listening, follower, sendTimes, lease, peers, starting);
     news.serves(appender);
     return appender;
+  }
+
+  @Override
+  public void run() throws IOException {
+    // An operator adds a member only after starting it, so a failure to reach that one is an error.
+    if (!getLeaderState().isFollowerBootstrapping(getFollower())) {
+      try {
+        starting.await(getFollowerId(), this::probe);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("Stopped waiting for " + getFollowerId());
+      }
+    }
+    super.run();
+  }
+
+  /** Connects immediately: gRPC's own pause between attempts grows to two minutes. */
+  private void probe() throws IOException {
+    Object connection = getServerRpc().getProxies().getProxy(getFollowerId());
+    try {
+      Method reset = connection.getClass().getMethod("resetConnectBackoff");
+      reset.setAccessible(true);
+      reset.invoke(connection);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(
+          "This version of Ratis is not supported: it manages its connections differently", e);
+    }
+    getServerRpc().requestVote(ReaderRemoval.probe(getServer(), getFollowerId()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.core.time.TimeSource;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -44,6 +45,7 @@ public final class CadastreRpcType implements RpcType {
     private final LeaseClock lease;
     private final CommitNews news;
     private final PeerExchange peers;
+    private final StartingPeers starting = new StartingPeers(TimeSource.system());
 
     Factory(Parameters parameters) {
       super(parameters);
@@ -55,13 +57,13 @@ public final class CadastreRpcType implements RpcType {
     @Override
     public GrpcServices newRaftServerRpc(RaftServer server) {
       return GuardedNetwork.around(
-          super.newRaftServerRpc(GuardedServer.around(server, peers)), server, peers);
+          super.newRaftServerRpc(GuardedServer.around(server, peers)), server, peers, starting);
     }
 
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-      return CadastreLogAppender.of(server, state, follower, lease, news, peers);
+      return CadastreLogAppender.of(server, state, follower, lease, news, peers, starting);
     }
   }
 }

@@ -11,6 +11,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.util.ProtoUtils;
@@ -24,21 +25,25 @@ final class GuardedNetwork implements InvocationHandler {
   private final GrpcServices network;
   private final RaftServer server;
   private final PeerExchange peers;
+  private final StartingPeers starting;
   private final PeerAddresses addresses;
 
-  private GuardedNetwork(GrpcServices network, RaftServer server, PeerExchange peers) {
+  private GuardedNetwork(
+      GrpcServices network, RaftServer server, PeerExchange peers, StartingPeers starting) {
     this.network = network;
     this.server = server;
     this.peers = peers;
+    this.starting = starting;
     this.addresses = new PeerAddresses(((GrpcServicesImpl) network)::getProxies);
   }
 
-  static GrpcServices around(GrpcServices network, RaftServer server, PeerExchange peers) {
+  static GrpcServices around(
+      GrpcServices network, RaftServer server, PeerExchange peers, StartingPeers starting) {
     return (GrpcServices)
         Proxy.newProxyInstance(
             GuardedNetwork.class.getClassLoader(),
             new Class<?>[] {GrpcServices.class},
-            new GuardedNetwork(network, server, peers));
+            new GuardedNetwork(network, server, peers, starting));
   }
 
   /** Undoes {@link #around}, for the log appenders, which need Ratis' own class. */
@@ -78,6 +83,7 @@ final class GuardedNetwork implements InvocationHandler {
     RaftServer.Division division =
         server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
     String voter = request.getServerRequest().getReplyId().toStringUtf8();
+    starting.responded(RaftPeerId.valueOf(voter));
     return peers.mayVote(voter, PeerStates.of(reply), division)
         ? reply
         : VoteGuard.refusal(request, reply.getTerm());

@@ -48,6 +48,9 @@ public record RaftSettings(
     boolean lease,
     boolean commitCap,
     Optional<ReloadingTls> tls) {
+  /** How long after its start a master assumes that a member it cannot reach is starting too. */
+  public static final Duration START_GRACE = Duration.ofMinutes(2);
+
   /** Of a node that the cluster began with. */
   public RaftSettings(
       String groupId,

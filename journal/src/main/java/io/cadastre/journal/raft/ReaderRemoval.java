@@ -72,8 +72,7 @@ final class ReaderRemoval implements AutoCloseable {
       return false;
     }
     for (RaftPeer voter : own.getAllPeers()) {
-      RequestVoteRequestProto probe =
-          VoterConnections.voteInTermZero(division.getMemberId(), voter.getId(), PROBE);
+      RequestVoteRequestProto probe = probe(division, voter.getId());
       try {
         RequestVoteReplyProto reply = division.getRaftServer().getServerRpc().requestVote(probe);
         if (reply.getShouldShutdown() && reply.getLastEntry().getIndex() > own.getLogEntryIndex()) {
@@ -89,6 +88,11 @@ final class ReaderRemoval implements AutoCloseable {
   /** During a membership change, either the old or the new configuration is enough. */
   private static boolean isReader(RaftConfiguration configuration, RaftPeerId id) {
     return configuration.getPeer(id, RaftPeerRole.LISTENER) != null;
+  }
+
+  /** A request that changes nothing on the member that receives it. */
+  static RequestVoteRequestProto probe(RaftServer.Division sender, RaftPeerId receiver) {
+    return VoterConnections.voteInTermZero(sender.getMemberId(), receiver, PROBE);
   }
 
   static boolean isProbe(RequestVoteRequestProto request) {

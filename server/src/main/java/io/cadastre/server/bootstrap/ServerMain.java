@@ -1,6 +1,5 @@
 package io.cadastre.server.bootstrap;
 
-import io.cadastre.core.config.ClusterMember;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.ConfigScope;
 import io.cadastre.core.config.Configuration;
@@ -96,7 +95,7 @@ public final class ServerMain {
       lifecycle.start();
       System.out.println(
           StartNotice.await(lifecycle.current().places(), () -> lifecycle.current().info()));
-      warnOfUnknownHosts(configuration);
+      UnknownHosts.watch(configuration.get(ConfigKeys.CLUSTER_MEMBERS).all());
       LeaderPreload.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -122,26 +121,6 @@ public final class ServerMain {
             .toList());
     MachineReport.overcommitment(configuration).ifPresent(log::warn);
     MemoryLimits.excess(configuration).ifPresent(log::warn);
-  }
-
-  /**
-   * A member whose host does not resolve is still a member. The lookup is retried until it works.
-   */
-  private static void warnOfUnknownHosts(Configuration configuration) {
-    for (ClusterMember member : configuration.get(ConfigKeys.CLUSTER_MEMBERS).all()) {
-      if (!HostLookups.isKnown(member.host())) {
-        String text =
-            "Cannot resolve the host '"
-                + member.host()
-                + "' of "
-                + member.name()
-                + " ("
-                + ConfigKeys.CLUSTER_MEMBERS
-                + "); the lookup will be retried";
-        LoggerFactory.getLogger(ServerMain.class).warn(text);
-        System.err.println(text);
-      }
-    }
   }
 
   /** The failure's message, with the context values that the message does not already contain. */

@@ -42,8 +42,18 @@ final class LeaderFinder {
    */
   private static final int MAX_PAUSE_DOUBLINGS = 2;
 
-  /** The user is notified of a search only after this time, which a normal failover stays below. */
-  private static final long TELL_NANOS = 1_000_000_000;
+  /**
+   * The time until the user is notified of a search is counted in ticks. A tick begins when the
+   * previous one has run, so the time that the I/O thread spends on its first connections, loading
+   * classes and setting up TLS, is not blamed on the masters.
+   */
+  private static final long TICK_NANOS = 250_000_000;
+
+  /** A normal failover is shorter. */
+  private static final int TICKS_WITHOUT_LEADER = 4;
+
+  /** A master that has not responded yet may be the leader, and merely slow to connect. */
+  private static final int TICKS_OF_SILENCE = 20;
 
   /**
    * A master may hold a repeated probe this long, until its state changes (long polling). Plain
@@ -102,6 +112,7 @@ final class LeaderFinder {
 
     private final Set<MasterChannel> excluded = new HashSet<>();
     private boolean answered;
+    private final long beginNanos = System.nanoTime();
 
     /** The time since which every probe has ended with an {@link AddressTrouble}. */
     private long hopelessNanos = System.nanoTime();
@@ -181,25 +192,29 @@ final class LeaderFinder {
       search = new Search();
       nobody = null;
       masters.all().forEach(this::ask);
-      tellLater(search);
+      tellLater(search, 1);
     }
   }
 
-  private void tellLater(Search running) {
+  private void tellLater(Search running, int tick) {
     if (!told) {
-      loop.schedule(
-          () -> {
-            if (search == running && !told && wanted.getAsBoolean()) {
-              told = true;
-              settings
-                  .retry()
-                  .waiting()
-                  .listener()
-                  .noLeaderYet(running.answered, running.isHopeless(masters.all()));
-            }
-          },
-          TELL_NANOS);
+      loop.schedule(() -> tellIfDue(running, tick), TICK_NANOS);
     }
+  }
+
+  private void tellIfDue(Search running, int tick) {
+    if (search != running || !wanted.getAsBoolean()) {
+      return;
+    }
+    int due = running.settled.containsAll(masters.all()) ? TICKS_WITHOUT_LEADER : TICKS_OF_SILENCE;
+    if (tick < due || !running.candidates.isEmpty()) {
+      tellLater(running, tick + 1);
+      return;
+    }
+    told = true;
+    Duration searched = Duration.ofNanos(System.nanoTime() - running.beginNanos);
+    Waiting.Listener waiting = settings.retry().waiting().listener();
+    waiting.noLeaderYet(running.answered, running.isHopeless(masters.all()), searched);
   }
 
   /**

@@ -12,7 +12,8 @@ import java.time.Duration;
  *     with DEADLINE_EXCEEDED; zero disables this. A restarting cluster also refuses connections, so
  *     allow time for a restart. The client does not wait for an address that cannot be a master's
  * @param listener notified once, on the client's I/O thread, when a search for the leader has
- *     lasted one second
+ *     lasted one second, or five seconds while a master has neither responded nor refused the
+ *     connection
  */
 public record Waiting(Duration patience, Listener listener) {
   /** Receives notifications while the client waits. */
@@ -25,6 +26,15 @@ public record Waiting(Duration patience, Listener listener) {
      *     applies
      */
     void noLeaderYet(boolean answered, boolean refused);
+
+    /**
+     * The method that the client calls. By default it calls {@link #noLeaderYet(boolean, boolean)}.
+     *
+     * @param searched how long the search has lasted
+     */
+    default void noLeaderYet(boolean answered, boolean refused, Duration searched) {
+      noLeaderYet(answered, refused);
+    }
 
     /**
      * A rename or recursive delete is still running in its store. Called about once a second. It

@@ -20,13 +20,15 @@ record WaitNotice(CliContext context, ClusterAddress address, Duration timeout, 
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
-  /** The client tells it a second after it began to search. */
-  private static final Duration PASSED = Duration.ofSeconds(1);
-
   @Override
   public void noLeaderYet(boolean answered, boolean refused) {
+    noLeaderYet(answered, refused, Duration.ZERO);
+  }
+
+  @Override
+  public void noLeaderYet(boolean answered, boolean refused, Duration searched) {
     boolean shorter = refused && !patience.isZero() && patience.compareTo(timeout) < 0;
-    Instant end = Instant.now().plus(shorter ? patience : timeout).minus(PASSED);
+    Instant end = Instant.now().plus(shorter ? patience : timeout).minus(searched);
     String text =
         (answered ? "No leader yet" : "No master answers yet")
             + " ("

@@ -19,6 +19,15 @@ RUN useradd --uid 10001 --gid 0 --no-create-home --no-log-init --home-dir /nonex
  && chown 10001:0 /var/lib/cadastre /var/log/cadastre \
  && chmod 770 /var/lib/cadastre /var/log/cadastre
 
+# Class archives shorten the start of masters and commands, and the image's user cannot write them. The commands' archive gets its classes
+# from one command against a temporary cluster with TLS.
+RUN export CADASTRE_LOCAL_DIR=/tmp/cluster \
+ && cadastre master prepare \
+ && cadastre local start --masters 1 --secure --timeout 5m \
+ && cadastre fs ls / --timeout 5m \
+ && cadastre local stop \
+ && rm -rf /tmp/* /root/.cadastre
+
 ENV LC_ALL=C.UTF-8 \
     CADASTRE_CONF=/etc/cadastre/cadastre-site.properties \
     CADASTRE_LOGS_DIR=/var/log/cadastre

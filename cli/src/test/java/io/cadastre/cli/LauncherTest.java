@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ class LauncherTest {
     Files.createDirectories(java.getParent());
     Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"" + javaVersion + "\"\n");
     Files.writeString(java, program);
+    Files.setLastModifiedTime(java, FileTime.fromMillis(0));
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("JAVA_HOME", directory.toString());
@@ -153,10 +155,8 @@ class LauncherTest {
   /** With a java that makes the archive it is asked for, unless it fails. */
   @Test
   void theFirstCommandThatWorksLeavesAnArchiveOfClassesForTheNext() throws Exception {
-    Path lib = Files.createDirectories(directory.resolve("installation/lib"));
-    Path script =
-        Files.createDirectories(directory.resolve("installation/bin")).resolve("cadastre");
-    Files.copy(SCRIPT, script);
+    Path script = install();
+    Path lib = directory.resolve("installation/lib");
     Files.writeString(lib.resolve("cadastre-cli.jar"), "a");
     String java =
         """
@@ -183,6 +183,50 @@ class LauncherTest {
     assertThat(archives(lib)).hasSize(1).doesNotContainAnyElementsOf(first);
   }
 
+  /** An archive is valid for one order of the libraries, and a file system lists them in any. */
+  @Test
+  void theClassPathIsSorted() throws Exception {
+    Path script = install();
+    Path lib = script.getParent().resolveSibling("lib").toRealPath();
+    for (String name : List.of("c.jar", "a.jar", "commit.txt", "b.jar")) {
+      Files.createFile(lib.resolve(name));
+    }
+    assertThat(run(0, "#!/bin/sh\necho \"$@\"\n", script, "master", "start"))
+        .contains(" -cp %1$s/a.jar:%1$s/b.jar:%1$s/c.jar io.cadastre.cli.Main".formatted(lib));
+  }
+
+  /** The archive of an image must also be found by another user, in another time zone. */
+  @Test
+  void theNameOfTheArchiveDependsOnlyOnWhatJavaChecks() throws Exception {
+    Path script = install();
+    Path jar = Files.createFile(script.getParent().resolveSibling("lib/cadastre-cli.jar"));
+    String first = archiveName(script, "TZ=UTC0");
+    assertThat(first).contains("/lib/cli-");
+    Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("r--r--r--"));
+    assertThat(archiveName(script, "TZ=JST-9")).isEqualTo(first);
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000));
+    assertThat(archiveName(script, "TZ=UTC0")).isNotEqualTo(first);
+  }
+
+  private String archiveName(Path script, String variable) throws Exception {
+    String java =
+        """
+        #!/bin/sh
+        for word; do
+          case $word in -XX:ArchiveClassesAtExit=*) : > "${word#*=}" ;; esac
+          case $word in *.jsa*) name=${word#*=} && echo "${name%.jsa*}" ;; esac
+        done
+        """;
+    return run(0, java, List.of("env", variable, "/bin/sh", script.toString(), "fs", "ls"));
+  }
+
+  /** Copies the script into an installation without libraries. */
+  private Path install() throws IOException {
+    Files.createDirectories(directory.resolve("installation/lib"));
+    Path bin = Files.createDirectories(directory.resolve("installation/bin"));
+    return Files.copy(SCRIPT, bin.resolve("cadastre"));
+  }
+
   /** With the real Java, which has started once it searches the empty jar for the main class. */
   @ParameterizedTest
   @CsvSource({
@@ -191,10 +235,8 @@ class LauncherTest {
     "CADASTRE_CLI_OPTS=-XX:SharedArchiveFile=/no/classes.jsa"
   })
   void commandsStartOnAJavaWithoutItsOwnArchive(String variable) throws Exception {
-    Path script =
-        Files.createDirectories(directory.resolve("installation/bin")).resolve("cadastre");
-    Files.copy(SCRIPT, script);
-    Path lib = Files.createDirectories(directory.resolve("installation/lib"));
+    Path script = install();
+    Path lib = directory.resolve("installation/lib");
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     new JarOutputStream(Files.newOutputStream(lib.resolve("cadastre-cli.jar")), manifest).close();

@@ -30,7 +30,6 @@ public final class ClassArchive {
   private static final Duration RETRY_AFTER_TIMEOUT = Duration.ofHours(1);
 
   private static final int FIRST_JAVA_WITH_PROFILES = 25;
-  private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(10);
 
   /**
    * Java 25 runs the machine code of an AOT cache on any CPU, and crashes if that lacks an
@@ -98,7 +97,9 @@ public final class ClassArchive {
       for (Path jar : jars) {
         content.update(jar.toString().getBytes(StandardCharsets.UTF_8));
         content.update(Long.toString(Files.size(jar)).getBytes(StandardCharsets.UTF_8));
-        content.update(Files.getLastModifiedTime(jar).toString().getBytes(StandardCharsets.UTF_8));
+        // The JVM compares whole seconds, and the layers of an image keep no more.
+        long seconds = Files.getLastModifiedTime(jar).to(TimeUnit.SECONDS);
+        content.update(Long.toString(seconds).getBytes(StandardCharsets.UTF_8));
         // Ours are built anew under the same name and, so that builds are alike, with the same
         // time.
         if (jar.getFileName().toString().startsWith("cadastre-")) {
@@ -158,7 +159,7 @@ public final class ClassArchive {
    * @param options of a master's JVM that decide which classes it loads, such as its logging
    */
   public void prepare(List<String> options) throws InterruptedException {
-    prepare(options, aot ? TRAINING_TIMEOUT : REHEARSAL_TIMEOUT);
+    prepare(options, REHEARSAL_TIMEOUT);
   }
 
   void prepare(List<String> options, Duration timeout) throws InterruptedException {

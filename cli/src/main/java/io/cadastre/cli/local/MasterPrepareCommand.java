@@ -6,6 +6,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.core.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -16,13 +17,16 @@ import picocli.CommandLine.Command;
           + " Run it again after an upgrade of Cadastre or Java. It uses no configuration or storage."
     })
 public final class MasterPrepareCommand extends CliCommand {
+  /** Enough for an AOT cache, and for the build of an image on a busy or emulated machine. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
   @Override
   protected ExitCodes run() throws InterruptedException {
     MasterLauncher launcher = MasterLauncher.ofThisProcess(context().environment());
     ClassArchive archive = ClassArchive.best(launcher.classPath());
     if (archive.isMissing()) {
       output().note("Running a temporary cluster to build the archive (about a minute)");
-      archive.prepare(launcher.logging());
+      archive.prepare(launcher.logging(), TIMEOUT);
     }
     Path file =
         archive

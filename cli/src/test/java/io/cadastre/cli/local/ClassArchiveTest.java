@@ -78,6 +78,15 @@ class ClassArchiveTest {
     assertThat(archive().options()).isEmpty();
   }
 
+  /** The layers of an image keep whole seconds, and the JVM compares no more. */
+  @Test
+  void itSurvivesTheLossOfAFractionOfASecond() throws IOException {
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_250));
+    made();
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+    assertThat(archive().options()).isNotEmpty();
+  }
+
   @Test
   void classesThatLieInDirectoriesHaveNone() throws IOException, InterruptedException {
     ClassArchive archive = new ClassArchive(lib.resolve("classes") + ":" + jar);

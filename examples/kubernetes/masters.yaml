@@ -72,6 +72,7 @@ spec:
               offline() { setting offline | tr ', ' '\n' | grep -qxF "$POD_NAME"; }
               is_recorded() { grep -qs "^$1/" "/formats/$POD_NAME"; } # cluster id
               formats_api() { # options of curl...
+                [ -e $account/token ] || return 1
                 host=${KUBERNETES_SERVICE_HOST:-}
                 case $host in *:*) host="[$host]" ;; esac
                 curl -fsS --max-time 10 --noproxy '*' --cacert $account/ca.crt -H "Authorization: Bearer $(cat $account/token)" "$@" \

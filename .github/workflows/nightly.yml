@@ -38,7 +38,7 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/setup
       - name: Install the tools of the checks
-        run: apt-get install -y -qq --no-install-recommends e2fsprogs iproute2 openssl
+        run: apt-get install -y -qq --no-install-recommends buildah e2fsprogs iproute2 mmdebstrap openssl
       - run: .ci/run ${{ matrix.command }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -12,12 +12,9 @@ All pods share one loopback interface, so a master listens on 127.0.0.(10 + its 
 
 DIRECTORY/pods/NAMESPACE/POD/CONTAINER runs a command in a container, like `kubectl exec`. CONTAINER.log has the container's output.
 """
-import base64
 import glob
 import json
 import os
-import re
-import shlex
 import shutil
 import signal
 import ssl
@@ -29,7 +26,8 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-Object = dict[str, Any]
+from pod_specs import (Object, Sources, command_of, environment_of, fill_volume, issue_certificate, make_volume,
+                       write_chroot_launcher)
 
 API_URL, DIRECTORY, INSTALLATION = sys.argv[1], Path(sys.argv[2]), sys.argv[3]
 JAVA_HOME = os.environ.get("JAVA_HOME") or str(Path(shutil.which("java") or "java").resolve().parent.parent)
@@ -77,38 +75,14 @@ def issue_certificates(namespace: str) -> None:
         name, annotations = spec["secretName"], {"spec": json.dumps(spec, sort_keys=True)}
         if spec.get("isCA") or secrets.get(name, {}).get("metadata", {}).get("annotations") == annotations:
             continue
-        subject = "/CN=" + spec["commonName"] if "commonName" in spec else "/"
-        usages = [usage.replace(" auth", "Auth") for usage in spec["usages"] if usage.endswith(" auth")]
-        extensions = ["basicConstraints=CA:FALSE", "extendedKeyUsage=" + ",".join(usages)]
-        if "dnsNames" in spec:
-            extensions.append("subjectAltName=critical," + ",".join("DNS:" + host for host in spec["dnsNames"]))
-        subprocess.run(["openssl", "req", "-x509", "-CA", "ca.crt", "-CAkey", "ca.key", "-days", "90", "-nodes", "-newkey", "ec",
-                        "-pkeyopt", "ec_paramgen_curve:P-256", "-subj", subject,
-                        "-keyout", "tls.key", "-out", "tls.crt", *(word for text in extensions for word in ("-addext", text))],
-                       cwd=DIRECTORY, check=True)
-        data = {file: base64.b64encode((DIRECTORY / file).read_bytes()).decode() for file in ("tls.crt", "tls.key", "ca.crt")}
+        data = issue_certificate(spec, DIRECTORY)
         secret = {"metadata": {"name": name, "annotations": annotations}, "data": data}
         api(*((f"{path}/{name}", "PUT") if name in secrets else (path, "POST")), secret)
 
 
-class Sources:
-    """The objects of a namespace from which volumes get their contents."""
-
-    def __init__(self, namespace: str) -> None:
-        self.config_maps, self.secrets, self.claims = (
-            by_name(f"/api/v1/namespaces/{namespace}/{kind}") for kind in ("configmaps", "secrets", "persistentvolumeclaims"))
-
-    def files(self, source: Object) -> dict[str, bytes]:
-        """Raises KeyError if a required object or key is missing."""
-        if "projected" in source:
-            return {path: data for part in source["projected"]["sources"] for path, data in self.files(part).items()}
-        if "secret" in source:
-            data = self.secrets[source["secret"]["name"]]["data"]
-            return {item["path"]: base64.b64decode(data[item["key"]]) for item in source["secret"]["items"]}
-        name = source["configMap"]["name"]
-        if source["configMap"].get("optional") and name not in self.config_maps:
-            return {}
-        return {key: text.encode() for key, text in self.config_maps[name].get("data", {}).items()}
+def sources_of(namespace: str) -> Sources:
+    kinds = ("configmaps", "secrets", "persistentvolumeclaims")
+    return Sources(*(by_name(f"/api/v1/namespaces/{namespace}/{kind}") for kind in kinds))
 
 
 class Pod:
@@ -133,32 +107,10 @@ class Pod:
             directory = (DIRECTORY / "volumes" / sources.claims[claim["claimName"]]["metadata"]["uid"] if claim
                          else self.directory / "volumes" / volume["name"])
             self.volumes[volume["name"]] = directory
-            directory.mkdir(parents=True, exist_ok=True)
-            os.chown(directory, 0, group)
-            directory.chmod(0o2775)
+            make_volume(directory, group)
             if kind := volume.get("projected") or volume.get("configMap"):
                 contents = self.account if volume["name"].startswith("kube-api-access") else sources.files(volume)
-                files = {directory / path: data for path, data in contents.items()}
-                for file in directory.rglob("*"):
-                    if file.is_file() and file not in files:
-                        file.unlink()
-                for file, data in files.items():
-                    if not file.exists() or file.read_bytes() != data:
-                        file.parent.mkdir(exist_ok=True)
-                        new = directory / ".new"
-                        new.write_bytes(data)
-                        new.chmod(kind["defaultMode"])
-                        new.rename(file)
-
-    def variable(self, container: Object, variable: Object) -> str:
-        source = variable.get("valueFrom")
-        if not source:
-            return str(variable["value"])
-        if "fieldRef" in source:
-            return str({"metadata.name": self.name}[source["fieldRef"]["fieldPath"]])
-        kind, resource = source["resourceFieldRef"]["resource"].split(".")
-        amount = container["resources"][kind][resource]
-        return str(int(amount[:-2]) << {"Mi": 20, "Gi": 30}[amount[-2:]])
+                fill_volume(directory, contents, kind["defaultMode"])
 
     def start(self, container: Object, hosts: str) -> None:
         root, launcher = self.directory / "root", self.directory / container["name"]
@@ -173,16 +125,9 @@ class Pod:
         mounts = {"/": str(root), "/opt/cadastre": INSTALLATION} | {path: path for path in HOST_DIRECTORIES if os.path.exists(path)}
         mounts |= {mount["mountPath"]: str(self.volumes[mount["name"]]) for mount in container["volumeMounts"]
                    if mount["name"] in self.volumes}
-        environment = IMAGE_ENVIRONMENT | {item["name"]: self.variable(container, item) for item in container.get("env", [])}
-        ids = self.spec["securityContext"]
-        lines = [shlex.join(["mount", "--mkdir", "--rbind", source, f"{root}{target}"]) for target, source in mounts.items()]
-        lines.append(shlex.join(["exec", "chroot", "--userspec={runAsUser}:{runAsGroup}".format(**ids),
-                                 f"--groups={ids['fsGroup']}", str(root), "env", "-i",
-                                 *(f"{key}={value}" for key, value in environment.items())]) + ' "$@"')
-        launcher.write_text("\n".join(["#!/usr/bin/env -S unshare --mount sh -e", *lines, ""]))
-        launcher.chmod(0o755)
-        command = [re.sub(r"\$\((\w+)\)", lambda match: environment.get(match[1], match[0]), word)
-                   for word in container.get("command", ENTRYPOINT) + container.get("args", [])]
+        environment = IMAGE_ENVIRONMENT | environment_of(self.name, container)
+        write_chroot_launcher(launcher, root, mounts, self.spec["securityContext"], environment)
+        command = command_of(container, ENTRYPOINT, environment)
         if "ports" in container:
             command.append("-Dcadastre.master.bind.address=" + self.address)
         with open(f"{launcher}.log", "wb") as log:
@@ -225,7 +170,7 @@ def run_pods(namespace: str, running: dict[str, Pod]) -> None:
     pods = {pod["metadata"]["uid"]: pod for pod in api(path + "/pods")["items"] if "nodeName" in pod["spec"]}
     for uid in running.keys() - pods.keys():
         running.pop(uid).stop(0)
-    sources = Sources(namespace)
+    sources = sources_of(namespace)
     hosts = "127.0.0.1 localhost " + os.uname().nodename + "\n" + "".join(
         f"127.0.0.{10 + i} {name}-{i}.{service} {name}-{i}.{service}.{namespace}.svc\n"
         for service in by_name(path + "/services")

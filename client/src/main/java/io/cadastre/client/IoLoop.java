@@ -11,6 +11,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -122,6 +123,7 @@ final class IoLoop implements Executor {
         NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
             .eventLoopGroup(group)
             .channelType(socketType)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, GuardedChannel.CONNECT_TIMEOUT_MILLIS)
             .directExecutor()
             .intercept(token.stream().toArray(ClientInterceptor[]::new))
             .intercept(epochs)

@@ -24,6 +24,12 @@ import java.util.function.Consumer;
  * sends.
  */
 public final class GuardedChannel extends ManagedChannel {
+  /**
+   * For the transport's connect timeout. Only a failed attempt makes gRPC resolve the host again,
+   * and the former address of a replaced pod may drop packets, for Netty's default of 30 seconds.
+   */
+  public static final int CONNECT_TIMEOUT_MILLIS = 4_000;
+
   private final ManagedChannel channel;
 
   // Guarded by this.

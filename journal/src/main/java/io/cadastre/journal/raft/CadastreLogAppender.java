@@ -4,7 +4,6 @@ import io.cadastre.journal.raft.proto.PeerState;
 import io.cadastre.journal.raft.proto.TermStart;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.reflect.Method;
 import java.util.List;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -108,27 +107,13 @@ final class CadastreLogAppender extends GrpcLogAppender {
     // An operator adds a member only after starting it, so a failure to reach that one is an error.
     if (!getLeaderState().isFollowerBootstrapping(getFollower())) {
       try {
-        starting.await(getFollowerId(), this::probe);
+        starting.await(getFollowerId(), () -> PeerProbes.probe(getServer(), getFollowerId()));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("Stopped waiting for " + getFollowerId());
       }
     }
     super.run();
-  }
-
-  /** Connects immediately: gRPC's own pause between attempts grows to two minutes. */
-  private void probe() throws IOException {
-    Object connection = getServerRpc().getProxies().getProxy(getFollowerId());
-    try {
-      Method reset = connection.getClass().getMethod("resetConnectBackoff");
-      reset.setAccessible(true);
-      reset.invoke(connection);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError(
-          "This version of Ratis is not supported: it manages its connections differently", e);
-    }
-    getServerRpc().requestVote(ReaderRemoval.probe(getServer(), getFollowerId()));
   }
 
   @Override

@@ -2,14 +2,10 @@ package io.cadastre.journal.raft;
 
 import io.cadastre.core.time.TimeSource;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,19 +60,7 @@ final class StartingPeers {
       return false;
     } catch (IOException | RuntimeException e) {
       LOG.debug("The probe of {} failed", peer, e);
-      return isUnreachable(e);
+      return PeerProbes.isUnreachable(e);
     }
-  }
-
-  /** Other failures, such as a wrong certificate or cluster id, do not end by waiting. */
-  private static boolean isUnreachable(Exception failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException
-          || cause instanceof NoRouteToHostException
-          || cause instanceof UnknownHostException) {
-        return true;
-      }
-    }
-    return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 }

@@ -24,8 +24,11 @@ import org.slf4j.LoggerFactory;
  * longer than the election timeout. The loss of the first leader would then cause many failed
  * elections.
  *
- * <p>To connect, it requests each voter's vote once for term 0, which ended before the cluster's
- * first election. The voter refuses, and nothing changes.
+ * <p>It probes each voter once a second ({@link PeerProbes}), so that the connection follows a
+ * voter to a new address. Otherwise the next leader could not reach a voter whose pod was replaced.
+ *
+ * <p>To load those classes, it requests the vote of a newly reached voter for term 0, which ended
+ * before the cluster's first election. The voter refuses, and nothing changes.
  */
 final class VoterConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VoterConnections.class);
@@ -63,7 +66,7 @@ final class VoterConnections implements AutoCloseable {
   private void look() {
     String self = server.getId().toString();
     for (Membership.Member voter : members.get().voters()) {
-      if (!voter.raftId().equals(self) && !connected.contains(voter.raftId())) {
+      if (!voter.raftId().equals(self)) {
         connect(voter.raftId());
       }
     }
@@ -71,8 +74,10 @@ final class VoterConnections implements AutoCloseable {
 
   private void connect(String raftId) {
     try {
-      // Without a leader, term 0 may not be over. A candidate opens its own connections anyway.
-      if (server.getDivision(group).getInfo().getLeaderId() != null) {
+      RaftServer.Division division = server.getDivision(group);
+      PeerProbes.probe(division, RaftPeerId.valueOf(raftId));
+      // Without a leader, term 0 may not be over.
+      if (!connected.contains(raftId) && division.getInfo().getLeaderId() != null) {
         RequestVoteRequestProto request =
             voteInTermZero(
                 RaftGroupMemberId.valueOf(server.getId(), group),
@@ -82,7 +87,8 @@ final class VoterConnections implements AutoCloseable {
         connected.add(raftId);
       }
     } catch (IOException | RuntimeException e) {
-      LOG.debug("{} does not respond yet", raftId, e);
+      connected.remove(raftId);
+      LOG.debug("{} does not respond", raftId, e);
     }
   }
 
@@ -99,7 +105,7 @@ final class VoterConnections implements AutoCloseable {
         .build();
   }
 
-  /** The Raft ids of the voters that have responded. */
+  /** The Raft ids of the voters that responded to the last probe. */
   Set<String> connected() {
     return Set.copyOf(connected);
   }

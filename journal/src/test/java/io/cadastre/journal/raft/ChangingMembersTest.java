@@ -121,6 +121,12 @@ class ChangingMembersTest {
 
       String lost = cluster.followers().get(0).name();
       cluster.stop(lost);
+      // A follower notices that too, so that it would follow the voter to a new address.
+      await()
+          .until(
+              () ->
+                  cluster.nodes().stream()
+                      .allMatch(node -> node.journal.connectedVoters().size() == 1));
       cluster.writeMany("two-of-three", 10);
       change(
           cluster, voters(cluster).stream().filter(member -> !member.name().equals(lost)).toList());

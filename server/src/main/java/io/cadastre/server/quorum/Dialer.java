@@ -8,6 +8,7 @@ import io.cadastre.core.tls.ReloadingTls;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +40,9 @@ public final class Dialer {
   /** As {@link #dial(HostPort)}, with further settings. */
   public ManagedChannel dial(HostPort address, UnaryOperator<NettyChannelBuilder> settings) {
     return GuardedChannel.build(
-        settings.apply(NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)));
+        settings.apply(
+            NettyChannelBuilder.forTarget(GrpcTargets.of(address), credentials)
+                .withOption(
+                    ChannelOption.CONNECT_TIMEOUT_MILLIS, GuardedChannel.CONNECT_TIMEOUT_MILLIS)));
   }
 }

@@ -331,6 +331,31 @@ class S3LargeChangesTest {
   }
 
   @Test
+  void aChangeAboveTheSourceThatCannotBeSyncedIsReported() throws Exception {
+    Stops stops = new Stops();
+    master.withFailpoints(stops.at(Failpoints.Point.STORE_CHANGE_DONE));
+    for (int i = 0; i < OBJECTS; i++) {
+      bucket.write(String.format(Locale.ROOT, "above/from/%04d", i), 1);
+    }
+    bucket.write("above/beside", 1);
+    start(0);
+    outageFrom(copyOf("0050"));
+    CompletableFuture<Answer<Done>> rename =
+        client.submit(Operation.rename("/m/above/from", "/m/to", false));
+    awaitLengthyOutage();
+    outage.set(false);
+    stops.await(1);
+    bucket.remove("above");
+
+    Answer<Boolean> above =
+        client.exists("/m/above", ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+    stops.release();
+    assertThat(above.value()).isTrue();
+    assertThat(above.served().staleReason()).contains("a large rename or delete of /m/above/from");
+    rename.get();
+  }
+
+  @Test
   void anOlderFormatLevelJournalsNoProgress() throws Exception {
     Stops stops = new Stops();
     master.withFormatLevel(4).withFailpoints(stops.at(Failpoints.Point.STORE_CHANGE_DONE));

@@ -372,7 +372,8 @@ public final class SyncRun {
 
   /**
    * During a lengthy rename or delete, reads show the state before it, and nothing is synced there.
-   * A difference in its source may be older than the change, so the caller gets a warning.
+   * A difference in its source, or in a directory above its paths, may be another program's, so the
+   * caller gets a warning.
    *
    * @throws MetadataException LOCK_TIMEOUT if a caller needs a part of that state that was never
    *     loaded

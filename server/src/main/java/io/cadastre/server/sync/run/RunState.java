@@ -34,7 +34,10 @@ public final class RunState {
   /** The sources of the lengthy renames and deletes that the run has seen. */
   public final Set<NamespacePath> lengthySources = new ConcurrentSkipListSet<>();
 
-  /** A source in which the run has left a difference unwritten; null if there is none. */
+  /**
+   * The source of a change because of which the run has left a difference unwritten; null if there
+   * is none.
+   */
   public volatile NamespacePath skippedSource;
 
   /** Sets the state index and cluster time from before the first request to the store. */

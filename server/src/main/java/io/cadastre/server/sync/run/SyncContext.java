@@ -325,10 +325,16 @@ public record SyncContext(
   public boolean skipsForLengthyChange(NamespacePath path) {
     Optional<SteppedIntent> holder =
         leadership().intents().lengthyHolder(LockRequest.forWrite(path));
-    holder
-        .map(run::overlaps)
-        .filter(source -> source.isPrefixOf(path))
-        .ifPresent(source -> run.skippedSource = source);
+    holder.ifPresent(
+        change -> {
+          NamespacePath source = run.overlaps(change);
+          // Only the differences in a rename's destination are certain to be its own.
+          if (change.intent().getPathsList().stream()
+              .skip(1)
+              .noneMatch(destination -> NamespacePath.of(destination).isPrefixOf(path))) {
+            run.skippedSource = source;
+          }
+        });
     if (holder.isPresent() && holder.get().isFrozen()) {
       progress()
           .unreadable(

@@ -33,7 +33,7 @@ public abstract class CliCommand implements Callable<Integer> {
       flushWhatThereIs(e);
       throw e;
     }
-    output().flush();
+    output().flushUnlessClosed();
     return code;
   }
 

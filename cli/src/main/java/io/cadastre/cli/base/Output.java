@@ -160,6 +160,15 @@ public final class Output {
     }
   }
 
+  /** The last flush of a command. A closed pipe must not replace its exit code with 0. */
+  public void flushUnlessClosed() {
+    try {
+      flush();
+    } catch (OutputClosed e) {
+      // The reader wants no more output.
+    }
+  }
+
   /** A remark for people, on standard error. */
   public synchronized void note(String text) {
     clearProgress();

@@ -5,7 +5,9 @@ import io.cadastre.cli.base.CliEnvironment;
 import io.cadastre.cli.base.Output;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
@@ -52,19 +54,29 @@ public final class Shell {
 
   private Said run(InputStream input, ByteArrayOutputStream err, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    CliEnvironment environment =
-        new CliEnvironment(
-            variables,
-            home,
-            Optional.empty(),
-            "admin",
-            input,
-            false,
-            new Output(out, err, false),
-            ZoneOffset.UTC);
-    int exit = Main.run(environment, arguments);
+    int exit = run(input, new Output(out, err, false), arguments);
     return new Said(
         exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the exit code of a command whose standard output has no reader. */
+  public int runIntoClosedPipe(String... arguments) {
+    OutputStream closed =
+        new OutputStream() {
+          @Override
+          public void write(int b) throws IOException {
+            throw new IOException("Broken pipe");
+          }
+        };
+    Output output = new Output(closed, OutputStream.nullOutputStream(), false);
+    return run(InputStream.nullInputStream(), output, arguments);
+  }
+
+  private int run(InputStream input, Output output, String... arguments) {
+    CliEnvironment environment =
+        new CliEnvironment(
+            variables, home, Optional.empty(), "admin", input, false, output, ZoneOffset.UTC);
+    return Main.run(environment, arguments);
   }
 
   /** Everything that a user can see of the namespace, change indexes included. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -158,6 +159,8 @@ public interface BackupTools {
    * @param rows of the backup
    * @param replayedEntries of the archived log after the backup
    * @param millis the cluster time of the state
+   * @param endsAtGap whether the archive has later entries, but not the next one. It lists the
+   *     archive again, because a leader's concurrent writes leave a gap for a moment.
    */
   record Rehearsal(
       String backup,
@@ -167,6 +170,7 @@ public interface BackupTools {
       long replayedEntries,
       long stateIndex,
       long millis,
+      BooleanSupplier endsAtGap,
       Restore restore) {}
 
   /**

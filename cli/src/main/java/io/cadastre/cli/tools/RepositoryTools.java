@@ -5,6 +5,8 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.PastSubtree;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.TimeText;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
@@ -14,6 +16,8 @@ import io.cadastre.core.version.Build;
 import io.cadastre.journal.backup.Backup;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.LogFile;
+import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.backup.Manifest;
 import io.cadastre.journal.backup.Pruning;
 import io.cadastre.journal.backup.RecoveryWindow;
@@ -26,6 +30,7 @@ import io.cadastre.journal.tools.JournalRestore;
 import io.cadastre.ufs.decorate.StoreRepository;
 import io.cadastre.ufs.plugin.StorePlugins;
 import io.cadastre.ufs.spi.UfsException;
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -358,7 +363,19 @@ final class RepositoryTools implements BackupTools {
         plan.entries(),
         plan.stateIndex(),
         plan.millis(),
+        () -> endsAtGap(place, plan),
         restore);
+  }
+
+  private static boolean endsAtGap(Place place, RestorePlan plan) {
+    try (RepositoryFiles files = open(place)) {
+      List<LogFile> log = new Repository(files).archive(plan.backup()).files(plan.millis());
+      return LogRun.of(log, plan.end()).end() == plan.end()
+          && log.stream().anyMatch(file -> file.last() > plan.end());
+    } catch (IOException e) {
+      throw new MetadataException(
+          ErrorCode.UNAVAILABLE, "The archived log cannot be read: " + IoErrors.text(e), e);
+    }
   }
 
   /**

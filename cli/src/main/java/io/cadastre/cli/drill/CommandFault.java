@@ -2,11 +2,9 @@ package io.cadastre.cli.drill;
 
 import io.cadastre.cli.base.CliContext;
 import io.cadastre.cli.base.CliFailure;
-import io.cadastre.cli.format.TimeText;
 import io.cadastre.cli.quorum.ClusterHealth;
-import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
-import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,49 +12,75 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The operator's shell commands fail the leader, and optionally bring it back. */
 final class CommandFault implements Fault {
-  /**
-   * The command's output goes to standard error, so that {@code --json} stays valid. It ignores
-   * Ctrl-C, which the terminal sends to the whole process group: half of "pause, sleep, resume"
-   * would leave the master paused.
-   */
-  private static final String WRAPPER = "trap '' INT; exec >&2 </dev/null; eval \"$1\"";
+  private static final String NAME = "CADASTRE_LEADER";
+  private static final String HOST = NAME + "_HOST";
+  private static final String PORT = NAME + "_PORT";
+  private static final String PID = NAME + "_PID";
+  private static final List<String> VARIABLES = List.of(NAME, HOST, PORT, PID);
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(" + NAME + "\\w*)");
+
+  /** What remains of a variable that the operator's own shell has replaced with nothing. */
+  private static final Pattern MISSING_WORD = Pattern.compile("\\S  \\S| $|\\w[-=@]( |$)");
 
   /** The shell's exit codes for a command that is not executable, and for one that is not found. */
   private static final Set<Integer> NOT_RUN = Set.of(126, 127);
+
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
 
   /** How much longer the fault's command may run after Ctrl-C. */
   private static final Duration INTERRUPTED_TIMEOUT = Duration.ofMinutes(1);
 
   private final CliContext context;
-  private final MetadataClient client;
   private final String fault;
   private final Optional<String> recovery;
   private final Duration timeout;
   private final Map<String, String> variables = new HashMap<>();
 
-  /** The last command that was started; null before the fault. */
-  private Process process;
+  /** Each is null until it is started. */
+  private ShellCommand failing;
 
-  private boolean recovering;
+  private ShellCommand recovering;
 
   /**
-   * @param timeout of each command
+   * @param timeout of each command; only extends the default, so that a short limit for the
+   *     failover does not kill the recovery
    */
-  CommandFault(
-      CliContext context,
-      MetadataClient client,
-      String fault,
-      Optional<String> recovery,
-      Duration timeout) {
+  CommandFault(CliContext context, String fault, Optional<String> recovery, Duration timeout) {
     this.context = context;
-    this.client = client;
     this.fault = fault;
     this.recovery = recovery;
-    this.timeout = timeout;
+    this.timeout = timeout.compareTo(COMMAND_TIMEOUT) > 0 ? timeout : COMMAND_TIMEOUT;
+  }
+
+  /** Finds mistakes in a command before the fault, because afterwards the leader is down. */
+  static void check(CliContext context, String option, String command) throws InterruptedException {
+    if (command.isBlank()) {
+      throw CliFailure.usage(option + " is empty; pass a shell command, in single quotes");
+    }
+    ShellCommand.checkSyntax(option, command);
+    for (Matcher used = VARIABLE.matcher(command); used.find(); ) {
+      String name = used.group(1);
+      if (!VARIABLES.contains(name)
+          && !command.contains(name + "=")
+          && context.environment().variable(name).isEmpty()) {
+        throw CliFailure.usage(
+            option + ": $" + name + " is not set; the drill sets " + String.join(", ", VARIABLES));
+      }
+    }
+    if (!command.contains(NAME) && MISSING_WORD.matcher(command).find()) {
+      context
+          .output()
+          .warn(
+              option
+                  + " seems to lack a word: '"
+                  + command
+                  + "'. If it had a variable, press Ctrl-C and put the command in single quotes.");
+    }
   }
 
   @Override
@@ -75,23 +99,17 @@ final class CommandFault implements Fault {
   }
 
   @Override
-  public String inject(QuorumInfo quorum) throws InterruptedException {
+  public String inject(QuorumInfo quorum, NodeInfo leader) throws InterruptedException {
     String address = ClusterHealth.leader(quorum).getClientAddress();
     int colon = address.lastIndexOf(':');
-    variables.put("CADASTRE_LEADER", quorum.getLeader());
-    variables.put("CADASTRE_LEADER_HOST", address.substring(0, colon).replaceAll("[\\[\\]]", ""));
-    variables.put("CADASTRE_LEADER_PORT", address.substring(colon + 1));
+    variables.putAll(context.environment().variables());
+    variables.put(NAME, quorum.getLeader());
+    variables.put(HOST, address.substring(0, colon).replaceAll("[\\[\\]]", ""));
+    variables.put(PORT, address.substring(colon + 1));
     // Never 0, which `kill` takes for its own process group.
-    variables.put(
-        "CADASTRE_LEADER_PID",
-        client.admin().nodeInfos().stream()
-            .flatMap(answer -> answer.info().stream())
-            .filter(info -> info.getNode().equals(quorum.getLeader()) && info.getPid() > 0)
-            .map(info -> Long.toString(info.getPid()))
-            .findFirst()
-            .orElse(""));
-    start(fault);
-    int exit = await("--fault", timeout);
+    variables.put(PID, leader.getPid() > 0 ? Long.toString(leader.getPid()) : "");
+    failing = start("--fault", fault);
+    int exit = failing.await(timeout, context.output());
     if (NOT_RUN.contains(exit)) {
       throw new DrillEnded(
           Verdict.NO_FAILOVER,
@@ -103,56 +121,22 @@ final class CommandFault implements Fault {
 
   @Override
   public void recover() throws InterruptedException {
-    if (process == null) {
+    if (failing == null) {
       return;
     }
-    if (!recovering) {
-      if (process.isAlive()) {
-        await(
-            "--fault", timeout.compareTo(INTERRUPTED_TIMEOUT) < 0 ? timeout : INTERRUPTED_TIMEOUT);
-      }
-      recovering = true;
-      recovery.ifPresent(this::start);
+    if (failing.isRunning()) {
+      failing.await(INTERRUPTED_TIMEOUT, context.output());
     }
     if (recovery.isPresent()) {
-      await("--recover", timeout);
+      if (recovering == null) {
+        recovering = start("--recover", recovery.get());
+      }
+      recovering.await(timeout, context.output());
     }
   }
 
-  private void start(String command) {
+  private ShellCommand start(String option, String command) {
     context.output().clearProgress();
-    ProcessBuilder shell =
-        new ProcessBuilder("/bin/sh", "-c", WRAPPER, "sh", command)
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.INHERIT);
-    shell.environment().putAll(context.environment().variables());
-    shell.environment().putAll(variables);
-    try {
-      process = shell.start();
-    } catch (IOException e) {
-      throw CliFailure.local("Cannot start /bin/sh: " + e.getMessage(), e);
-    }
-  }
-
-  /** Returns the exit code of the last command, and kills it at the timeout. */
-  private int await(String option, Duration limit) throws InterruptedException {
-    if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-      List<ProcessHandle> children = process.descendants().toList();
-      process.destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
-      context
-          .output()
-          .warn(
-              "The command of "
-                  + option
-                  + " was killed after "
-                  + TimeText.elapsed(limit.toMillis())
-                  + ".");
-    } else if (process.exitValue() != 0) {
-      context
-          .output()
-          .warn("The command of " + option + " exited with " + process.exitValue() + ".");
-    }
-    return process.waitFor();
+    return new ShellCommand(option, command, variables, Redirect.INHERIT);
   }
 }

@@ -10,13 +10,16 @@ import io.cadastre.cli.format.TimeText;
 import io.cadastre.cli.journal.StateCheck;
 import io.cadastre.cli.quorum.ClusterHealth;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -36,6 +39,10 @@ final class Drill {
   private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
   private static final long POLL_MILLIS = 100;
+
+  /** A follower whose reads fail for this long, beside a serving leader, is down. */
+  private static final long DOWN_MILLIS = 2_000;
+
   private static final Set<ExitCodes> NO_ANSWER = Set.of(ExitCodes.UNAVAILABLE, ExitCodes.UNKNOWN);
 
   /**
@@ -50,6 +57,7 @@ final class Drill {
       boolean compare) {}
 
   private final MetadataClient client;
+  private final MetadataClient reading;
   private final Output output;
   private final Consumer<String> notes;
   private final Settings settings;
@@ -59,6 +67,10 @@ final class Drill {
   private final Workload workload;
   private final List<Round> rounds = new ArrayList<>();
   private final List<String> remaining = new ArrayList<>();
+
+  /** Each member's own status by its name, from the same check as the quorum. */
+  private final Map<String, NodeInfo> statuses = new HashMap<>();
+
   private QuorumInfo quorum;
   private String replicas = DrillResult.NOT_COMPARED;
 
@@ -66,7 +78,7 @@ final class Drill {
   private Fault open;
 
   /**
-   * @param reading see {@link Workload}
+   * @param reading is configured with all members; see also {@link Workload}
    */
   Drill(
       MetadataClient client,
@@ -76,6 +88,7 @@ final class Drill {
       Output output,
       Consumer<String> notes) {
     this.client = client;
+    this.reading = reading;
     this.directory = directory;
     this.settings = settings;
     this.output = output;
@@ -152,6 +165,9 @@ final class Drill {
                   "No fault was started, because another drill is running in " + other + ".");
             });
     for (int i = 0; i < faults.size(); i++) {
+      if (faults.get(i).stopsLeader()) {
+        transferToPreferred();
+      }
       // A leader preference may have moved leadership there already.
       if (!(faults.get(i) instanceof Fault.Transfer transfer
           && transfer.voter().equals(quorum.getLeader()))) {
@@ -188,6 +204,25 @@ final class Drill {
                     + (rounds.size() == 1 ? " failover." : " failovers.")));
   }
 
+  /**
+   * A leader transfers leadership to a preferred voter by itself. During a round, that would pass
+   * for the effect of a fault that did nothing.
+   */
+  private void transferToPreferred() throws InterruptedException {
+    NodeInfo preferred = statuses.get(quorum.getLeader());
+    for (QuorumMember member : quorum.getMembersList()) {
+      NodeInfo status = statuses.get(member.getNode());
+      if (member.getVoter() && status.getLeaderPreference() > preferred.getLeaderPreference()) {
+        preferred = status;
+      }
+    }
+    if (!preferred.getNode().equals(quorum.getLeader())) {
+      runRound(
+          new Fault.Transfer(client, preferred.getNode(), notes),
+          "Another voter is the preferred leader: ");
+    }
+  }
+
   private void requireFit(Fault fault) {
     long voters = quorum.getMembersList().stream().filter(QuorumMember::getVoter).count();
     int needed = fault.stopsLeader() ? 3 : 2;
@@ -213,6 +248,10 @@ final class Drill {
 
   private void runRound(Fault fault, String title) throws InterruptedException {
     requireFit(fault);
+    // The last check of the cluster does not always end at an interrupt.
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     QuorumInfo before = quorum;
     String description = fault.describe(before.getLeader());
     notes.accept(title + description + ".");
@@ -221,7 +260,8 @@ final class Drill {
     timeline.faultBegan();
     try {
       open = fault;
-      Term term = awaitFailover(before, fault, fault.inject(before));
+      Term term =
+          awaitFailover(before, fault, fault.inject(before, statuses.get(before.getLeader())));
       timeline.failoverEnded();
       notes.accept("  " + term.leader() + " is the leader of term " + term.number() + ".");
       fault.recover();
@@ -274,12 +314,16 @@ final class Drill {
     String missing =
         await(
             timeout,
-            () ->
-                failover(before, fault)
-                        .filter(term -> workload.hasResumed(term.fromMillis()))
-                        .isPresent()
-                    ? ""
-                    : "waiting for a new leader");
+            () -> {
+              if (fault instanceof Fault.Manual) {
+                requireFollowers(before);
+              }
+              return failover(before, fault)
+                      .filter(term -> workload.hasResumed(term.fromMillis()))
+                      .isPresent()
+                  ? ""
+                  : "waiting for a new leader";
+            });
     if (missing.isEmpty()) {
       return failover(before, fault).orElseThrow();
     }
@@ -300,6 +344,28 @@ final class Drill {
   }
 
   /**
+   * Withdraws the request to stop the leader if another voter is down while the leader still
+   * serves, for example because the person has stopped the wrong master.
+   */
+  private void requireFollowers(QuorumInfo before) {
+    for (QuorumMember member : before.getMembersList()) {
+      Timeline.Streak streak = timeline.streak(member.getNode()).orElseThrow();
+      long down = streak.fromMillis() + DOWN_MILLIS;
+      if (member.getVoter()
+          && !member.getNode().equals(before.getLeader())
+          && !streak.serves()
+          && streak.lastMillis() > down
+          && workload.hasResumed(down)
+          && timeline.terms().stream().noneMatch(term -> term.number() > before.getTerm())) {
+        String reason =
+            member.getNode() + " is down, but the leader is " + before.getLeader() + ".";
+        notes.accept("Do not stop the leader: " + reason);
+        throw new DrillEnded(Verdict.REFUSED, reason);
+      }
+    }
+  }
+
+  /**
    * Waits until every master has served all reads for the interval. One read would not do: a leader
    * that is shutting down hands over first, and serves for a moment longer.
    */
@@ -316,14 +382,12 @@ final class Drill {
 
   private String unsteady(long sinceMillis) {
     List<String> missing = new ArrayList<>();
-    boolean longEnough = workload.hasResumed(sinceMillis);
+    boolean longEnough =
+        workload.hasResumed(sinceMillis)
+            && timeline.servedTogetherMillis(sinceMillis) >= settings.interval().toMillis();
     for (QuorumMember member : quorum.getMembersList()) {
       Optional<Timeline.Streak> streak = timeline.streak(member.getNode());
-      if (streak.isPresent() && streak.get().serves()) {
-        longEnough &=
-            streak.get().lastMillis() - Math.max(sinceMillis, streak.get().fromMillis())
-                >= settings.interval().toMillis();
-      } else {
+      if (streak.isEmpty() || !streak.get().serves()) {
         missing.add(
             member.getNode()
                 + " serves no reads at "
@@ -339,10 +403,10 @@ final class Drill {
     return unhealthy();
   }
 
-  /** Updates the quorum. Returns its problems, or an empty text. */
+  /** Updates the quorum and the statuses. Returns their problems, or an empty text. */
   private String unhealthy() {
     Optional<QuorumInfo> current = ClusterHealth.ask(client);
-    if (current.isEmpty()) {
+    if (current.isEmpty() || current.get().getLeader().isEmpty()) {
       return ClusterHealth.NO_LEADER;
     }
     if (!addresses(current.get()).equals(addresses(quorum))) {
@@ -350,9 +414,18 @@ final class Drill {
           Verdict.REFUSED, "The members of the cluster have changed during the drill.");
     }
     quorum = current.get();
-    return quorum.getConflictsCount() > 0
-        ? quorum.getConflicts(0)
-        : ClusterHealth.notServing(quorum);
+    if (quorum.getConflictsCount() > 0) {
+      return quorum.getConflicts(0);
+    }
+    statuses.clear();
+    reading.admin().nodeInfos().stream()
+        .flatMap(answer -> answer.info().stream())
+        .forEach(status -> statuses.put(status.getNode(), status));
+    return quorum.getMembersList().stream()
+        .filter(member -> !statuses.containsKey(member.getNode()))
+        .map(member -> member.getNode() + " reports no status at " + member.getClientAddress())
+        .findFirst()
+        .orElseGet(() -> ClusterHealth.notServing(quorum));
   }
 
   private static Set<String> addresses(QuorumInfo quorum) {

@@ -4,10 +4,14 @@ import io.cadastre.cli.base.CliFailure;
 import io.cadastre.cli.base.ClientFactory;
 import io.cadastre.cli.base.ClusterCommand;
 import io.cadastre.cli.base.ExitCodes;
+import io.cadastre.cli.base.OutputClosed;
 import io.cadastre.cli.base.Subcommands;
 import io.cadastre.cli.format.ListingFormat;
+import io.cadastre.cli.quorum.ClusterHealth;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.QuorumInfo;
+import io.cadastre.core.api.proto.QuorumMember;
+import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.Json;
 import io.cadastre.core.path.NamespacePath;
 import java.io.IOException;
@@ -34,7 +38,7 @@ import picocli.CommandLine.Option;
 public final class DrillCommand extends ClusterCommand {
   private static final int MAX_RATE = 1_000;
   private static final int MAX_ROUNDS = 1_000;
-  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
 
   @Option(
       names = "--fault",
@@ -110,9 +114,6 @@ public final class DrillCommand extends ClusterCommand {
     if (fault != null && manual) {
       throw CliFailure.usage("--fault and --wait exclude each other; remove one");
     }
-    if (fault != null && fault.isBlank()) {
-      throw CliFailure.usage("--fault is empty; pass a shell command that fails the leader");
-    }
     if (recover != null && fault == null) {
       throw CliFailure.usage("--recover undoes a fault, so it needs --fault");
     }
@@ -135,6 +136,15 @@ public final class DrillCommand extends ClusterCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client) throws Exception {
+    if (timeoutOr(MIN_TIMEOUT).compareTo(MIN_TIMEOUT) < 0) {
+      throw CliFailure.usage("--timeout is too short for a failover; pass at least 1s");
+    }
+    if (fault != null) {
+      CommandFault.check(context(), "--fault", fault);
+    }
+    if (recover != null) {
+      CommandFault.check(context(), "--recover", recover);
+    }
     Drill.Settings settings =
         new Drill.Settings(
             rate,
@@ -145,15 +155,32 @@ public final class DrillCommand extends ClusterCommand {
             !noCompare);
     DrillDirectory directory = new DrillDirectory(client, parent);
     QuorumInfo quorum = client.admin().quorum();
+    requireOperator(client, quorum);
     List<Fault> faults =
         IntStream.range(0, rounds)
             .mapToObj(round -> faults(client, quorum))
             .flatMap(List::stream)
             .toList();
+    // The configuration may name only some of the masters.
+    List<String> masters =
+        quorum.getMembersList().stream().map(QuorumMember::getClientAddress).toList();
     try (MetadataClient reading =
-        ClientFactory.builderIgnoringTimeout(context(), address(), actingUser()).build()) {
+        ClientFactory.builderIgnoringTimeout(context(), address(), actingUser())
+            .masters(masters)
+            .build()) {
       Drill drill = new Drill(client, reading, directory, settings, output(), this::note);
-      return Interruption.guard(output(), () -> print(drill.run(quorum, faults)));
+      return new Interruption().guard(output(), () -> print(drill.run(quorum, faults)));
+    }
+  }
+
+  /** A missing right must end the drill before the fault, and not at the comparison after it. */
+  private static void requireOperator(MetadataClient client, QuorumInfo quorum) {
+    try {
+      client.admin().stateHash(ClusterHealth.leader(quorum).getClientAddress(), 0);
+    } catch (MetadataException e) {
+      if (ExitCodes.of(e.code()) == ExitCodes.DENIED) {
+        throw e;
+      }
     }
   }
 
@@ -161,7 +188,7 @@ public final class DrillCommand extends ClusterCommand {
     if (fault != null) {
       return List.of(
           new CommandFault(
-              context(), client, fault, Optional.ofNullable(recover), timeoutOr(COMMAND_TIMEOUT)));
+              context(), fault, Optional.ofNullable(recover), timeoutOr(Duration.ZERO)));
     }
     return manual
         ? List.of(new Fault.Manual(this::note))
@@ -177,10 +204,14 @@ public final class DrillCommand extends ClusterCommand {
   }
 
   private ExitCodes print(DrillResult result) {
-    if (json()) {
-      output().json(DrillText.json(result));
-    } else {
-      DrillText.lines(result).forEach(output()::line);
+    try {
+      if (json()) {
+        output().json(DrillText.json(result));
+      } else {
+        DrillText.lines(result).forEach(output()::line);
+      }
+    } catch (OutputClosed e) {
+      // The report and the exit code still have the verdict.
     }
     if (report != null) {
       try {

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -35,7 +36,7 @@ import picocli.CommandLine.Option;
       "Test a restore: load the latest backup and the archived log into a scratch directory, and verify the result. Reports how long"
           + " that took, and which changes of the running cluster it lacks. Changes neither the cluster nor a store.",
       "Exit code: 0 if the drill passed, 1 if there is no backup, 4 if the backup is of another cluster, 7 if the loss exceeds"
-          + " --max-loss, 8 if the backup is damaged or the disk is too small."
+          + " --max-loss, 8 if the backup is damaged, the archived log has a gap after it, or the disk is too small."
     })
 final class DrillRestoreCommand extends CliCommand {
   private static final Duration CLUSTER_TIMEOUT = Duration.ofSeconds(10);
@@ -76,14 +77,24 @@ final class DrillRestoreCommand extends CliCommand {
       description = "Do not contact the cluster. The loss is then the age of the restored state.")
   private boolean offline;
 
+  private final Interruption interruption = new Interruption();
+
   @Override
   protected ExitCodes run() throws Exception {
+    for (OptionSpec option : spec().parent().options()) {
+      if (!option.inherited() && !option.originalStringValues().isEmpty()) {
+        throw CliFailure.usage(
+            option.longestName()
+                + " before `restore` is an option of the failover drill; put the options of"
+                + " `drill restore` after it");
+      }
+    }
     Optional<Duration> limit =
         Optional.ofNullable(maxLoss)
             .map(text -> context().duration(text, "--max-loss", Duration.ofHours(1)));
     BackupTools.Place from = place.existing(context(), repository);
     Optional<Live> live = offline ? Optional.empty() : live();
-    return Interruption.guard(
+    return interruption.guard(
         output(),
         () -> {
           Path scratch = scratch();
@@ -142,7 +153,6 @@ final class DrillRestoreCommand extends CliCommand {
   }
 
   private void remove(Path scratch) {
-
     try {
       DirectoryTree.delete(scratch);
     } catch (IOException e) {
@@ -157,9 +167,7 @@ final class DrillRestoreCommand extends CliCommand {
     long began = System.nanoTime();
     JournalTools tools = context().journalTools();
     BackupTools.Rehearsal plan =
-        tools
-            .backups()
-            .rehearse(from, backup == null ? "" : backup, storage, output()::progressAnywhere);
+        tools.backups().rehearse(from, backup == null ? "" : backup, storage, this::progress);
     live.filter(cluster -> !cluster.clusterId().equals(plan.clusterId()))
         .ifPresent(
             cluster -> {
@@ -177,7 +185,8 @@ final class DrillRestoreCommand extends CliCommand {
             });
     plan.restore().run();
     long restoreMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-    JournalTools.Verification verified = tools.verify(storage, output()::progressAnywhere);
+    JournalTools.Verification verified = tools.verify(storage, this::progress);
+    interruption.check();
     output().clearProgress();
     // State indexes of different epochs cannot be subtracted.
     Optional<Long> lostEntries =
@@ -185,20 +194,9 @@ final class DrillRestoreCommand extends CliCommand {
             .map(cluster -> Math.max(0, cluster.stateIndex() - plan.stateIndex()));
     long lossMillis =
         lostEntries.equals(Optional.of(0L)) ? 0 : Math.max(0, nowMillis - plan.millis());
-    Verdict verdict = Verdict.PASSED;
-    String reason = "The backup was restored and verified.";
-    if (!verified.ok()) {
-      verdict = Verdict.GUARANTEE_BROKEN;
-      reason = "The restored storage is damaged. " + String.join(" ", verified.problems());
-    } else if (limit.isPresent() && lossMillis > limit.get().toMillis()) {
-      verdict = Verdict.LIMIT_EXCEEDED;
-      reason =
-          "The backup is intact, but its state is "
-              + TimeText.elapsed(lossMillis)
-              + " old, and --max-loss is "
-              + TimeText.elapsed(limit.get().toMillis())
-              + ".";
-    }
+    DrillEnded end = judge(plan, verified, lossMillis, limit);
+    Verdict verdict = end.verdict;
+    String reason = end.getMessage();
     if (json()) {
       output()
           .json(
@@ -226,6 +224,44 @@ final class DrillRestoreCommand extends CliCommand {
       output().line(verdict.text() + ": " + reason);
     }
     return verdict.exit;
+  }
+
+  private void progress(String text) {
+    interruption.check();
+    output().progressAnywhere(text);
+  }
+
+  private DrillEnded judge(
+      BackupTools.Rehearsal plan,
+      JournalTools.Verification verified,
+      long lossMillis,
+      Optional<Duration> limit) {
+    if (!verified.ok()) {
+      return new DrillEnded(
+          Verdict.GUARANTEE_BROKEN,
+          "The restored storage is damaged. " + String.join(" ", verified.problems()));
+    }
+    if (plan.endsAtGap().getAsBoolean()) {
+      String gap =
+          "The archived log has a gap after index "
+              + SizeText.count(plan.stateIndex())
+              + ", so its later entries cannot be restored from this backup.";
+      if (backup == null) {
+        return new DrillEnded(Verdict.GUARANTEE_BROKEN, gap + " Take a new backup.");
+      }
+      // A newer backup may lie beyond the gap.
+      output().warn(gap);
+    }
+    if (limit.isPresent() && lossMillis > limit.get().toMillis()) {
+      return new DrillEnded(
+          Verdict.LIMIT_EXCEEDED,
+          "The backup is intact, but its state is "
+              + TimeText.elapsed(lossMillis)
+              + " old, and --max-loss is "
+              + TimeText.elapsed(limit.get().toMillis())
+              + ".");
+    }
+    return new DrillEnded(Verdict.PASSED, "The backup was restored and verified.");
   }
 
   private static String loss(Optional<Long> entries, long millis) {

@@ -3,6 +3,7 @@ package io.cadastre.cli.drill;
 import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.quorum.ClusterHealth;
 import io.cadastre.client.MetadataClient;
+import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
@@ -33,9 +34,10 @@ interface Fault {
   /**
    * Causes the fault, and returns when that has ended.
    *
+   * @param leader the leader's own status
    * @return what may explain a missing failover; usually empty
    */
-  String inject(QuorumInfo quorum) throws InterruptedException;
+  String inject(QuorumInfo quorum, NodeInfo leader) throws InterruptedException;
 
   /** Undoes the fault. It is also called after a failed or interrupted {@link #inject}. */
   void recover() throws InterruptedException;
@@ -77,7 +79,7 @@ interface Fault {
     }
 
     @Override
-    public String inject(QuorumInfo quorum) throws InterruptedException {
+    public String inject(QuorumInfo quorum, NodeInfo leader) throws InterruptedException {
       for (int attempt = 1; ; attempt++) {
         try {
           client.admin().transferLeadership(voter);
@@ -124,7 +126,7 @@ interface Fault {
     }
 
     @Override
-    public String inject(QuorumInfo quorum) {
+    public String inject(QuorumInfo quorum, NodeInfo leader) {
       instructions.accept(
           "Now stop or disconnect the leader, "
               + quorum.getLeader()

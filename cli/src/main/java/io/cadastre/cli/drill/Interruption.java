@@ -4,6 +4,7 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Output;
 import io.cadastre.core.file.Unfinished;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -11,27 +12,47 @@ import java.util.concurrent.CompletableFuture;
  * has cleaned up.
  */
 final class Interruption {
-  private Interruption() {}
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile Thread command;
+  private volatile boolean signalled;
 
   /** The work must print its result itself, because the process may end as soon as it returns. */
-  static ExitCodes guard(Output output, Callable<ExitCodes> work) throws Exception {
-    Thread command = Thread.currentThread();
-    CompletableFuture<Void> ended = new CompletableFuture<>();
+  ExitCodes guard(Output output, Callable<ExitCodes> work) throws Exception {
+    command = Thread.currentThread();
     try (Unfinished hook = new Unfinished()) {
       hook.add(
           () -> {
             if (!ended.isDone() && !Thread.currentThread().equals(command)) {
-              command.interrupt();
+              signal();
               ended.join();
             }
           });
       try {
         ExitCodes exit = work.call();
-        output.flush();
+        output.flushUnlessClosed();
         return exit;
+      } catch (Exception e) {
+        if (!signalled) {
+          throw e;
+        }
+        // Libraries report an interrupt as all kinds of failures.
+        output.note("Interrupted.");
+        return ExitCodes.INTERRUPTED;
       } finally {
         ended.complete(null);
       }
+    }
+  }
+
+  void signal() {
+    signalled = true;
+    command.interrupt();
+  }
+
+  /** Ends the work after a signal, even if a library has cleared the interrupt. For any thread. */
+  void check() {
+    if (signalled) {
+      throw new CancellationException();
     }
   }
 }

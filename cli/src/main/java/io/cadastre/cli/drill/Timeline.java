@@ -20,6 +20,9 @@ final class Timeline {
   private static final int SLICE_MILLIS = 50;
   private static final int LATENCY_SAMPLES = 50_000;
 
+  /** A slower read counts as an outage. A paused master answers late, and need not fail a read. */
+  private static final int SLOW_READ_MILLIS = 1_000;
+
   enum Call {
     WRITE,
     READ
@@ -103,6 +106,8 @@ final class Timeline {
     long from = continues ? old.fromMillis() : error.isEmpty() ? now() : began;
     if (old != null && !old.serves() && !continues) {
       outages.add(new Outage(master, old.fromMillis(), from));
+    } else if (error.isEmpty() && now() - began >= SLOW_READ_MILLIS) {
+      outages.add(new Outage(master, began, now()));
     }
     streaks.put(master, new Streak(from, began, error));
   }
@@ -117,6 +122,18 @@ final class Timeline {
 
   synchronized Optional<Streak> streak(String master) {
     return Optional.ofNullable(streaks.get(master));
+  }
+
+  /**
+   * For how long all masters have served together since a time. A master whose read hangs adds no
+   * time, although its streak has not ended yet.
+   */
+  synchronized long servedTogetherMillis(long sinceMillis) {
+    long from =
+        streaks.values().stream()
+            .mapToLong(streak -> streak.serves() ? streak.fromMillis() : now())
+            .reduce(sinceMillis, Math::max);
+    return streaks.values().stream().mapToLong(Streak::lastMillis).min().orElse(from) - from;
   }
 
   /** Includes the outages that have not ended, up to now. */

@@ -86,7 +86,21 @@ class DrillRestoreTest {
   }
 
   @Test
-  void itReplaysTheArchivedLog() {
+  void aClosedPipeDoesNotTurnAFailureIntoAPass() {
+    start("master", Map.of());
+    backUp();
+    assertThat(
+            shell.runIntoClosedPipe(
+                "drill",
+                "restore",
+                "--from=" + repository,
+                "--in=" + scratch,
+                "--offline",
+                "--max-loss=1ms"))
+        .isEqualTo(7);
+  }
+
+  private void startArchiving() {
     start(
         "master",
         Map.of(
@@ -97,9 +111,36 @@ class DrillRestoreTest {
     await()
         .atMost(Waits.TIMEOUT)
         .until(() -> shell.run("journal", "backup", repository.toString()).exit() == 0);
+  }
+
+  @Test
+  void itReplaysTheArchivedLog() {
+    startArchiving();
     shell.run("fs", "mkdir", "/b").succeeds();
     await().atMost(Waits.TIMEOUT).until(() -> figure("lostEntries") == 0);
     assertThat(figure("replayedEntries")).isPositive();
+  }
+
+  @Test
+  void aGapInTheArchivedLogIsNoPass() throws IOException {
+    startArchiving();
+    await().atMost(Waits.TIMEOUT).until(() -> figure("lostEntries") == 0);
+    shell.run("fs", "mkdir", "/b").succeeds();
+    await().atMost(Waits.TIMEOUT).until(() -> figure("lostEntries") == 0);
+    Set<Path> earlier = files();
+    shell.run("fs", "mkdir", "/c").succeeds();
+    await().atMost(Waits.TIMEOUT).until(() -> figure("lostEntries") == 0);
+    master.stop();
+    for (Path file : earlier) {
+      if (file.getParent().getParent().endsWith("log")) {
+        Files.delete(file);
+      }
+    }
+    Said said = drill("--offline", "--json");
+    assertThat(said.exit()).as(said.toString()).isEqualTo(8);
+    assertThat(said.out()).contains("has a gap after index");
+    String backup = ((Map<?, ?>) JsonReader.read(said.out())).get("backup").toString();
+    assertThat(drill("--offline", "--backup", backup).succeeds().err()).contains("has a gap");
   }
 
   @Test

@@ -232,6 +232,42 @@ class DrillTest {
   }
 
   @Test
+  void aManualFaultIsWithdrawnWhenAnotherVoterGoesDown() {
+    start();
+    Running drill = new Running("--wait", PATIENT);
+    drill.awaitNote("Now stop");
+    int follower = (cluster.leader() + 1) % MasterCluster.SIZE;
+    cluster.kill(follower);
+    drill.awaitNote("Do not stop the leader: " + MasterCluster.name(follower) + " is down");
+    cluster.start(follower);
+    result(drill.result.join(), 4);
+  }
+
+  @Test
+  void aFaultStartsAtThePreferredLeaderEvenIfTheClientDoesNotNameIt() {
+    start();
+    cluster.stop(0);
+    cluster.start(0, Map.of("cadastre.master.leader.preference", "10"));
+    cluster.makeLeader(1);
+    shell = new Shell(directory, cluster.address(1));
+    Path failed = directory.resolve("failed");
+    String fault = "--fault=echo $CADASTRE_LEADER $CADASTRE_LEADER_PID >" + failed + "; exit 127";
+    result(shell.run(arguments(PATIENT, fault)), 1);
+    assertThat(failed).hasContent("m1 " + ProcessHandle.current().pid());
+  }
+
+  @Test
+  void aShortTimeoutDoesNotKillTheRecovery() {
+    start();
+    Path recovered = directory.resolve("recovered");
+    result(
+        shell.run(
+            arguments("--timeout=1s", "--fault=exit 127", "--recover=sleep 2; : >" + recovered)),
+        1);
+    assertThat(recovered).exists();
+  }
+
+  @Test
   void aDrillStaysOutOfMounts() throws IOException {
     start();
     Path store = Files.createDirectory(directory.resolve("store"));

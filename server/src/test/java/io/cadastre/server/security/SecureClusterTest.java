@@ -170,6 +170,20 @@ class SecureClusterTest {
   }
 
   @Test
+  void onlyAnOperatorCanStartADrill() throws Exception {
+    TlsFiles tls = files("dora", maker.user("dora", List.of(), YEAR), maker);
+    Path settings =
+        write(
+            "dora.properties",
+            "cadastre.tls.ca=%s%ncadastre.tls.certificate=%s%ncadastre.tls.key=%s%n"
+                .formatted(
+                    tls.authorities(), tls.certificate().orElseThrow(), tls.key().orElseThrow()));
+    new Shell(directory, String.join(",", cluster.addresses()), settings)
+        .run("drill", "--fault=:")
+        .refuses(3, "requires an operator");
+  }
+
+  @Test
   void onlyOperatorsSeeTopAndTheMastersAuthenticateToEachOther() throws Exception {
     TopRequest top = TopRequest.getDefaultInstance();
     try (MetadataClient operator = user("olga", "operators").build();

@@ -78,7 +78,8 @@ final class Drill {
   private Fault open;
 
   /**
-   * @param reading is configured with all members; see also {@link Workload}
+   * @param client is configured with all members
+   * @param reading likewise; see {@link Workload}
    */
   Drill(
       MetadataClient client,

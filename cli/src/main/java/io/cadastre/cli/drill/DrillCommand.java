@@ -135,7 +135,7 @@ public final class DrillCommand extends ClusterCommand {
   }
 
   @Override
-  protected ExitCodes run(MetadataClient client) throws Exception {
+  protected ExitCodes run(MetadataClient configured) throws Exception {
     if (timeoutOr(MIN_TIMEOUT).compareTo(MIN_TIMEOUT) < 0) {
       throw CliFailure.usage("--timeout is too short for a failover; pass at least 1s");
     }
@@ -153,24 +153,35 @@ public final class DrillCommand extends ClusterCommand {
             Optional.ofNullable(maxPause)
                 .map(text -> context().duration(text, "--max-pause", Duration.ofSeconds(5))),
             !noCompare);
-    DrillDirectory directory = new DrillDirectory(client, parent);
-    QuorumInfo quorum = client.admin().quorum();
-    requireOperator(client, quorum);
-    List<Fault> faults =
-        IntStream.range(0, rounds)
-            .mapToObj(round -> faults(client, quorum))
-            .flatMap(List::stream)
-            .toList();
-    // The configuration may name only some of the masters.
+    QuorumInfo quorum = configured.admin().quorum();
+    requireOperator(configured, quorum);
     List<String> masters =
         quorum.getMembersList().stream().map(QuorumMember::getClientAddress).toList();
-    try (MetadataClient reading =
-        ClientFactory.builderIgnoringTimeout(context(), address(), actingUser())
-            .masters(masters)
-            .build()) {
+    String first = address().masters().get(0).toString();
+    if (address().masters().size() == 1 && masters.size() > 1 && masters.contains(first)) {
+      output()
+          .warn(
+              "The drill uses all masters, but a client that is given only "
+                  + first
+                  + " cannot fail over when that master is down.");
+    }
+    try (MetadataClient client = open(masters);
+        MetadataClient reading = open(masters)) {
+      DrillDirectory directory = new DrillDirectory(client, parent);
+      List<Fault> faults =
+          IntStream.range(0, rounds)
+              .mapToObj(round -> faults(client, quorum))
+              .flatMap(List::stream)
+              .toList();
       Drill drill = new Drill(client, reading, directory, settings, output(), this::note);
       return new Interruption().guard(output(), () -> print(drill.run(quorum, faults)));
     }
+  }
+
+  private MetadataClient open(List<String> masters) {
+    return ClientFactory.builderIgnoringTimeout(context(), address(), actingUser())
+        .masters(masters)
+        .build();
   }
 
   /** A missing right must end the drill before the fault, and not at the comparison after it. */

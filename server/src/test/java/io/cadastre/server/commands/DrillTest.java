@@ -122,6 +122,8 @@ class DrillTest {
   @Test
   void theOperatorsCommandsGetTheLeaderAndRunInOrder() throws Exception {
     start();
+    // The drill must find the other masters itself.
+    shell = new Shell(directory, cluster.address(cluster.leader()));
     Path failed = directory.resolve("failed");
     Path recovered = directory.resolve("recovered");
     Running drill =
@@ -137,6 +139,7 @@ class DrillTest {
     assertThat(drill.result).as("a drill whose old leader is down").isNotDone();
     cluster.start(leader);
     Map<Object, Object> result = result(drill.result.join(), 0);
+    assertThat(drill.hasNoted("cannot fail over")).isTrue();
     assertThat(recovered).hasContent(MasterCluster.name(leader));
     assertThat(((Number) result.get("returnMillis")).longValue()).isPositive();
     assertThat(((Number) result.get("writePauseMillis")).longValue()).isGreaterThan(100);

@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -116,6 +117,19 @@ class InvalidationsTest {
       pages.forEachRemaining(page -> page.entries().forEach(entry -> paths.add(entry.getPath())));
     }
     return paths;
+  }
+
+  @Test
+  void aRecursiveReadSyncsTheInvalidEntriesOfADirectoryThatIsNeverLoaded() {
+    sync.store.write("archive/p/file", 1);
+    sync.store.write("archive/unknown/file", 1);
+    sync.client.getStatus("/m/archive/p/file");
+    sync.client.setPolicy("/m/archive", Map.of("cadastre.user.file.metadata.load.type", "NEVER"));
+    assertThat(listAll("/m")).contains("/m/archive/p/file");
+    sync.store.remove("archive/p/file");
+    sync.client.invalidate(List.of("/m/archive/p/file"), false);
+
+    assertThat(listAll("/m")).doesNotContain("/m/archive/p/file", "/m/archive/unknown/file");
   }
 
   @Test

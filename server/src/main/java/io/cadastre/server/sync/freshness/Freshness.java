@@ -343,7 +343,8 @@ public record Freshness(SyncRules rules, Marks marks, AbsentPathCache absent) {
           NamespacePath path = directory.path();
           if (!unloaded.isEmpty()
               && rules.isNeverLoaded(current, path, read.options())
-              && !valid.isListed(current, directory.id())) {
+              && !valid.isListed(current, directory.id())
+              && !valid.hasInvalidEntries(current, directory, read.mountPoint())) {
             return Demand.Need.UNLOADED;
           }
           if (rules.loadType(current, path, read.options()) == LoadType.ALWAYS) {

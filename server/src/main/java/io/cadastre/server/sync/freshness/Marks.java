@@ -354,6 +354,15 @@ public final class Marks {
     return new StaleEntries(view, marks, directoryId, facts.state(view, directoryId));
   }
 
+  /**
+   * Whether a directory has known entries, and a listing of it has been invalidated in whole or in
+   * part.
+   */
+  boolean hasInvalidEntries(AppliedView view, Resolution directory, NamespacePath mountPoint) {
+    return InodeRow.childCount(directory.row()) > 0
+        && covering(view, directory, mountPoint, SyncDepth.CHILDREN).invalidated();
+  }
+
   /** Whether a change of this entry was announced, and has not been compared since. */
   public boolean isInvalid(AppliedView view, Resolution entry, NamespacePath mountPoint) {
     return covering(view, entry, mountPoint, SyncDepth.SELF).invalidated();

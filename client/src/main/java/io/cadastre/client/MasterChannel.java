@@ -66,14 +66,18 @@ final class MasterChannel {
         CallOptions.DEFAULT.withOption(TokenCredentials.WANTS_DETAILS, true), 0, timeout, answer);
   }
 
+  /** A refused connection would otherwise be tried again only after a second or more. */
+  void endBackoff() {
+    channel().resetConnectBackoff();
+  }
+
   private void askNodeInfo(
       CallOptions base,
       int waitMillis,
       Duration timeout,
       BiConsumer<NodeInfo, MetadataException> answer) {
     ManagedChannel target = channel();
-    // A refused connection would otherwise be tried again only after a second or more.
-    target.resetConnectBackoff();
+    endBackoff();
     CallOptions options =
         base.withDeadlineAfter(timeout.plusMillis(waitMillis).toNanos(), TimeUnit.NANOSECONDS);
     ClientCalls.asyncUnaryCall(

@@ -77,10 +77,12 @@ public final class MetadataClient implements AutoCloseable {
 
   /**
    * Returns a view that sends all calls only to this master (host:port), whether or not it is the
-   * leader.
+   * leader. If that master was unreachable, the view tries it again immediately.
    */
   public MetadataClient pinnedTo(String master) {
-    return view(call.withPin(engine.master(master)));
+    MasterChannel pin = engine.master(master);
+    pin.endBackoff();
+    return view(call.withPin(pin));
   }
 
   /**

@@ -333,15 +333,15 @@ final class Drill {
         || timeline.lastWriteMillis() < (began + timeline.now()) / 2) {
       throw new DrillEnded(Verdict.UNAVAILABLE, "The callers were not served again" + within + ".");
     }
+    boolean reelected =
+        timeline.terms().stream().anyMatch(term -> term.number() > before.getTerm());
+    String leader =
+        before.getLeader()
+            + (reelected
+                ? " was elected again, so keep it down for longer. "
+                : " is still the leader. ");
     throw new DrillEnded(
-        Verdict.NO_FAILOVER,
-        ("No failover happened"
-                + within
-                + ": "
-                + before.getLeader()
-                + " is still the leader. "
-                + hint)
-            .strip());
+        Verdict.NO_FAILOVER, ("No failover happened" + within + ": " + leader + hint).strip());
   }
 
   /**

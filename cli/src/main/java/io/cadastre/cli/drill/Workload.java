@@ -85,12 +85,8 @@ final class Workload {
     }
     repeat("drill-reader", 0, period, this::read);
     for (QuorumMember member : members) {
-      MetadataClient pinned = pinnedTo(member);
-      repeat(
-          "drill-reader-" + member.getNode(),
-          0,
-          period,
-          step -> readAt(member.getNode(), pinned, step));
+
+      repeat("drill-reader-" + member.getNode(), 0, period, step -> readAt(member, step));
     }
   }
 
@@ -170,10 +166,13 @@ final class Workload {
     succeededMillis.set(WRITERS, timeline.millisAt(began));
   }
 
-  private void readAt(String master, MetadataClient pinned, long step) {
+  private void readAt(QuorumMember member, long step) {
+    String master = member.getNode();
     long began = System.nanoTime();
     try {
-      check(pinned, step);
+      // A new view connects immediately. A growing pause between attempts would add to the time of
+      // a return.
+      check(pinnedTo(member), step);
       timeline.readAt(master, began, "");
     } catch (MetadataException e) {
       if (stopped.getCount() > 0) {

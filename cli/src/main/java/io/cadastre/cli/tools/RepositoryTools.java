@@ -292,6 +292,7 @@ final class RepositoryTools implements BackupTools {
               .verify(moment.backup(), point(moment));
     }
     List<String> lines = new ArrayList<>(summary(restorePlan));
+    lines.addAll(gapWarning(repository, moment, restorePlan));
     lines.add("The whole backup was read and is intact.");
     return new Report(lines, json(restorePlan).put("verified", true));
   }
@@ -301,7 +302,8 @@ final class RepositoryTools implements BackupTools {
       Place repository, Moment moment, Target target, Consumer<String> progress) {
     Optional<List<Backup>> siblings =
         target.takeOver() ? siblings(repository) : Optional.of(List.of());
-    List<String> caveat = siblings.isPresent() ? List.of() : List.of(SIBLINGS_DENIED);
+    List<String> caveat =
+        new ArrayList<>(siblings.isPresent() ? List.of() : List.of(SIBLINGS_DENIED));
     JournalRestore restore =
         new JournalRestore(
             open(repository), siblings.orElse(List.of()), new ProgressText(progress));
@@ -315,6 +317,7 @@ final class RepositoryTools implements BackupTools {
                     point(moment),
                     new JournalRestore.Target(
                         target.storageDir(), target.node(), target.groupId(), target.takeOver())));
+    caveat.addAll(gapWarning(repository, moment, preview.restorePlan()));
     return new Restore() {
       @Override
       public Report preview() {
@@ -365,6 +368,15 @@ final class RepositoryTools implements BackupTools {
         plan.millis(),
         () -> endsAtGap(place, plan),
         restore);
+  }
+
+  private static List<String> gapWarning(Place place, Moment moment, RestorePlan plan) {
+    return moment.end() && endsAtGap(place, plan)
+        ? List.of(
+            "Warning: the archived log has a gap after state index "
+                + SizeText.count(plan.stateIndex())
+                + ", so its later entries are not restored.")
+        : List.of();
   }
 
   private static boolean endsAtGap(Place place, RestorePlan plan) {

@@ -11,6 +11,7 @@ import io.cadastre.server.testing.TestMaster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -141,6 +142,24 @@ class DrillRestoreTest {
     assertThat(said.out()).contains("has a gap after index");
     String backup = ((Map<?, ?>) JsonReader.read(said.out())).get("backup").toString();
     assertThat(drill("--offline", "--backup", backup).succeeds().err()).contains("has a gap");
+    for (String extent : List.of("--verify-only", "--dry-run")) {
+      assertThat(
+              shell
+                  .run(
+                      "journal",
+                      "restore",
+                      "--from",
+                      repository.toString(),
+                      "--to-end",
+                      extent,
+                      "--name",
+                      "m1",
+                      "--dir",
+                      scratch.toString())
+                  .succeeds()
+                  .out())
+          .contains("has a gap");
+    }
   }
 
   @Test

@@ -336,6 +336,10 @@ final class Lake implements AutoCloseable {
         || leased.stream().anyMatch(file -> Contents.isWithin(root + "/" + file, directory));
   }
 
+  boolean verifiesOrder() {
+    return ranges.equals("auto");
+  }
+
   boolean hasMountBelow(String directory) {
     return mounts.keySet().stream().anyMatch(point -> point.startsWith(directory + "/"));
   }

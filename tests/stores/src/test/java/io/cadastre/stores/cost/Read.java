@@ -72,6 +72,8 @@ record Read(
           "Hadoop listFiles",
           "Hadoop getContentSummary");
 
+  static final String ALL_KEYS = "gateway, all keys";
+
   /** The reads of the clients that run in this process. */
   static final List<Read> ON_THE_JVM =
       List.of(
@@ -79,7 +81,7 @@ record Read(
           plain("listing", Contents::children, (lake, at) -> list(lake, at, false)),
           recursive("fs du", Read::sizesOfChildren, Read::du),
           new Read(
-              "gateway, all keys",
+              ALL_KEYS,
               Freshness.SYNCED,
               Contents::pagesOfKeys,
               Contents::keys,

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.io.TempDir;
  *       before.
  *   <li>After an outside change, the repetition may sync what the first read has outdated.
  *   <li>The keys that another program has deleted add their former pages.
+ *   <li>A new gateway may need a third request for each page, until it has verified the order of
+ *       keys.
  *   <li>The command line may look up a pattern as a literal name.
  * </ul>
  */
@@ -85,9 +87,9 @@ class ReadCostTest {
   private int freshReads;
 
   /** The requests of a read, and of the bare client. */
-  private record Cost(long sent, long bare, long deletions, long seed) {
+  private record Cost(long sent, long bare, long extra, long seed) {
     long limit() {
-      return 2 * bare + 10 + deletions;
+      return 2 * bare + 10 + extra;
     }
 
     double shareOfLimit() {
@@ -162,7 +164,8 @@ class ReadCostTest {
       requireNone(seed, "repeated " + what, second);
     }
     long sent = loads ? first.size() + second.size() : Math.max(first.size(), second.size());
-    Cost cost = new Cost(sent, bare, lake.costOfDeletions(directory), seed);
+    long walk = read.name().equals(Read.ALL_KEYS) && lake.verifiesOrder() ? bare : 0;
+    Cost cost = new Cost(sent, bare, lake.costOfDeletions(directory) + walk, seed);
     if (sent > cost.limit()) {
       fail(
           seed,

@@ -78,7 +78,8 @@ def test_find_follows_fsspec(fs: CadastreFileSystem, local: Place, maxdepth: Any
 
 def test_find_takes_the_prefix_of_s3fs(fs: CadastreFileSystem, local: Place) -> None:
     fill(fs, local, "a", "d/b", "d/c", "d[1]/x", "d1/x", "e")
-    for prefix, names in {"d": ["d/b", "d/c", "d1/x", "d[1]/x"], "d/b": ["d/b"], "d[1]/": ["d[1]/x"], "z": []}.items():
+    expected: dict[str, list[str]] = {"d": ["d/b", "d/c", "d1/x", "d[1]/x"], "d/b": ["d/b"], "d[1]/": ["d[1]/x"], "z": []}
+    for prefix, names in expected.items():
         assert fs.find(local.path, prefix=prefix) == [f"{local.path}/{name}" for name in names]
 
 

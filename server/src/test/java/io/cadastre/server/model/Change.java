@@ -75,6 +75,12 @@ sealed interface Change {
     if (this instanceof Complete || (this instanceof Remove remove && remove.cadastreOnly())) {
       return List.of();
     }
+    if (this instanceof Move move
+        && !move.path().equals(move.destination())
+        && Paths.isUnder(move.destination(), move.path())) {
+      // The arguments alone are enough to refuse it.
+      return List.of();
+    }
     List<String> compared = new ArrayList<>();
     for (String path : paths()) {
       if (!path.equals("/")) {

@@ -274,8 +274,23 @@ final class Marks {
     return covering != null && covering.isOutdated();
   }
 
-  /** A request below a file is due if that file is. */
+  private static boolean isLeaf(Inode node) {
+    return node != null
+        && node.directory
+        && node.children.values().stream().noneMatch(child -> child.directory);
+  }
+
+  /**
+   * A request below a file is due if that file is. A valid listing covers a directory without
+   * subdirectories.
+   */
   private Covering ofRequest(Namespace namespace, String path, Depth depth) {
+    if (depth == Depth.ALL && isLeaf(namespace.find(path))) {
+      Covering listing = covering(namespace, path, Depth.CHILDREN);
+      if (listing != null && listing.isKnown() && !listing.isDue() && !listing.isOutdated()) {
+        return listing;
+      }
+    }
     Covering covering = covering(namespace, path, depth);
     return covering != null || namespace.storeOf(path) == null
         ? covering

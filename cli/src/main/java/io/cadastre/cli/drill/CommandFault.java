@@ -22,7 +22,7 @@ final class CommandFault implements Fault {
   private static final String PORT = NAME + "_PORT";
   private static final String PID = NAME + "_PID";
   private static final List<String> VARIABLES = List.of(NAME, HOST, PORT, PID);
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(" + NAME + "\\w*)");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(CADASTRE_LEAD\\w*)");
 
   /** What remains of a variable that the operator's own shell has replaced with nothing. */
   private static final Pattern MISSING_WORD = Pattern.compile("\\S  \\S| $|\\w[-=@]( |$)");

@@ -59,7 +59,9 @@ final class DrillDirectory {
                 + ", and a drill changes no store. Pass --in with a directory outside all mounts.");
       }
     }
-    if (client.getStatus(parent.toString()).value().getKind() != InodeKind.DIRECTORY) {
+    // NOT_FOUND would exit with 1, which stands for a missing failover.
+    if (!client.exists(parent.toString()).value()
+        || client.getStatus(parent.toString()).value().getKind() != InodeKind.DIRECTORY) {
       throw CliFailure.usage("--in: " + parent + " is not a directory");
     }
   }

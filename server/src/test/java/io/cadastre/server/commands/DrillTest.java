@@ -276,6 +276,8 @@ class DrillTest {
     Path store = Files.createDirectory(directory.resolve("store"));
     client.mount("/m", store.toUri().toString(), MountOptions.DEFAULT.withWritable(true));
     shell.run("drill", "--in", "/m").refuses(2, "is on the mount /m", "--in");
+    shell.run("drill", "--in", "/missing").refuses(2, "--in", "/missing");
+    shell.run("drill", "--fault", "true $CADASTRE_LEADR").refuses(2, "$CADASTRE_LEADR is not set");
     shell.run("drill", "--recover", "true").refuses(2, "needs --fault");
     shell
         .run("drill", "--report", directory.resolve("no/report.html").toString())

@@ -138,7 +138,7 @@ final class ForwardedPage {
     if (list.limit() == 0) {
       return respond(false);
     }
-    store.product().get().ifPresent(order::learn);
+    order.learn(store.productFor(target.mount()));
     try {
       entries.addAll(cursor.accept(page));
       order.takeWarning().ifPresent(LOG::warn);

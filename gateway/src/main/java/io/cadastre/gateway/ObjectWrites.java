@@ -111,10 +111,10 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
       return Async.done();
     }
     return store
-        .identify(call, from.mount(), S3Product.OZONE)
+        .identify(call, from.mount())
         .thenCompose(
             product ->
-                product == S3Product.OZONE
+                product.mayBeOzone()
                     ? store
                         .head(call, from.mount(), source)
                         .thenAccept(ObjectWrites::refuseDirectory)
@@ -177,7 +177,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
                   .thenCompose(
                       targets ->
                           store
-                              .identify(call, targets.get(0).mount(), S3Product.OZONE)
+                              .identify(call, targets.get(0).mount())
                               .thenCompose(
                                   product -> deleteAll(call, targets, objects, quiet, product)));
             });
@@ -190,7 +190,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
     }
     boolean versions = objects.stream().anyMatch(object -> !object.children("VersionId").isEmpty());
     Write write = new Write(store, call, targets, versions, Optional.empty());
-    if (product == S3Product.OZONE) {
+    if (product.mayBeOzone()) {
       // Its own DeleteObjects would also remove the keys below these, which nobody has checked.
       return write.deleteEach(objects, quiet);
     }
@@ -243,7 +243,7 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
   private CompletableFuture<Void> checkConditions(S3Call call, Target target) {
     return call.forwarded().contains("if-match") || call.forwarded().contains("if-none-match")
         ? store
-            .identify(call, target.mount(), S3Product.OTHER)
+            .identify(call, target.mount())
             .thenAccept(product -> requireConditions(target, product))
         : Async.done();
   }

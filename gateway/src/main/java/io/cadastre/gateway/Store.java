@@ -23,7 +23,7 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 /**
  * The S3 service behind the gateway. Thread-safe.
  *
- * @param product empty until the endpoint or a response shows which server it is
+ * @param product empty until the endpoint shows which server it is, or the store has responded
  */
 record Store(
     Endpoint endpoint,
@@ -35,9 +35,8 @@ record Store(
   }
 
   private static Optional<S3Product> productOf(Endpoint endpoint) {
-    return endpoint.isAws()
-        ? Optional.of(S3Product.OTHER)
-        : endpoint.custom().map(S3Product::ofEndpoint).filter(named -> named != S3Product.OTHER);
+    return Optional.of(endpoint.custom().map(S3Product::ofEndpoint).orElse(S3Product.OTHER))
+        .filter(named -> named != S3Product.UNKNOWN);
   }
 
   /** Learns from a response, unless it may be a proxy's own. */
@@ -46,18 +45,21 @@ record Store(
         name -> Optional.ofNullable(response.headers().get(name));
     int status = response.status().code();
     if (status < 500 && S3Product.isFromStore(status, header)) {
-      product.updateAndGet(known -> Optional.of(known.orElse(S3Product.OTHER).after(header)));
+      product.updateAndGet(known -> Optional.of(known.orElse(S3Product.UNKNOWN).after(header)));
     }
   }
 
-  /**
-   * Which server this is. Only before the store's first response, that takes a request.
-   *
-   * @param assumed the result if that request is refused, and the refusal does not show the server
-   */
-  CompletableFuture<S3Product> identify(S3Call call, Mount mount, S3Product assumed) {
+  /** What the responses so far and the mount's options show about the server. */
+  S3Product productFor(Mount mount) {
+    S3Product named =
+        mount.option(S3Product.OPTION).flatMap(S3Product::ofOption).orElse(S3Product.UNKNOWN);
+    return product.get().orElse(S3Product.UNKNOWN).and(named);
+  }
+
+  /** Which server this is. Only before the store's first response, that takes a request. */
+  CompletableFuture<S3Product> identify(S3Call call, Mount mount) {
     if (product.get().isPresent()) {
-      return Async.done().thenApply(known -> product.get().orElseThrow());
+      return Async.done().thenApply(known -> productFor(mount));
     }
     return head(call, mount, "")
         .thenApply(
@@ -65,7 +67,7 @@ record Store(
               if (product.get().isEmpty() && response.status().code() >= 500) {
                 throw S3Error.unavailable("The store is not ready");
               }
-              return product.get().orElse(assumed);
+              return productFor(mount);
             });
   }
 

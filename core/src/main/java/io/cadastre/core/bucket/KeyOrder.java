@@ -67,9 +67,7 @@ public final class KeyOrder {
 
   /** Takes what a response has shown about the server, before a cursor gets that response. */
   public void learn(S3Product product) {
-    if (product == S3Product.OZONE) {
-      mixesOrders = true;
-    }
+    mixesOrders = product.mayBeOzone();
   }
 
   /** See {@link MixedOrderCheck}. */

@@ -1,5 +1,6 @@
 package io.cadastre.core.bucket;
 
+import java.util.Locale;
 import java.net.URI;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,7 +21,14 @@ public enum S3Product {
   /** Google Cloud Storage. If-Match and If-None-Match apply only to reads. */
   GOOGLE,
 
-  OTHER;
+  /** Neither of those. */
+  OTHER,
+
+  /** No response has shown a server or excluded Ozone, as behind a proxy that removes headers. */
+  UNKNOWN;
+
+  /** The mount option that names the server. */
+  public static final String OPTION = "s3.product";
 
   /**
    * The global, regional, locational, mTLS and Private Service Connect endpoints. The name of a
@@ -38,33 +46,64 @@ public enum S3Product {
 
   /** What the name of an endpoint shows. Sends nothing. */
   public static S3Product ofEndpoint(URI endpoint) {
-    return GOOGLE_HOST.matcher(endpoint.getHost()).matches() ? GOOGLE : OTHER;
+    if (GOOGLE_HOST.matcher(endpoint.getHost()).matches()) {
+      return GOOGLE;
+    }
+    return AwsHosts.isS3(endpoint) ? OTHER : UNKNOWN;
+  }
+
+  /** Reads a value of {@link #OPTION}; empty if it is invalid. */
+  public static Optional<S3Product> ofOption(String text) {
+    return switch (text.strip().toLowerCase(Locale.ROOT)) {
+      case "auto" -> Optional.of(UNKNOWN);
+      case "ozone" -> Optional.of(OZONE);
+      case "google" -> Optional.of(GOOGLE);
+      case "other" -> Optional.of(OTHER);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Combines two findings. Nothing undoes the recognition of a server. */
+  public S3Product and(S3Product other) {
+    return isRecognized() || other == UNKNOWN ? this : other;
+  }
+
+  /** Whether Ozone's faults must be guarded against. */
+  public boolean mayBeOzone() {
+    return this == OZONE || this == UNKNOWN;
+  }
+
+  private boolean isRecognized() {
+    return this == OZONE || this == GOOGLE;
   }
 
   /**
-   * What is known after one more response. A proxy's own error page does not undo a recognition.
+   * What is known after one more response.
    *
    * @param header finds a header of the response, ignoring case
    */
   public S3Product after(Function<String, Optional<String>> header) {
-    if (this != OTHER) {
-      return this;
-    }
+    return isRecognized() ? this : and(ofResponse(header));
+  }
+
+  /** Proxies replace the server's name, but most pass on its two IDs. Ozone always sends both. */
+  private static S3Product ofResponse(Function<String, Optional<String>> header) {
     if (header.apply("x-guploader-uploadid").isPresent()) {
       return GOOGLE;
     }
-    return isOzone(header) ? OZONE : OTHER;
-  }
-
-  /** Proxies replace the server's name, but pass on its request IDs. */
-  private static boolean isOzone(Function<String, Optional<String>> header) {
-    return header.apply("server").filter("Ozone"::equals).isPresent()
-        || (header.apply("x-amz-id-2").filter(OZONE_HOST_ID.asMatchPredicate()).isPresent()
-            && header.apply(REQUEST_ID).filter(OZONE_REQUEST_ID.asMatchPredicate()).isPresent());
+    if (header.apply("server").filter("Ozone"::equals).isPresent()) {
+      return OZONE;
+    }
+    Optional<Boolean> request = header.apply(REQUEST_ID).map(id -> OZONE_REQUEST_ID.matcher(id).matches());
+    Optional<Boolean> host = header.apply("x-amz-id-2").map(id -> OZONE_HOST_ID.matcher(id).matches());
+    if (!request.orElse(true) || !host.orElse(true)) {
+      return OTHER;
+    }
+    return request.isPresent() && host.isPresent() ? OZONE : UNKNOWN;
   }
 
   /** Whether a response is the store's own. An error without a request ID may be a proxy's. */
   public static boolean isFromStore(int status, Function<String, Optional<String>> header) {
-    return status < 300 || header.apply(REQUEST_ID).isPresent() || OTHER.after(header) != OTHER;
+    return status < 300 || header.apply(REQUEST_ID).isPresent() || ofResponse(header) != UNKNOWN;
   }
 }

@@ -1,5 +1,6 @@
 package io.cadastre.core.bucket;
 
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -19,12 +20,13 @@ class S3ProductTest {
     "europe-west3-storage.googleapis.com, GOOGLE",
     "storage.mtls.googleapis.com, GOOGLE",
     "storage-internal.p.googleapis.com, GOOGLE",
-    "storage.googleapis.com.example, OTHER",
-    "storage.notgoogleapis.com, OTHER",
-    "minio.googleusercontent.com, OTHER",
-    "127.0.0.1:9000, OTHER"
+    "storage.googleapis.com.example, UNKNOWN",
+    "storage.notgoogleapis.com, UNKNOWN",
+    "minio.googleusercontent.com, UNKNOWN",
+    "127.0.0.1:9000, UNKNOWN",
+    "s3.eu-central-1.amazonaws.com, OTHER"
   })
-  void theHostOfAnEndpointShowsGoogle(String authority, S3Product expected) {
+  void theHostOfAnEndpointShowsGoogleOrAws(String authority, S3Product expected) {
     assertThat(S3Product.ofEndpoint(URI.create("https://" + authority))).isEqualTo(expected);
   }
 
@@ -40,11 +42,18 @@ class S3ProductTest {
   @CsvSource({
     "0f8fad5b-d9cb-469f-a165-70867728950e, h7Qk2ZpLw0, OZONE",
     "0f8fad5b-d9cb-469f-a165-70867728950e, dd9025bab4ad464b049177c95eb6ebf3, OTHER",
-    "4442587FB7D0A2F9, h7Qk2ZpLw0, OTHER"
+    "4442587FB7D0A2F9, h7Qk2ZpLw0, OTHER",
+    "4442587FB7D0A2F9, , OTHER",
+    ", dd9025bab4ad464b049177c95eb6ebf3, OTHER",
+    "0f8fad5b-d9cb-469f-a165-70867728950e, , UNKNOWN",
+    ", h7Qk2ZpLw0, UNKNOWN",
+    ", , UNKNOWN"
   })
-  void theFormOfBothRequestIdsShowsOzone(String request, String host, S3Product expected) {
-    Map<String, String> headers = Map.of("x-amz-request-id", request, "x-amz-id-2", host);
-    assertThat(S3Product.OTHER.after(name -> Optional.ofNullable(headers.get(name))))
+  void theFormOfBothRequestIdsShowsOrExcludesOzone(String request, String host, S3Product expected) {
+    Map<String, String> headers = new HashMap<>();
+    headers.put("x-amz-request-id", request);
+    headers.put("x-amz-id-2", host);
+    assertThat(S3Product.UNKNOWN.after(name -> Optional.ofNullable(headers.get(name))))
         .isEqualTo(expected);
   }
 

@@ -1,5 +1,6 @@
 package io.cadastre.stores;
 
+import io.cadastre.client.DirectoryOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -131,8 +132,9 @@ class AzureMountTest {
     assertThatThrownBy(() -> client.mount("/m", uri, options.withWritable(true)))
         .hasMessageContaining("only be mounted read-only");
     client.mount("/m", uri, options);
-    assertThatThrownBy(() -> client.updateMount("/m", MountChanges.NONE.withWritable(true)))
-        .hasMessageContaining("only be mounted read-only");
+    assertThatThrownBy(() -> client.updateMount("/m", MountChanges.NONE.withWritable(true))).hasMessageContaining("only be mounted read-only");
+    assertThatThrownBy(() -> client.createDirectory("/m/new", DirectoryOptions.DEFAULT))
+        .hasMessageContaining("write with Azure's own tools").hasMessageNotContaining("--writable");
   }
 
   @Test

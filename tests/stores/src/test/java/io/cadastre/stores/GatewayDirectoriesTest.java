@@ -1,5 +1,7 @@
 package io.cadastre.stores;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.cadastre.client.MountChanges;
 import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,6 +75,36 @@ class GatewayDirectoriesTest {
       server.between(TREE);
     }
     assertThat(keys("p/")).contains("p/name/f");
+  }
+
+  @Test
+  void aStoreThatMayBeOzoneGetsNoBatchUntilAnOptionExcludesIt() {
+    TREE.write(ROOT + "h/name/f", ROOT + "h/a", ROOT + "h/b");
+    AtomicInteger batches = new AtomicInteger();
+    server.between(
+        (request, plain) -> {
+          batches.addAndGet(request.query().containsKey("delete") ? 1 : 0);
+          return TREE.serve(request);
+        });
+    try (var gateway = lake.startGateway(Map.of());
+        var s3 = GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+      lake.deleteAll(s3, "h/name", "h/a");
+      assertThat(keys("h/")).containsExactly("h/", "h/b", "h/name/", "h/name/f");
+      assertThat(batches).hasValue(0);
+      nameProduct("other");
+      try (var told = lake.startGateway(Map.of());
+          var client = GatewayFixture.client(told.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+        lake.deleteAll(client, "h/b");
+      }
+      assertThat(batches).hasValue(1);
+    } finally {
+      server.between(TREE);
+      nameProduct("auto");
+    }
+  }
+
+  private static void nameProduct(String name) {
+    lake.master.client().updateMount("/m", MountChanges.NONE.withSet(Map.of("s3.product", name)));
   }
 
   @Test

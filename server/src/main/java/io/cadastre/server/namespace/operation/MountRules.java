@@ -34,14 +34,17 @@ final class MountRules {
       if (mount.inactive()) {
         throw InactiveMounts.refused(mount).with("path", path);
       }
-      throw new MetadataException(
-              ErrorCode.READ_ONLY,
-              "The path is in a read-only mount; make it writable with `cadastre fs update-mount"
-                  + " --writable`")
+      throw new MetadataException(ErrorCode.READ_ONLY, "The path is in a read-only mount; " + remedy(mount))
           .with("path", path)
           .with("mount", mount.path());
     }
     return resolution;
+  }
+
+  private static String remedy(MountPoint mount) {
+    return mount.storeUri().matches("abfss?://.*")
+        ? "Cadastre does not change Azure containers, so write with Azure's own tools or drivers"
+        : "make it writable with `cadastre fs update-mount --writable`";
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import io.cadastre.core.bucket.S3Product;
 import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.core.bucket.KeyOrder;
 import io.cadastre.core.config.ByteSizeType;
@@ -41,6 +42,7 @@ import java.util.regex.Pattern;
  * @param hidesFolderMarkers whether empty objects named `NAME_$folder$` are not files
  * @param conditions whether requests carry conditions
  * @param ranges the value of {@link KeyOrder#OPTION}
+ * @param product the server that {@link S3Product#OPTION} names
  * @param encryption of the objects that the mount writes
  * @param acl the canned ACL of the objects that the mount writes
  * @param prices what requests cost
@@ -61,8 +63,7 @@ public record S3Options(
     boolean requesterPays,
     boolean hidesFolderMarkers,
     Conditions conditions,
-    String ranges,
-    Encryption encryption,
+    String ranges, S3Product product, Encryption encryption,
     Optional<String> acl,
     StorePrices prices) {
   static final String ENDPOINT = "s3.endpoint";
@@ -104,8 +105,7 @@ public record S3Options(
           REQUESTER_PAYS,
           HIDE_FOLDER_MARKERS,
           CONDITIONS,
-          KeyOrder.OPTION,
-          Encryption.ALGORITHM,
+          KeyOrder.OPTION, S3Product.OPTION, Encryption.ALGORITHM,
           Encryption.KEY,
           CannedAcl.OPTION,
           PRICES);
@@ -181,8 +181,7 @@ public record S3Options(
         bool(settings, REQUESTER_PAYS).orElse(false),
         bool(settings, HIDE_FOLDER_MARKERS).orElse(false),
         conditions(settings),
-        ranges(settings),
-        Encryption.of(settings),
+        ranges(settings), product(settings), Encryption.of(settings),
         settings.option(CannedAcl.OPTION).map(CannedAcl::parse),
         prices(settings, endpoint.isEmpty() ? "aws" : "none"));
   }
@@ -294,6 +293,11 @@ public record S3Options(
     return text;
   }
 
+  private static S3Product product(UfsSettings settings) {
+    String text = settings.option(S3Product.OPTION).orElse("auto");
+    return S3Product.ofOption(text).orElseThrow(() -> bad(S3Product.OPTION, text, "auto, ozone, google or other"));
+  }
+
   private static StorePrices prices(UfsSettings settings, String otherwise) {
     String text = settings.option(PRICES).orElse(otherwise);
     return RequestPrices.parse(text).orElseThrow(() -> bad(PRICES, text, RequestPrices.EXPECTED));
@@ -359,9 +363,7 @@ public record S3Options(
         requesterPays,
         hidesFolderMarkers,
         conditions,
-        ranges,
-        encryption,
-        acl,
+        ranges, product, encryption, acl,
         prices);
   }
 

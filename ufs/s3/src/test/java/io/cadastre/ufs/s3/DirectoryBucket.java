@@ -52,7 +52,8 @@ public final class DirectoryBucket implements MemoryS3.Between {
     return new Answer(answer.status(), headers, answer.body());
   }
 
-  private Answer serve(Request request) {
+  /** Responds as behind a proxy that passes on nothing that identifies the server. */
+  public synchronized Answer serve(Request request) {
     String key = request.key();
     return switch (request.operation()) {
       case LIST_OBJECTS -> list(request);

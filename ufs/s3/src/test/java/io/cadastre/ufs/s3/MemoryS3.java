@@ -1,5 +1,6 @@
 package io.cadastre.ufs.s3;
 
+import java.util.HashMap;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.cadastre.ufs.s3.MemoryBucket.Answer;
@@ -86,7 +87,7 @@ public final class MemoryS3 implements AutoCloseable {
               exchange.getRequestURI(),
               exchange.getRequestHeaders(),
               exchange.getRequestBody().readAllBytes());
-      Answer answer = between.pass(request, () -> bucket.awaitAnswer(request));
+      Answer answer = between.pass(request, () -> withRequestId(bucket.awaitAnswer(request)));
       if (answer == null) {
         return;
       }
@@ -97,6 +98,15 @@ public final class MemoryS3 implements AutoCloseable {
         exchange.getResponseBody().write(answer.body());
       }
     }
+  }
+
+  private static Answer withRequestId(Answer answer) {
+    if (answer == null) {
+      return null;
+    }
+    Map<String, String> headers = new HashMap<>(answer.headers());
+    headers.put("x-amz-request-id", "4442587FB7D0A2F9");
+    return new Answer(answer.status(), headers, answer.body());
   }
 
   @Override

@@ -203,6 +203,17 @@ class RealDirectoriesTest {
   }
 
   @Test
+  void anOptionNamesOzoneBehindAProxyThatHidesIt() {
+    s3.between((request, plain) -> tree.serve(request));
+    tree.write("from/a");
+    try (UnderFileSystem named = s3.open("", Map.of("s3.retries.max", "0", "s3.product", "Ozone"))) {
+      assertFails(Kind.REFUSED, "colon", () -> named.rename("from", "12:00", null, soon()));
+    }
+    assertThatThrownBy(() -> s3.open("", Map.of("s3.product", "minio")))
+        .hasMessageContainingAll("s3.product", "auto, ozone, google or other");
+  }
+
+  @Test
   void aCheckRemovesTheDirectoriesThatItsKeysHaveCreated() {
     Checked checked = Checked.of("s3://bucket", s3.options(), Checked.run(true));
     assertThat(checked.with(Status.OK)).as("%s", checked).contains("changes", "cleanup");

@@ -79,6 +79,14 @@ public final class AbsentPathCache {
     }
   }
 
+  /**
+   * Whether the store has lacked the first missing name of this path at any time. That is only a
+   * hint, and says nothing about the present.
+   */
+  public boolean wasAbsent(Resolution missing) {
+    return checks.getIfPresent(Key.of(missing)) != null;
+  }
+
   /** Whether the cache makes a lookup of this path unnecessary. Counts a hit or a miss. */
   boolean covers(AppliedView view, Read missing, long since, long nowMillis) {
     boolean found = find(view, missing, since, nowMillis).isPresent();

@@ -142,13 +142,14 @@ public record PathSync(SyncContext context, Ledger ledger, Decisions writer) {
   }
 
   /**
-   * In a bucket, a key proves the directories above it. A change is usually about a path that is
-   * absent.
+   * In a bucket, a key proves the directories above it. An absent key proves nothing, so its lookup
+   * is wasted if it is probably absent: for a change, or below a directory that was absent before.
    */
   private boolean mayProveAncestors(SyncTarget target, Known firstMissing) {
     return !target.store().supportsDirectories()
         && !firstMissing.resolution().exists()
-        && context.how().origin() == SyncContext.How.Origin.ACCESS;
+        && context.how().origin() == SyncContext.How.Origin.ACCESS
+        && !context.freshness().absent().wasAbsent(firstMissing.resolution());
   }
 
   /**

@@ -391,6 +391,26 @@ class PartialReadCostTest {
                         assertThat(testbed.client.exists(root + "/t/" + name).value()).isFalse()));
   }
 
+  /** Iceberg and Delta look for many names of a table before they create it. */
+  @Test
+  void absentNamesBelowAnAbsentDirectory() throws Exception {
+    List<Request> sent =
+        testbed.requestsOf(
+            () -> {
+              for (int version = 0; version < 20; version++) {
+                String path = root + "/table/metadata/v" + version;
+                assertThat(testbed.client.exists(path, ALWAYS_DUE).value()).isFalse();
+              }
+            });
+    assertThat(sent).hasSizeLessThanOrEqualTo(20 + 2);
+
+    write("table/metadata/a/b/v1");
+    assertThat(
+            testbed.requestsOf(
+                () -> testbed.client.getStatus(root + "/table/metadata/a/b/v1", ALWAYS_DUE)))
+        .hasSizeLessThanOrEqualTo(2);
+  }
+
   @Test
   void aGlobForOneNameInEachPartition() throws Exception {
     names(0, 60)

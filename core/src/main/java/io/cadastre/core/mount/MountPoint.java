@@ -47,6 +47,11 @@ public record MountPoint(
     return objectStore || isS3();
   }
 
+  /** Whether the store is a container of Azure Blob Storage. */
+  public boolean isAzure() {
+    return storeUri.startsWith("abfs://") || storeUri.startsWith("abfss://");
+  }
+
   /** Whether the store speaks the S3 protocol. The journal's format depends on this rule. */
   public boolean isS3() {
     return isS3(storeUri);

@@ -19,7 +19,7 @@ public record BareChanges(LocalCounts counts) {
 
   /** The listing that shows a directory, and then a listing and a delete for each page. */
   public void deleteTree(AppliedView view, MountPoint mount, long directoryId) {
-    credit(mount, 1 + 2 * ServedReads.pages(files(view, directoryId)));
+    credit(mount, 1 + 2 * ServedReads.pages(mount, files(view, directoryId)));
   }
 
   public void renameFile(MountPoint mount) {

@@ -22,6 +22,8 @@ public final class ServedReads {
   /** The page size of both S3 and a NameNode. */
   private static final int PAGE_ENTRIES = 1_000;
 
+  private static final int AZURE_PAGE_ENTRIES = 5_000;
+
   /** How often a bare client is assumed to poll a directory instead of watching it. */
   private static final Duration POLL_PERIOD = Duration.ofMinutes(1);
 
@@ -59,7 +61,7 @@ public final class ServedReads {
 
   /** A listing of one directory, or a part of any listing. */
   public void listing(MountPoint mount, long entries) {
-    counts.of(mount).listing(pages(entries));
+    counts.of(mount).listing(pages(mount, entries));
   }
 
   /** A read of everything below a directory. It counts for each mount in it. */
@@ -91,8 +93,8 @@ public final class ServedReads {
                 .of(mount)
                 .listing(
                     mount.isBucket()
-                        ? pages(size.files())
-                        : Math.max(1, size.directories() + size.files() / PAGE_ENTRIES)));
+                        ? pages(mount, size.files())
+                        : Math.max(1, size.directories() + size.files() / pageEntries(mount))));
   }
 
   /** Includes the mounts below; zero while the cluster has no totals. */
@@ -123,7 +125,11 @@ public final class ServedReads {
     }
   }
 
-  static long pages(long entries) {
-    return Math.max(1, (entries + PAGE_ENTRIES - 1) / PAGE_ENTRIES);
+  static long pages(MountPoint mount, long entries) {
+    return Math.max(1, (entries + pageEntries(mount) - 1) / pageEntries(mount));
+  }
+
+  private static int pageEntries(MountPoint mount) {
+    return mount.isAzure() ? AZURE_PAGE_ENTRIES : PAGE_ENTRIES;
   }
 }

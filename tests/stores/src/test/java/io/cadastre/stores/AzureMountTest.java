@@ -1,9 +1,10 @@
 package io.cadastre.stores;
 
-import io.cadastre.client.DirectoryOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,9 +134,31 @@ class AzureMountTest {
     assertThatThrownBy(() -> client.mount("/m", uri, options.withWritable(true)))
         .hasMessageContaining("only be mounted read-only");
     client.mount("/m", uri, options);
-    assertThatThrownBy(() -> client.updateMount("/m", MountChanges.NONE.withWritable(true))).hasMessageContaining("only be mounted read-only");
+    assertThatThrownBy(() -> client.updateMount("/m", MountChanges.NONE.withWritable(true)))
+        .hasMessageContaining("only be mounted read-only");
     assertThatThrownBy(() -> client.createDirectory("/m/new", DirectoryOptions.DEFAULT))
-        .hasMessageContaining("write with Azure's own tools").hasMessageNotContaining("--writable");
+        .hasMessageContaining("write with Azure's own tools")
+        .hasMessageNotContaining("--writable");
+  }
+
+  @Test
+  void theBalanceCountsTheLargerPagesOfAzure() throws IOException {
+    IntStream.range(0, 1_500).forEach(n -> blobs.put(container, "root/f" + n, new byte[0]));
+    client.mount("/m", uri, options());
+    assertThat(paths(client, "/m", ListOptions.DEFAULT)).hasSize(1_500);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        client
+                            .listMountStates()
+                            .value()
+                            .getMounts(0)
+                            .getState()
+                            .getBalance()
+                            .getTotal()
+                            .getSaved())
+                    .isEqualTo(1));
   }
 
   @Test

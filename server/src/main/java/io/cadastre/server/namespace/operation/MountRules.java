@@ -34,7 +34,8 @@ final class MountRules {
       if (mount.inactive()) {
         throw InactiveMounts.refused(mount).with("path", path);
       }
-      throw new MetadataException(ErrorCode.READ_ONLY, "The path is in a read-only mount; " + remedy(mount))
+      throw new MetadataException(
+              ErrorCode.READ_ONLY, "The path is in a read-only mount; " + remedy(mount))
           .with("path", path)
           .with("mount", mount.path());
     }
@@ -42,7 +43,7 @@ final class MountRules {
   }
 
   private static String remedy(MountPoint mount) {
-    return mount.storeUri().matches("abfss?://.*")
+    return mount.isAzure()
         ? "Cadastre does not change Azure containers, so write with Azure's own tools or drivers"
         : "make it writable with `cadastre fs update-mount --writable`";
   }

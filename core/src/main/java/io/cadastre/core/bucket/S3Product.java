@@ -1,7 +1,7 @@
 package io.cadastre.core.bucket;
 
-import java.util.Locale;
 import java.net.URI;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -94,8 +94,10 @@ public enum S3Product {
     if (header.apply("server").filter("Ozone"::equals).isPresent()) {
       return OZONE;
     }
-    Optional<Boolean> request = header.apply(REQUEST_ID).map(id -> OZONE_REQUEST_ID.matcher(id).matches());
-    Optional<Boolean> host = header.apply("x-amz-id-2").map(id -> OZONE_HOST_ID.matcher(id).matches());
+    Optional<Boolean> request =
+        header.apply(REQUEST_ID).map(id -> OZONE_REQUEST_ID.matcher(id).matches());
+    Optional<Boolean> host =
+        header.apply("x-amz-id-2").map(id -> OZONE_HOST_ID.matcher(id).matches());
     if (!request.orElse(true) || !host.orElse(true)) {
       return OTHER;
     }

@@ -13,8 +13,8 @@ public interface BackupKeys {
           .defaultValue("")
           .doc(
               "The repository for scheduled backups: a directory that all masters share, or the"
-                  + " URI of a store. If empty, no backups are scheduled. Use the same value on every"
-                  + " master.");
+                  + " URI of a store other than Azure. If empty, no backups are scheduled. Use the"
+                  + " same value on every master.");
 
   ConfigKey<Map<String, String>> BACKUP_OPTIONS =
       key("cadastre.master.backup.options", ValueTypes.options())

@@ -115,7 +115,7 @@ public interface SyncKeys {
           .doc(
               "The maximum number of prefetched store entries that wait to be compared, for all"
                   + " syncs together. Each takes about 300 bytes. A pending listing request counts as"
-                  + " a full page of 1,000 entries.");
+                  + " a full response of its store: 1,000 entries, or 5,000 on Azure.");
 
   ConfigKey<Integer> SYNC_DIRECTORIES_IN_MEMORY =
       key(

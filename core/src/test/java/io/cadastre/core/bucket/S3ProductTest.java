@@ -1,9 +1,9 @@
 package io.cadastre.core.bucket;
 
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,8 @@ class S3ProductTest {
     ", h7Qk2ZpLw0, UNKNOWN",
     ", , UNKNOWN"
   })
-  void theFormOfBothRequestIdsShowsOrExcludesOzone(String request, String host, S3Product expected) {
+  void theFormOfBothRequestIdsShowsOrExcludesOzone(
+      String request, String host, S3Product expected) {
     Map<String, String> headers = new HashMap<>();
     headers.put("x-amz-request-id", request);
     headers.put("x-amz-id-2", host);

@@ -1,11 +1,10 @@
 package io.cadastre.stores;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import io.cadastre.client.MountChanges;
 import static io.cadastre.stores.GatewayFixture.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cadastre.client.MountChanges;
 import io.cadastre.ufs.s3.DirectoryBucket;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -87,13 +87,15 @@ class GatewayDirectoriesTest {
           return TREE.serve(request);
         });
     try (var gateway = lake.startGateway(Map.of());
-        var s3 = GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+        var s3 =
+            GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
       lake.deleteAll(s3, "h/name", "h/a");
       assertThat(keys("h/")).containsExactly("h/", "h/b", "h/name/", "h/name/f");
       assertThat(batches).hasValue(0);
       nameProduct("other");
       try (var told = lake.startGateway(Map.of());
-          var client = GatewayFixture.client(told.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+          var client =
+              GatewayFixture.client(told.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
         lake.deleteAll(client, "h/b");
       }
       assertThat(batches).hasValue(1);

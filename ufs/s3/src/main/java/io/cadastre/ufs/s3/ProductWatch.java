@@ -13,7 +13,11 @@ final class ProductWatch implements ExecutionInterceptor {
   ProductWatch(S3Options options) {
     product =
         new AtomicReference<>(
-            options.endpoint().map(S3Product::ofEndpoint).orElse(S3Product.OTHER).and(options.product()));
+            options
+                .endpoint()
+                .map(S3Product::ofEndpoint)
+                .orElse(S3Product.OTHER)
+                .and(options.product()));
   }
 
   S3Product product() {

@@ -1,8 +1,8 @@
 package io.cadastre.ufs.s3;
 
-import io.cadastre.core.bucket.S3Product;
 import io.cadastre.core.bucket.AwsHosts;
 import io.cadastre.core.bucket.KeyOrder;
+import io.cadastre.core.bucket.S3Product;
 import io.cadastre.core.config.ByteSizeType;
 import io.cadastre.core.config.DurationType;
 import io.cadastre.core.config.ValueType;
@@ -63,7 +63,9 @@ public record S3Options(
     boolean requesterPays,
     boolean hidesFolderMarkers,
     Conditions conditions,
-    String ranges, S3Product product, Encryption encryption,
+    String ranges,
+    S3Product product,
+    Encryption encryption,
     Optional<String> acl,
     StorePrices prices) {
   static final String ENDPOINT = "s3.endpoint";
@@ -105,7 +107,9 @@ public record S3Options(
           REQUESTER_PAYS,
           HIDE_FOLDER_MARKERS,
           CONDITIONS,
-          KeyOrder.OPTION, S3Product.OPTION, Encryption.ALGORITHM,
+          KeyOrder.OPTION,
+          S3Product.OPTION,
+          Encryption.ALGORITHM,
           Encryption.KEY,
           CannedAcl.OPTION,
           PRICES);
@@ -181,7 +185,9 @@ public record S3Options(
         bool(settings, REQUESTER_PAYS).orElse(false),
         bool(settings, HIDE_FOLDER_MARKERS).orElse(false),
         conditions(settings),
-        ranges(settings), product(settings), Encryption.of(settings),
+        ranges(settings),
+        product(settings),
+        Encryption.of(settings),
         settings.option(CannedAcl.OPTION).map(CannedAcl::parse),
         prices(settings, endpoint.isEmpty() ? "aws" : "none"));
   }
@@ -295,7 +301,8 @@ public record S3Options(
 
   private static S3Product product(UfsSettings settings) {
     String text = settings.option(S3Product.OPTION).orElse("auto");
-    return S3Product.ofOption(text).orElseThrow(() -> bad(S3Product.OPTION, text, "auto, ozone, google or other"));
+    return S3Product.ofOption(text)
+        .orElseThrow(() -> bad(S3Product.OPTION, text, "auto, ozone, google or other"));
   }
 
   private static StorePrices prices(UfsSettings settings, String otherwise) {
@@ -363,7 +370,10 @@ public record S3Options(
         requesterPays,
         hidesFolderMarkers,
         conditions,
-        ranges, product, encryption, acl,
+        ranges,
+        product,
+        encryption,
+        acl,
         prices);
   }
 

@@ -206,7 +206,8 @@ class RealDirectoriesTest {
   void anOptionNamesOzoneBehindAProxyThatHidesIt() {
     s3.between((request, plain) -> tree.serve(request));
     tree.write("from/a");
-    try (UnderFileSystem named = s3.open("", Map.of("s3.retries.max", "0", "s3.product", "Ozone"))) {
+    try (UnderFileSystem named =
+        s3.open("", Map.of("s3.retries.max", "0", "s3.product", "Ozone"))) {
       assertFails(Kind.REFUSED, "colon", () -> named.rename("from", "12:00", null, soon()));
     }
     assertThatThrownBy(() -> s3.open("", Map.of("s3.product", "minio")))

@@ -178,19 +178,18 @@ record ObjectWrites(Mounts mounts, Store store, Uploads uploads, ObjectReads rea
                       targets ->
                           store
                               .identify(call, targets.get(0).mount())
-                              .thenCompose(
-                                  product -> deleteAll(call, targets, objects, quiet, product)));
+                              .thenCompose(identified -> deleteAll(call, targets, objects, quiet)));
             });
   }
 
   private CompletableFuture<Void> deleteAll(
-      S3Call call, List<Target> targets, List<Xml> objects, boolean quiet, S3Product product) {
+      S3Call call, List<Target> targets, List<Xml> objects, boolean quiet) {
     if (objects.stream().anyMatch(ObjectWrites::isConditional)) {
-      targets.forEach(target -> requireConditions(target, product));
+      targets.forEach(target -> requireConditions(target, store.productFor(target.mount())));
     }
     boolean versions = objects.stream().anyMatch(object -> !object.children("VersionId").isEmpty());
     Write write = new Write(store, call, targets, versions, Optional.empty());
-    if (product.mayBeOzone()) {
+    if (targets.stream().anyMatch(target -> store.productFor(target.mount()).mayBeOzone())) {
       // Its own DeleteObjects would also remove the keys below these, which nobody has checked.
       return write.deleteEach(objects, quiet);
     }

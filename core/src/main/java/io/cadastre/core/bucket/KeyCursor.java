@@ -118,7 +118,7 @@ public final class KeyCursor<T> {
   public List<Entry<T>> accept(ListedPage<T> page) {
     if (!checks.isEmpty()) {
       MixedOrderCheck check = checks.remove();
-      check.accept(page);
+      check.accept(page, order.product());
       if (page.truncated()) {
         order.warnOfHiddenKey(check.stem());
       }
@@ -136,7 +136,7 @@ public final class KeyCursor<T> {
       listings.clear();
       startWalk(page.entries().isEmpty() ? "" : last(page.entries()).key());
     } else {
-      if (order.mixesOrders()) {
+      if (order.product().mayBeOzone()) {
         checks.addAll(MixedOrderCheck.of(query(), page));
       }
       listings.element().accept(page);

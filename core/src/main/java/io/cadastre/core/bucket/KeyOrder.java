@@ -48,7 +48,7 @@ public final class KeyOrder {
   private final AtomicLong occasions = new AtomicLong();
   private final AtomicBoolean warned = new AtomicBoolean();
   private volatile boolean byKey;
-  private volatile boolean mixesOrders;
+  private volatile S3Product product = S3Product.OTHER;
   private volatile String crowdedStem;
 
   /**
@@ -67,12 +67,12 @@ public final class KeyOrder {
 
   /** Takes what a response has shown about the server, before a cursor gets that response. */
   public void learn(S3Product product) {
-    mixesOrders = product.mayBeOzone();
+    this.product = product;
   }
 
-  /** See {@link MixedOrderCheck}. */
-  boolean mixesOrders() {
-    return mixesOrders;
+  /** Decides whether listings need a {@link MixedOrderCheck}. */
+  S3Product product() {
+    return product;
   }
 
   /** A {@link MixedOrderCheck} has filled its page, from which Ozone may have cut one key. */

@@ -39,13 +39,19 @@ record MixedOrderCheck(ListQuery listing, String stem) {
   }
 
   /**
-   * @throws InvalidListingException if the response has two entries whose orders disagree
+   * Ozone cannot list two entries whose orders disagree, however it returns them here. An unknown
+   * server may list them correctly, so it fails only if it returns them in UTF-16 order.
+   *
+   * @throws InvalidListingException if the store cannot list such a pair
    */
-  void accept(ListedPage<?> page) {
-    List<String> entries = page.entries().stream().map(e -> entryOf(e.key())).sorted().toList();
+  void accept(ListedPage<?> page, S3Product product) {
+    Stream<String> received = page.entries().stream().map(entry -> entryOf(entry.key()));
+    List<String> entries = (product == S3Product.OZONE ? received.sorted() : received).toList();
     for (int i = 1; i < entries.size(); i++) {
-      if (compareNames(entries.get(i - 1), entries.get(i)) > 0) {
-        throw Pages.disorder("lists '" + entries.get(i) + "' after '" + entries.get(i - 1) + "'");
+      String first = entries.get(i - 1);
+      String second = entries.get(i);
+      if (first.compareTo(second) < 0 && compareNames(first, second) > 0) {
+        throw Pages.disorder("lists '" + second + "' after '" + first + "'");
       }
     }
   }

@@ -162,10 +162,23 @@ class KeyCursorTest {
         .isInstanceOf(InvalidListingException.class);
   }
 
-  /** The delimited listing shows one entry, and a flat one shows these keys. */
+  @Test
+  void anUnknownServerIsRefusedOnlyIfItSortsLikeOzone() {
+    String emoji = "r/\ud83d\ude00";
+    String fullwidth = "r/\uff5e";
+    assertThat(listOn(S3Product.UNKNOWN, emoji, fullwidth, emoji)).containsExactly(emoji);
+    assertThatThrownBy(() -> listOn(S3Product.UNKNOWN, emoji, emoji, fullwidth))
+        .isInstanceOf(InvalidListingException.class);
+  }
+
   private static List<String> listOnOzone(String shown, String... keys) {
+    return listOn(S3Product.OZONE, shown, keys);
+  }
+
+  /** The delimited listing shows one entry, and a flat one shows these keys. */
+  private static List<String> listOn(S3Product product, String shown, String... keys) {
     KeyOrder order = verified();
-    order.learn(S3Product.OZONE);
+    order.learn(product);
     KeyCursor<String> cursor = KeyCursor.children(order, ROOT, "");
     List<String> listed = new ArrayList<>();
     while (!cursor.ended()) {

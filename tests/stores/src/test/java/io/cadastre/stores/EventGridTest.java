@@ -199,6 +199,7 @@ class EventGridTest {
     put("top/root/n/e/swapped");
     report("DirectoryRenamed", "top", "staging");
     assertThat(paths()).contains("/m/n/e/swapped");
+    assertThat(check()).containsEntry("long writes", MountCheck.Status.WARNING);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.client.MountChanges;
+import io.cadastre.client.MountOptions;
 import io.cadastre.ufs.s3.DirectoryBucket;
 import io.cadastre.ufs.s3.MemoryBucket;
 import io.cadastre.ufs.s3.MemoryS3;
@@ -13,10 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 
 /** The gateway in front of a {@link DirectoryBucket}. */
 class GatewayDirectoriesTest {
@@ -103,6 +106,30 @@ class GatewayDirectoriesTest {
       server.between(TREE);
       nameProduct("auto");
     }
+  }
+
+  @Test
+  void aBatchAcrossMountsIsSplitIfOneOfThemMayBeOzone() {
+    TREE.write(ROOT + "x/a", "second/name/f");
+    server.between((request, plain) -> TREE.serve(request));
+    nameProduct("other");
+    MountOptions options = MountOptions.DEFAULT.withWritable(true).withProperties(store.options());
+    lake.master.client().mount("/second", "s3://" + lake.bucket + "/second", options);
+    try (var gateway = lake.startGateway(Map.of());
+        var s3 =
+            GatewayFixture.client(gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+      List<ObjectIdentifier> both =
+          Stream.of(ROOT + "x/a", "second/name")
+              .map(key -> ObjectIdentifier.builder().key(key).build())
+              .toList();
+      s3.deleteObjects(
+          request -> request.bucket(lake.bucket).delete(delete -> delete.objects(both)));
+    } finally {
+      server.between(TREE);
+      nameProduct("auto");
+    }
+    assertThat(keys("x/")).containsExactly("x/");
+    assertThat(BUCKET.objects("second/")).containsKey("second/name/f");
   }
 
   private static void nameProduct(String name) {

@@ -89,7 +89,7 @@ public final class MountOperation implements Operation {
   @Override
   public Plan plan(PlanContext context) {
     Permissions.checkSuperuser(context.caller(), "mount a store");
-    MountRules.checkExclusions(options, context.view().formatLevel());
+    MountRules.checkOptionLevels(options, context.view().formatLevel());
     if (setsOwnership()) {
       MountOwnership.requireLevel(context.view().formatLevel());
     }

@@ -1,6 +1,7 @@
 package io.cadastre.server.namespace.operation;
 
 import io.cadastre.core.api.ErrorInfos;
+import io.cadastre.core.bucket.S3Product;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountOption;
@@ -14,12 +15,20 @@ import io.cadastre.server.mount.InactiveMounts;
 import io.cadastre.server.mount.NameStates;
 import io.cadastre.ufs.spi.UfsLocation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What mounts forbid. Stateless. */
 final class MountRules {
+  private static final Map<String, Integer> OPTION_LEVELS =
+      Map.of(
+          MountOption.EXCLUDE,
+          FormatVersion.EXCLUSIONS,
+          S3Product.OPTION,
+          FormatVersion.OBJECT_STORES);
+
   private MountRules() {}
 
   /**
@@ -100,19 +109,22 @@ final class MountRules {
   }
 
   /**
-   * Checks that the cluster supports the exclusions among options that are being set.
+   * Refuses the options that a master of an earlier release would ignore or reject.
    *
    * @throws MetadataException UNSUPPORTED
    */
-  static void checkExclusions(List<MountOption> set, long formatLevel) {
-    if (formatLevel < FormatVersion.EXCLUSIONS && exclusions(set).findAny().isPresent()) {
-      throw new MetadataException(
-          ErrorCode.UNSUPPORTED,
-          "The option "
-              + MountOption.EXCLUDE
-              + " needs format level "
-              + FormatVersion.EXCLUSIONS
-              + "; upgrade all masters first");
+  static void checkOptionLevels(List<MountOption> set, long formatLevel) {
+    for (MountOption option : set) {
+      int needed = OPTION_LEVELS.getOrDefault(option.name(), 0);
+      if (formatLevel < needed) {
+        throw new MetadataException(
+            ErrorCode.UNSUPPORTED,
+            "The option "
+                + option.name()
+                + " needs format level "
+                + needed
+                + "; upgrade all masters first");
+      }
     }
   }
 

@@ -95,7 +95,7 @@ public final class UpdateMountOperation implements Operation {
     if (setsInheritance()) {
       MountOwnership.requireLevel(context.view().formatLevel());
     }
-    MountRules.checkExclusions(set, context.view().formatLevel());
+    MountRules.checkOptionLevels(set, context.view().formatLevel());
     Map<String, String> options = new LinkedHashMap<>();
     mount.options().forEach(option -> options.put(option.name(), option.value()));
     set.forEach(option -> options.put(option.name(), option.value()));

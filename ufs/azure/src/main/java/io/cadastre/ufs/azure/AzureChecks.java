@@ -46,7 +46,14 @@ record AzureChecks(Container container, UnderFileSystem store, CheckRun run) {
     if (!container.hasDirectories()) {
       run.check("ranges", this::ranges);
     }
-    if (webhook && !container.hasDirectories()) {
+    if (webhook && container.hasDirectories()) {
+      run.check(
+          "long writes",
+          deadline ->
+              Finding.warning(
+                  "With a hierarchical namespace, a copy can send its event before it has finished, and a flush sends none until the file is closed",
+                  "If programs copy or append there, give the mount a sync interval or a schedule"));
+    } else if (webhook) {
       run.check(
           "dfs writes",
           deadline ->

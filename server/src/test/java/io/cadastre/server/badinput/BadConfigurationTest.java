@@ -243,8 +243,8 @@ class BadConfigurationTest {
    * denied".
    */
   @Test
-  @Tag("bad-input:config.unreadable")
   @Needs(Tool.SETPRIV)
+  @Tag("bad-input:config.unreadable")
   void aFileThatMayNotBeRead(@TempDir Path other) throws Exception {
     MasterProgram nobody = MasterProgram.asNobody(other);
     Path closed = Files.writeString(other.resolve("closed.properties"), "");

@@ -497,8 +497,8 @@ class BadStorageTest {
    * must belong to the user who runs the master".
    */
   @Test
-  @Tag("bad-input:disk.closed")
   @Needs(Tool.SETPRIV)
+  @Tag("bad-input:disk.closed")
   void aStorageThatMayNotBeRead(@TempDir Path other) throws Exception {
     MasterProgram nobody = MasterProgram.asNobody(other);
     Path closed = other.resolve("closed");

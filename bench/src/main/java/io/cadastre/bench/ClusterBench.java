@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The bench of a whole cluster; see docs/reference/performance.md for how to read it. With batches,
+ * The bench of a whole cluster; see docs/internals/benchmarks.md for how to read it. With batches,
  * a caller sends 100 operations together and waits for all responses. The rate of a listing counts
  * entries. The columns "leader", "follow" and "client" are CPU time for each operation.
  */

@@ -15,6 +15,8 @@
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-local</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-s3</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-ufs-s3</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-client-runtime</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cadastre</groupId><artifactId>cadastre-core</artifactId><type>test-jar</type><scope>test</scope></dependency>

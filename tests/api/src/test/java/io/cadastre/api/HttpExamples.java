@@ -3,9 +3,12 @@ package io.cadastre.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.client.MountOptions;
 import io.cadastre.core.json.JsonReader;
 import io.cadastre.core.testing.Waits;
 import io.cadastre.server.testing.TestMaster;
+import io.cadastre.ufs.s3.MemoryBucket;
+import io.cadastre.ufs.s3.MemoryS3;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,6 +45,7 @@ final class HttpExamples {
 
       examples.mounts(Files.createDirectory(directory.resolve("store")));
       examples.cluster();
+      examples.batches();
     }
   }
 
@@ -108,6 +112,30 @@ final class HttpExamples {
     feeds();
     post("/v1/mounts/remove", "{'path':'/m'}");
     post("/v1/attributes", "{'path':'/d','mode':'0700','recursive':true}");
+  }
+
+  private void batches() throws Exception {
+    MemoryBucket bucket = new MemoryBucket();
+    try (MemoryS3 server = new MemoryS3(bucket)) {
+      Map<String, String> options =
+          Map.of(
+              "s3.endpoint",
+              server.endpoint().toString(),
+              "s3.region",
+              "us-east-1",
+              "s3.anonymous",
+              "true");
+      master
+          .client()
+          .mount(
+              "/b", "s3://bucket", MountOptions.DEFAULT.withWritable(true).withProperties(options));
+      String paths = "{'paths':['/b/f','/b/g']}";
+      post("/v1/batch/create", paths);
+      bucket.write("f", new byte[1]);
+      bucket.write("g", new byte[1]);
+      post("/v1/batch/complete", paths);
+      post("/v1/batch/delete", paths);
+    }
   }
 
   private void cluster() throws Exception {

@@ -51,11 +51,11 @@ JOBS = [
     Job("spark_scan", "Spark reads 400 files", "java", "read"),
     Job("spark_wide", "Spark queries the wide table", "java", "wide"),
     Job("spark_write", "Spark writes 20 partitions", "java", "write", ("bare", "magic", "cadastre")),
-    Job("spark_overwrite", "Spark overwrites them", "java", "write"),
+    Job("spark_overwrite", "Spark overwrites 20 partitions", "java", "write"),
     Job("delta_write", "Delta writes 20 partitions", "java", "table"),
-    Job("delta_scan", "Delta reads them", "java", "table"),
+    Job("delta_scan", "Delta reads 20 partitions", "java", "table"),
     Job("iceberg_write", "Iceberg writes 20 partitions", "java", "table"),
-    Job("iceberg_scan", "Iceberg reads them", "java", "table"),
+    Job("iceberg_scan", "Iceberg reads 20 partitions", "java", "table"),
     Job("trino_scan", "Trino reads 400 files", "trino", "read", ("bare", "cadastre", "gateway")),
 ]
 

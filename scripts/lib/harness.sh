@@ -162,7 +162,9 @@ run_tests() { # modules, classes or patterns separated by commas, options of Mav
     "-Dsurefire.reportNameSuffix=$REPORT_SUFFIX" "$@" 2>&1 | tee "$WORK/out" | sed -un 's/^PROGRESS /  /p' || code=$?
   find "$ROOT" -path "*/target/surefire-reports/*-$REPORT_SUFFIX.*" -exec mv -f {} "$WORK" \;
   if [ "$code" -ne 0 ]; then
-    grep -E 'ERROR|FAIL' "$WORK/out" | head -n 40
+    # The lines of a message after its first have no prefix.
+    awk '/^\[(INFO|WARNING)\]/ { shown = 0 } /ERROR|FAIL/ { shown = 1 } /Failed to execute goal.*test failures/ { exit }
+      shown && !/^\tat (org\.junit|java\.base)/ && ++lines <= 200' "$WORK/out"
     return 1
   fi
   while read -r -d , class; do

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.cadastre.client.ListOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.core.inode.proto.InodeKind;
 import io.cadastre.core.net.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,10 +40,6 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Kills gateway processes during writes of every kind. The check gateway-kills runs it. */
-@EnabledIfSystemProperty(
-    named = "cadastre.gateway.kills",
-    matches = "[0-9]+",
-    disabledReason = "scripts/check gateway-kills runs it")
 class GatewayKillsTest {
   private static final int WRITERS = 6;
 
@@ -51,6 +52,10 @@ class GatewayKillsTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
+  @EnabledIfSystemProperty(
+      named = "cadastre.gateway.kills",
+      matches = "[0-9]+",
+      disabledReason = "scripts/check gateway-kills runs it")
   void listingsEqualTheBucketAfterEveryKill(@TempDir Path directory) throws Exception {
     int kills = Integer.getInteger("cadastre.gateway.kills");
     try (S3StoreFixture store = new S3StoreFixture(directory.resolve("store"));
@@ -76,6 +81,42 @@ class GatewayKillsTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  @Test
+  void aWriterMayEndWithAResponseWithoutItsBodyButNotWithAnErrorResponse() throws IOException {
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean refused = exchange.getRequestURI().getPath().endsWith("refused");
+          exchange.sendResponseHeaders(refused ? 500 : 200, refused ? -1 : 100);
+          exchange.getResponseBody().flush();
+          exchange.close();
+        });
+    server.start();
+    URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    try (S3Client s3 = GatewayFixture.client(endpoint, "id", "secret")) {
+      Function<String, CompletableFuture<Void>> writer =
+          key ->
+              CompletableFuture.runAsync(
+                  () -> s3.createMultipartUpload(r -> r.bucket("lake").key(key)));
+      assertLostConnection(writer.apply("truncated"));
+      assertThatThrownBy(() -> assertLostConnection(writer.apply("refused")))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContaining("S3Exception");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  /**
+   * The SDK throws UncheckedIOException if the connection ends between the headers and the body.
+   */
+  private static void assertLostConnection(CompletableFuture<Void> writer) {
+    assertThatThrownBy(writer::join)
+        .cause()
+        .isInstanceOfAny(SdkClientException.class, UncheckedIOException.class);
   }
 
   private void killDuringWrites(Path directory, int round) throws Exception {
@@ -114,8 +155,7 @@ class GatewayKillsTest {
         lake.list(lake.s3, round + "/");
       }
       gateway.destroyForcibly().waitFor();
-      writers.forEach(
-          writer -> assertThatThrownBy(writer::join).hasCauseInstanceOf(SdkClientException.class));
+      writers.forEach(GatewayKillsTest::assertLostConnection);
     } finally {
       gateway.destroyForcibly();
     }

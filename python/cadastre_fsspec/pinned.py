@@ -33,7 +33,10 @@ def get(driver: Any, path: str, span: Optional[Span] = None, **conditions: str) 
         finally:
             response["Body"].close()
 
-    data, response = sync(driver.loop, _error_wrapper, attempt, retries=driver.retries)
+    try:
+        data, response = sync(driver.loop, _error_wrapper, attempt, retries=driver.retries)
+    except FileNotFoundError as error:  # The store's message does not name the key.
+        raise FileNotFoundError(path) from error.__cause__
     etag = response.get("ETag", "")
     if not response.get("ContentRange"):  # The store has ignored the range, if there was one.
         return data[span[0]:span[1]] if span else data, Version(len(data), etag)

@@ -84,6 +84,14 @@ def test_a_deleted_object_fails_the_first_read(fs: CadastreFileSystem, bucket: P
     assert not fs.exists(bucket.path + "/a")
 
 
+@pytest.mark.parametrize("read", READS)
+def test_the_error_names_a_deleted_object(fs: CadastreFileSystem, bucket: Place, tmp_path: Path, read: Read) -> None:
+    fill(fs, bucket, "deleted", "other")
+    bucket.store.rm_file(bucket.store_path + "/deleted")
+    with pytest.raises(FileNotFoundError, match="/deleted"):
+        read(fs, bucket.path + "/deleted", tmp_path)
+
+
 @pytest.mark.usefixtures("ignoring_conditions")
 def test_versions_are_not_mixed_in_a_store_that_ignores_conditions(fs: CadastreFileSystem, bucket: Place) -> None:
     fill(fs, bucket, "old old")

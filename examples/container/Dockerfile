@@ -9,7 +9,7 @@ RUN command -v curl || { apt-get update && apt-get install -y --no-install-recom
 COPY bin /opt/cadastre/bin
 COPY conf /opt/cadastre/conf
 COPY lib /opt/cadastre/lib
-COPY LICENSE NOTICE README /opt/cadastre/
+COPY LICENSE NOTICE README THIRD-PARTY-LICENSES /opt/cadastre/
 
 # The user needs a name because the Hadoop client looks it up. Group 0 has write access because some platforms, such as
 # OpenShift, run containers with an arbitrary user id in that group.

@@ -58,6 +58,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>src/dist/THIRD-PARTY-LICENSES</source>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/dist/README</source>
       <outputDirectory>.</outputDirectory>
       <filtered>true</filtered>

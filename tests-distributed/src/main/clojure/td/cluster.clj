@@ -151,7 +151,7 @@
 
 (defn- signal! [{:keys [process]} signal]
   (let [^Process p @process
-        kill (.start (ProcessBuilder. ^java.util.List ["kill" (str "-" signal) (str (.pid p))]))]
+        kill (.start (ProcessBuilder. ^java.util.List ["sh" "-c" (str "kill -" signal " " (.pid p))]))]
     (when-not (and (.waitFor kill 600 TimeUnit/SECONDS) (zero? (.exitValue kill)))
       (throw (IllegalStateException. (str "cannot send " signal " to " (.pid p)))))))
 

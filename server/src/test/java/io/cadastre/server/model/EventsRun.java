@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * Verifies store events with the default settings. For as many seconds as the run has operations,
  * events are late and come in bursts, and must raise no alarm. Then the mount is idle, its events
- * stop, and they return.
+ * stop, some of them return, and all of them return.
  */
 final class EventsRun implements Run {
   private static final String NAME = "verified";
@@ -41,6 +41,9 @@ final class EventsRun implements Run {
   private static final int MAX_DELAY_SECONDS = 100;
   private static final int IDLE_MINUTES = 2;
   private static final int NOTICE_SECONDS = 300;
+
+  /** Longer than the 4 minutes without evidence after which a source recovers. */
+  private static final int LOSSY_MINUTES = 6;
 
   /** An event that the store sends at a virtual time. */
   private record Event(long nanos, String key, Scope scope) {}
@@ -89,6 +92,7 @@ final class EventsRun implements Run {
       healthy();
       idle();
       String unread = stopped();
+      lossy();
       returned(unread);
       world.checkHalted();
       return Optional.empty();
@@ -189,18 +193,45 @@ final class EventsRun implements Run {
         "the fallback interval applies",
         65,
         () -> names(other, ReadOptions.DEFAULT).contains("silent"));
-    store.write(unread + "/last", 1);
     return unread;
   }
 
+  /** A source that delivers some events and loses others must not recover. */
+  private void lossy() {
+    for (int second = 0; second < 60 * LOSSY_MINUTES; second += 10) {
+      if (second % 60 == 0) {
+        store.write("table/p0/lost" + second, 1);
+        writeWithEvent();
+      }
+      names("table/p0", ReadOptions.DEFAULT);
+      pass(10);
+      require(isWarned(), "a source that still loses changes has recovered");
+    }
+  }
+
+  /**
+   * A sample may find a change from the outage after the first event. The leader cannot tell it
+   * from a new loss, and waits for a later event, so the writer continues.
+   */
   private void returned(String unread) {
-    store.write("table/p3/again", 1);
-    store.events().changed("table/p3/again", Scope.ENTRY, true);
-    await("the source recovers", 2 * NOTICE_SECONDS, () -> !isWarned());
+    store.write(unread + "/last", 1);
+    await(
+        "the source recovers",
+        2 * NOTICE_SECONDS,
+        () -> {
+          writeWithEvent();
+          return !isWarned();
+        });
     require(
         names(unread, ReadOptions.DEFAULT.withSyncIntervalMillis(-1))
             .containsAll(List.of("silent", "last")),
         "the gap is still open");
+  }
+
+  private void writeWithEvent() {
+    String key = "table/p3/again" + written++;
+    store.write(key, 1);
+    store.events().changed(key, Scope.ENTRY, true);
   }
 
   private void await(String what, int seconds, BooleanSupplier condition) {

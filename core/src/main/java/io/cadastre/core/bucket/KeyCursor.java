@@ -237,12 +237,23 @@ public final class KeyCursor<T> {
     if (isPassed(common != null ? common : entry.key())) {
       return;
     }
-    if (entry.object() == null && (common == null || listing.isGuess(entry))) {
+    if (entry.object() == null && common == null) {
       enter(listing, entry.key(), listing.isGuess(entry));
+    } else if (entry.object() == null && mayLackKeys(listing, entry)) {
+      // A range that starts inside the common prefix would omit it.
+      listings.push(Pages.directory(entry.key(), ""));
     } else {
       entries.add(common != null ? new Entry<>(common, null) : entry);
       position = last(entries).key();
     }
+  }
+
+  /**
+   * Whether a directory needs a key to yield a common prefix. SeaweedFS and MinIO can list
+   * directories without keys, but only for the delimiter {@code /}.
+   */
+  private boolean mayLackKeys(Pages<T> listing, Entry<T> directory) {
+    return listing.isGuess(directory) || (listing.isDirectory() && !delimiter.equals("/"));
   }
 
   private void enter(Pages<T> parent, String directory, boolean guessed) {

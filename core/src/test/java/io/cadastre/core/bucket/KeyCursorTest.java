@@ -125,6 +125,35 @@ class KeyCursorTest {
     }
   }
 
+  /** SeaweedFS lists an empty directory, and MinIO one that has only delete markers. */
+  @ParameterizedTest
+  @EnumSource(Kind.class)
+  void aDirectoryWithoutKeysYieldsNoCommonPrefixForAnotherDelimiter(Kind kind) {
+    List<String> keys = List.of("r/a/1", "r/a/2", "r/b-c/1", "r/d-f/g/1", "r/e", "r/x-y");
+    List<String> former = List.of("r/c-d/e/1", "r/d-e/1", "r/f/g-h/1", "r/z-z/1");
+    ModelStore store = new ModelStore(kind, keys, 2);
+    ModelStore withEmptyDirectories =
+        new ModelStore(kind, Stream.concat(keys.stream(), former.stream()).toList(), 2);
+
+    for (Trust trust : List.of(Trust.VERIFIED, Trust.NONE)) {
+      KeyCursor<String> cursor = KeyCursor.of(new KeyOrder(ROOT, trust), ROOT, "-", "r/a/1", 2);
+      List<String> listed = new ArrayList<>();
+      for (int requests = 0; !cursor.ended(); requests++) {
+        assertThat(requests).isLessThan(100);
+        ListQuery query = cursor.query();
+        ListedPage<String> page =
+            (query.delimiter().equals("/") ? withEmptyDirectories : store).list(query);
+        List<Entry<String>> entries = new ArrayList<>(page.entries());
+        entries.removeIf(entry -> former.contains(entry.key()));
+        cursor
+            .accept(new ListedPage<>(entries, page.truncated(), page.token()))
+            .forEach(entry -> listed.add(entry.key()));
+      }
+
+      assertThat(listed).as("%s", trust).containsExactly("r/a/2", "r/b-", "r/d-", "r/e", "r/x-");
+    }
+  }
+
   @Test
   void aPageThatIsNotAfterThePreviousOneIsRefused() {
     KeyCursor<String> cursor = KeyCursor.of(new KeyOrder(ROOT, Trust.FULL), ROOT, "", "", 1);

@@ -11,6 +11,7 @@ import io.cadastre.ufs.s3.RealS3;
 import io.cadastre.ufs.s3.RealS3.Limit;
 import io.cadastre.ufs.s3.S3Server;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -68,6 +70,8 @@ class GatewayListingsTest {
 
   private static final List<String> NO_PATHS =
       List.of("odd/a//b", "odd/c/../d", "odd/d/./e", "odd/e/" + "n".repeat(300));
+
+  private static final Listed END = new Listed(List.of("truncated: false"), null);
 
   private record Query(boolean v2, String prefix, String delimiter, String after, int limit) {}
 
@@ -129,7 +133,8 @@ class GatewayListingsTest {
   private void compareListings(Path directory, BucketFixture store) throws IOException {
     try (GatewayFixture started = new GatewayFixture(directory, store, store.options());
         S3Client writer =
-            S3Server.client(started.gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET)) {
+            S3Server.client(started.gateway.url(), GatewayFixture.ADMIN, GatewayFixture.SECRET);
+        S3Client outsideWriter = S3Server.client(URI.create(store.options().get("s3.endpoint")))) {
       lake = started;
       int requests = compare(new Query(true, ROOT, "", null, 1_000));
       lake.load();
@@ -139,7 +144,7 @@ class GatewayListingsTest {
           change(writer);
         }
         if (random.nextInt(25) == 0) {
-          changeState();
+          changeState(outsideWriter);
         }
         requests += compare(newQuery());
       }
@@ -167,15 +172,23 @@ class GatewayListingsTest {
     objects.clear();
     int index = random.nextInt(oddKeys.size(), keys.size());
     if (random.nextBoolean()) {
-      lake.deleteAll(writer, keys.get(index));
+      delete(writer, keys.get(index));
       keys.set(index, newKey());
     }
     String key = keys.get(index);
-    lake.put(writer, key, (ROOT + key).endsWith("/") ? "" : "" + random.nextInt());
+    // The gateway refuses to write an excluded name.
+    if (!isExcluded(key)) {
+      lake.put(writer, key, (ROOT + key).endsWith("/") ? "" : "" + random.nextInt());
+    }
+  }
+
+  private boolean isExcluded(String key) {
+    String pattern = excluded.replace(".", "\\.").replace("*", ".*");
+    return !excluded.isEmpty() && Stream.of(key.split("/")).anyMatch(name -> name.matches(pattern));
   }
 
   /** Excludes a name, keeps a directory or leaves a file incomplete. No page may change by that. */
-  private void changeState() {
+  private void changeState(S3Client outsideWriter) {
     MetadataClient client = lake.master.client();
     String path = "/m/" + any(NAMES) + "/" + any(NAMES);
     switch (random.nextInt(5)) {
@@ -187,12 +200,12 @@ class GatewayListingsTest {
                 ? MountChanges.NONE.withRemove(List.of("exclude"))
                 : MountChanges.NONE.withSet(Map.of("exclude", excluded)));
       }
-      case 1 -> keepWithoutKeys(client, "kept-" + random.nextInt(1_000_000) + "x");
+      case 1 -> keepWithoutKeys(client, outsideWriter, "kept-" + random.nextInt(1_000_000) + "x");
       case 2 -> {
         String key = "open-" + random.nextInt(1_000_000) + "x";
         client.createFile("/m/" + key);
         if (random.nextBoolean()) {
-          lake.put(lake.bare, key, "written");
+          lake.put(outsideWriter, key, "written");
           client.invalidate(List.of("/m/" + key), false);
         }
         keys.add(key);
@@ -203,13 +216,28 @@ class GatewayListingsTest {
     objects.clear();
   }
 
-  private void keepWithoutKeys(MetadataClient client, String name) {
-    lake.put(lake.bare, name + "/f", "");
+  private void keepWithoutKeys(MetadataClient client, S3Client outsideWriter, String name) {
+    lake.put(outsideWriter, name + "/f", "");
     client.invalidate(List.of("/m/" + name), true);
     client.setAttributes("/m/" + name, AttributeChanges.NONE.mode(0700));
-    lake.deleteAll(lake.bare, name + "/f");
+    delete(outsideWriter, name + "/f");
     client.invalidate(List.of("/m/" + name), true);
     keys.add(name + "/f");
+  }
+
+  /** Leaves no empty directory, because the plain listing would not show it. */
+  private void delete(S3Client client, String key) {
+    lake.deleteAll(client, key);
+    if (limits.test(Limit.KEEPS_EMPTY_DIRECTORIES)) {
+      objects.clear();
+      for (int end = key.lastIndexOf('/'); end >= 0; end = key.lastIndexOf('/', end - 1)) {
+        String directory = key.substring(0, end + 1);
+        if (objects().keySet().stream().noneMatch(other -> other.startsWith(ROOT + directory))) {
+          lake.deleteAll(client, directory);
+        }
+      }
+      objects.clear();
+    }
   }
 
   private String startOf(String key) {
@@ -260,7 +288,11 @@ class GatewayListingsTest {
       List<String> expected = new ArrayList<>();
       folded.get(false).forEach(key -> expected.add(objects().get(key)));
       expected.addAll(folded.get(true));
-      expected.add("truncated: " + !rest.isEmpty());
+      boolean emptyPageFollows =
+          rest.isEmpty()
+              && limits.test(Limit.TRUNCATES_LAST_PAGE)
+              && isFullLastPage(actual, limit, next -> page(query, next));
+      expected.add("truncated: " + (!rest.isEmpty() || emptyPageFollows));
       pages++;
       assertThat(actual.entries())
           .as("seed %d, page %d of %s", SEED, pages, query)
@@ -268,6 +300,25 @@ class GatewayListingsTest {
       token = actual.next();
     } while (token != null && pages < MAX_PAGES);
     return pages;
+  }
+
+  /** Whether a truncated page is full, and only the end of the listing follows it. */
+  private static boolean isFullLastPage(Listed page, int limit, Function<String, Listed> next) {
+    return page.next() != null
+        && page.entries().size() == limit + 1
+        && next.apply(page.next()).equals(END);
+  }
+
+  @Test
+  void onlyAFullPageBeforeTheEndMayBeTruncatedWithoutFurtherKeys() {
+    Listed page = new Listed(List.of("a/", "truncated: true"), "a/");
+    Listed invented = new Listed(List.of("b/", "truncated: false"), null);
+    Listed endless = new Listed(List.of("truncated: true"), "a/");
+
+    assertThat(isFullLastPage(page, 1, token -> END)).isTrue();
+    assertThat(isFullLastPage(page, 2, token -> END)).isFalse();
+    assertThat(isFullLastPage(page, 1, token -> invented)).isFalse();
+    assertThat(isFullLastPage(page, 1, token -> endless)).isFalse();
   }
 
   /** Applies S3's rules to the plain listing, because stores differ in how they treat a start. */

@@ -19,6 +19,7 @@ import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.testing.FeedMirror;
 import io.cadastre.server.testing.MasterCluster;
 import io.cadastre.ufs.s3.RealS3;
+import io.cadastre.ufs.s3.RealS3.Limit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,13 +67,12 @@ class RealWebhookTest {
   void noChangeIsLostInAFailover(RealS3 kind, @TempDir Path directory) throws Exception {
     Assumptions.assumeTrue(kind != RealS3.SEAWEEDFS, "SeaweedFS has no bucket notifications");
     try (MasterCluster cluster = new MasterCluster(directory, PlantedBug.NONE, SETTINGS);
-        MetadataClient opened = cluster.client()) {
-      String place = cluster.place(0);
+        MetadataClient opened = cluster.client();
+        LoadBalancer balancer = new LoadBalancer(httpPorts(cluster))) {
+      int port =
+          kind.has(Limit.HANGS_ON_REFUSED_WEBHOOK) ? balancer.port() : httpPorts(cluster).get(0);
       Notifications notifications =
-          new Notifications(
-              kind,
-              "http://127.0.0.1" + place.substring(place.lastIndexOf(':')) + "/events/m",
-              SECRET);
+          new Notifications(kind, "http://127.0.0.1:" + port + "/events/m", SECRET);
       Path data = directory.resolve("store");
       try (RealStoreFixture started =
           new RealStoreFixture(data, kind.start(data, notifications.variables(data)), "lake")) {
@@ -102,6 +103,13 @@ class RealWebhookTest {
         timeWrites(kind);
       }
     }
+  }
+
+  private static List<Integer> httpPorts(MasterCluster cluster) {
+    return IntStream.range(0, MasterCluster.SIZE)
+        .mapToObj(cluster::place)
+        .map(place -> Integer.valueOf(place.substring(place.lastIndexOf(':') + 1)))
+        .toList();
   }
 
   private void mount(Path secret) {

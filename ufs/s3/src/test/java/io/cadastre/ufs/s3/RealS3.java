@@ -26,7 +26,11 @@ import software.amazon.awssdk.services.s3.S3Client;
  */
 public enum RealS3 {
   @Needs(Tool.MINIO)
-  MINIO(Limit.ONE_ENTRY_PER_NAME, Limit.ONLY_PATHS_AS_KEYS, Limit.CLOSES_AFTER_412) {
+  MINIO(
+      Limit.TRUNCATES_LAST_PAGE,
+      Limit.ONE_ENTRY_PER_NAME,
+      Limit.ONLY_PATHS_AS_KEYS,
+      Limit.CLOSES_AFTER_412) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
         throws IOException {
@@ -49,6 +53,7 @@ public enum RealS3 {
       Limit.BACKSLASH_IS_SLASH,
       Limit.NO_MARKER_COPIES,
       Limit.NO_VERSIONING,
+      Limit.KEEPS_EMPTY_DIRECTORIES,
       Limit.LISTS_BY_NAME) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
@@ -101,7 +106,8 @@ public enum RealS3 {
   },
 
   @Needs(Tool.CEPH)
-  CEPH(Limit.NO_CONDITIONAL_COPIES, Limit.NO_EMPTY_CHUNKED_UPLOADS) {
+  CEPH(
+      Limit.NO_CONDITIONAL_COPIES, Limit.NO_EMPTY_CHUNKED_UPLOADS, Limit.HANGS_ON_REFUSED_WEBHOOK) {
     @Override
     String launch(Path program, int port, int adminPort, ServerProcesses processes)
         throws IOException {
@@ -160,12 +166,18 @@ public enum RealS3 {
     NO_VERSIONING,
     /** Each directory is listed like a marker, outlives its last file, and has no colon. */
     REAL_DIRECTORIES,
+    /** A directory that has lost its last key stays in listings with the delimiter "/". */
+    KEEPS_EMPTY_DIRECTORIES,
+    /** A full page may be marked as truncated although no key follows. */
+    TRUNCATES_LAST_PAGE,
     /** An object keeps no Content-Type. */
     NO_CONTENT_TYPES,
     /**
      * A listing repeats or omits names that sort differently in the two, so Cadastre refuses it.
      */
     MIXES_UTF8_AND_UTF16,
+    /** If the webhook refuses connections, the server may stop posting until its restart. */
+    HANGS_ON_REFUSED_WEBHOOK,
     /** The server of the tests checks no signature. */
     ACCEPTS_ANY_KEY
   }

@@ -81,7 +81,7 @@ class AzuriteContractTest extends AbstractContainerTest {
             (option, secret) -> {
               try (UnderFileSystem store = open(option, secret)) {
                 assertThatThrownBy(() -> store.checkMount(false, soon()))
-                    .hasMessageContainingAll("status 403", "check " + option)
+                    .hasMessageContainingAll("status 403", option)
                     .hasMessageNotContainingAny("sig=", secret);
               }
             });

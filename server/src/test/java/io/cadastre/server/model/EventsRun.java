@@ -43,7 +43,10 @@ final class EventsRun implements Run {
   private static final int NOTICE_SECONDS = 300;
 
   /** Longer than the 4 minutes without evidence after which a source recovers. */
-  private static final int LOSSY_MINUTES = 6;
+  private static final int LOSSY_MINUTES = 5;
+
+  /** A read finds a lost change within about a minute, and it is evidence 2 minutes later. */
+  private static final int EVIDENCE_MINUTES = 3;
 
   /** An event that the store sends at a virtual time. */
   private record Event(long nanos, String key, Scope scope) {}
@@ -196,16 +199,21 @@ final class EventsRun implements Run {
     return unread;
   }
 
-  /** A source that delivers some events and loses others must not recover. */
+  /**
+   * A source that delivers some events and loses others must not recover. Its events begin when the
+   * losses are evidence, because the leader cannot tell them from late events before.
+   */
   private void lossy() {
-    for (int second = 0; second < 60 * LOSSY_MINUTES; second += 10) {
-      if (second % 60 == 0) {
-        store.write("table/p0/lost" + second, 1);
+    for (int minute = 0; minute < EVIDENCE_MINUTES + LOSSY_MINUTES; minute++) {
+      store.write("table/p0/lost" + minute, 1);
+      if (minute >= EVIDENCE_MINUTES) {
         writeWithEvent();
       }
-      names("table/p0", ReadOptions.DEFAULT);
-      pass(10);
-      require(isWarned(), "a source that still loses changes has recovered");
+      for (int second = 0; second < 60; second += 10) {
+        names("table/p0", ReadOptions.DEFAULT);
+        pass(10);
+        require(isWarned(), "a source that still loses changes has recovered");
+      }
     }
   }
 

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.cadastre</groupId>
     <artifactId>cadastre</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>cadastre-dist</artifactId>
   <packaging>pom</packaging>
@@ -61,6 +61,7 @@
                 <argument>0.1.0</argument>
                 <argument>0.2.0</argument>
                 <argument>0.3.0</argument>
+                <argument>0.4.0</argument>
               </arguments>
             </configuration>
           </execution>

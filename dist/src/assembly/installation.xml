@@ -130,6 +130,14 @@
         <include>io.cadastre:cadastre-client-hadoop</include>
       </includes>
     </dependencySet>
+    <dependencySet>
+      <outputDirectory>clients</outputDirectory>
+      <outputFileNameMapping>cadastre-client-hadoop-0.4.0.jar</outputFileNameMapping>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.cadastre:cadastre-client-hadoop</include>
+      </includes>
+    </dependencySet>
     <!--
       One set for each such store, and beside it the file that names its schemes (see `files`). What a plug-in gets from
       the master is `provided` in its module: our core and SPI with what they need, and the logging API. A library that the

@@ -1,11 +1,16 @@
 package io.cadastre.server.call;
 
+import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.activity.CallActivity;
+import io.cadastre.server.logging.LogFiles;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -37,7 +42,10 @@ public final class AuditLog implements AutoCloseable {
   private final CallActivity activity;
   private final ConcurrentLinkedQueue<AuditLine> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
+  private final AtomicLong batches = new AtomicLong();
+  private final Optional<Path> directory;
   private final Thread thread;
+  private volatile Optional<String> failure = Optional.empty();
   private volatile boolean asleep;
   private volatile boolean closed;
 
@@ -61,6 +69,7 @@ public final class AuditLog implements AutoCloseable {
     this.node = node;
     this.activity = activity;
     this.sink = sink;
+    this.directory = sink == null ? Optional.empty() : LogFiles.of(NAME).map(Path::getParent);
     this.thread = Threads.daemon(node + "-audit", this::run);
     thread.start();
   }
@@ -68,6 +77,26 @@ public final class AuditLog implements AutoCloseable {
   /** The calls that were written here recently, and those that are running. */
   public CallActivity activity() {
     return activity;
+  }
+
+  /** Rises whenever the writer finishes a batch. Never blocks. */
+  public long progress() {
+    return batches.get();
+  }
+
+  /** Whether lines are queued or being written. Never blocks. */
+  public boolean isWaiting() {
+    return count.get() > 0;
+  }
+
+  /** Why the last write failed; empty if it succeeded. Never blocks. */
+  public Optional<String> failure() {
+    return failure;
+  }
+
+  /** The directory of the audit file; empty if the audit log is off or has no file. */
+  public Optional<Path> directory() {
+    return directory;
   }
 
   /** The caller of a request that was refused before its user was known, or that names no user. */
@@ -154,8 +183,14 @@ public final class AuditLog implements AutoCloseable {
     if (lines == 0) {
       return false;
     }
+    try {
+      sink.accept(text);
+      failure = Optional.empty();
+    } catch (RuntimeException e) {
+      failure = Optional.of(IoErrors.innermost(e));
+    }
     count.addAndGet(-lines);
-    sink.accept(text);
+    batches.incrementAndGet();
     return true;
   }
 

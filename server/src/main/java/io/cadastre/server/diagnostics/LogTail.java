@@ -2,6 +2,7 @@ package io.cadastre.server.diagnostics;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.server.logging.LogFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,11 +20,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.core.Appender;
-import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.appender.AbstractOutputStreamAppender;
-import org.apache.logging.log4j.core.appender.FileManager;
 
 /**
  * Reads the end of a log, across its rotated files, in constant memory. It delivers only whole
@@ -53,16 +49,12 @@ final class LogTail {
    * @throws MetadataException NOT_FOUND if the logging configuration gives it none
    */
   static Path fileOf(String logger) {
-    LoggerContext context = (LoggerContext) LogManager.getContext(false);
-    for (Appender appender :
-        context.getConfiguration().getLoggerConfig(logger).getAppenders().values()) {
-      if (appender instanceof AbstractOutputStreamAppender<?> stream
-          && stream.getManager() instanceof FileManager file) {
-        return Path.of(file.getFileName()).toAbsolutePath();
-      }
-    }
-    throw new MetadataException(
-        ErrorCode.NOT_FOUND, "The master's log4j2.xml does not write this log to a file");
+    return LogFiles.of(logger)
+        .orElseThrow(
+            () ->
+                new MetadataException(
+                    ErrorCode.NOT_FOUND,
+                    "The master's log4j2.xml does not write this log to a file"));
   }
 
   /** Delivers the lines within the last {@code maxBytes} of a log, oldest first. */

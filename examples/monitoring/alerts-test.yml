@@ -272,6 +272,25 @@ tests:
           - {value: 1, labels: '{alertname="CadastreStoreDown",job="cadastre",mount="/lake"}'}
           - {value: 1, labels: '{alertname="CadastreUnsettledChange",job="cadastre"}'}
 
+  - name: partial failures; each raises one alert
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'cadastre_fitness_problems{job="cadastre",instance="a",check="volume"}', values: 0x20}
+      - {series: 'cadastre_fitness_problems{job="cadastre",instance="b",check="volume"}', values: 1x20}
+      - {series: 'cadastre_fitness_problems{job="cadastre",instance="c",check="store"}', values: 2x20}
+      - {series: 'cadastre_health_warnings{job="cadastre",instance="a",code="SLOW_COMMITS"}', values: 1x20}
+      - {series: 'cadastre_health_warnings{job="cadastre",instance="b",code="MASTER_UNFIT"}', values: 1x20}
+      - {series: 'cadastre_health_warnings{job="cadastre",instance="c",code="STORE_UNUSABLE"}', values: 2x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {value: 1, labels: '{alertname="CadastreMasterUnfit",job="cadastre",instance="b",check="volume"}'}
+          - {value: 1, labels: '{alertname="CadastreSlowCommits",job="cadastre"}'}
+          - {value: 1, labels: '{alertname="CadastreStoreUnusable",job="cadastre",instance="c",check="store"}'}
+
   - name: gateways; one is healthy and refuses unsupported calls, one is down, and one has lost the masters
     interval: 1m
     input_series:

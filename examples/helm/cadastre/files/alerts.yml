@@ -88,6 +88,20 @@ groups:
           runbook: docs/operating/alerts.md#cadastremasterrestarting
   - name: cadastre-masters
     rules:
+      - alert: CadastreMasterUnfit
+        expr: cadastre_fitness_problems{check!~"store|disk_space"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.instance }} fails the fitness check {{ $labels.check }}."
+          runbook: docs/operating/alerts.md#cadastremasterunfit
+      - alert: CadastreSlowCommits
+        expr: max by (job) (cadastre_health_warnings{code="SLOW_COMMITS"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: journal entries take a second or more."
+          runbook: docs/operating/alerts.md#cadastreslowcommits
       - alert: CadastreDiskFilling
         expr: |
           cadastre_disk_free_bytes / (cadastre_disk_free_bytes + cadastre_disk_used_bytes) < 0.1
@@ -131,6 +145,7 @@ groups:
         expr: |
           max by (job, code) (cadastre_health_warnings{
             code!~"MEMBER_UNREACHABLE|MEMBER_STALLED|EPOCH_CONFLICT|DISK_LOW|CERTIFICATE_EXPIRING",
+            code!~"MASTER_UNFIT|STORE_UNUSABLE|SLOW_COMMITS",
             code!~"BACKUP_OVERDUE|BACKUP_FAILING|LOG_ARCHIVE_INCOMPLETE|STORE_EVENTS_FAILING|DOUBTFUL_SETTING|UNSAFE_SETTING"
           }) > 0
         for: 15m
@@ -222,6 +237,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the store of {{ $labels.mount }} does not respond."
           runbook: docs/operating/alerts.md#cadastrestoredown
+      - alert: CadastreStoreUnusable
+        expr: cadastre_fitness_problems{check="store"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.instance }} cannot read {{ $value }} of the mounts. Run `cadastre health`."
+          runbook: docs/operating/alerts.md#cadastrestoreunusable
       - alert: CadastreUnsettledChange
         expr: max by (job) (cadastre_intents_unsettled) > 0
         for: 15m

@@ -8,6 +8,9 @@ const LATE_MILLIS = 60000;
 const WARNING_COMMANDS = {
   READ_ONLY: 'cadastre read-only status',
   DISK_LOW: 'cadastre quorum info',
+  MASTER_UNFIT: 'cadastre health',
+  STORE_UNUSABLE: 'cadastre health',
+  CLOCK_OFFSET: 'cadastre health',
   EPOCH_CONFLICT: 'cadastre quorum info',
   MEMBER_UNREACHABLE: 'cadastre quorum info',
   MEMBER_ROLLED_BACK: 'cadastre quorum info',

@@ -13,7 +13,7 @@ const WAIT_MILLIS = 1000;
 const SILENT_MILLIS = 20000;
 
 const EVENT_STATES = { failing: 'The source is failing.', unproven: 'No event has arrived yet.' };
-const CAUSES = { read: 'due reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands' };
+const CAUSES = { read: 'due reads', open: 'opens in Python', change: 'changes', event: 'events', schedule: 'schedules', audit: 'audits', command: 'commands', probe: 'probes' };
 
 /** The requests of the open view. They start anew with each view, because the user may have changed. */
 let latest = { isShown: () => false, table: undefined, failure: undefined, request: undefined, millis: 0 };

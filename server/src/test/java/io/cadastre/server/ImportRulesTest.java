@@ -32,7 +32,7 @@ class ImportRulesTest {
           List.of("top"),
           List.of("call"),
           List.of("activity"),
-          List.of("backup"),
+          List.of("backup", "fitness"),
           List.of("quorum"),
           List.of("namespace", "crosscluster"),
           List.of("replica", "balance"),

@@ -45,7 +45,7 @@ public interface ClusterKeys {
           .machineDefault(MachineDefault.DISK_FREE_MIN)
           .doc(
               "When the disk of the storage directory has less free space than this, the master"
-                  + " steps down and refuses writes, so that the disk cannot fill up in the middle of"
+                  + " hands over and refuses writes, so that the disk cannot fill up in the middle of"
                   + " a write.");
 
   ConfigKey<Long> AUDIT_LOG_MAX =

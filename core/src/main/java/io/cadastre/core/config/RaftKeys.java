@@ -3,6 +3,7 @@ package io.cadastre.core.config;
 import static io.cadastre.core.config.KeyBuilder.key;
 
 import java.time.Duration;
+import java.util.Set;
 
 /** Elections and the Raft log. */
 @ConfigSection("Raft")
@@ -29,6 +30,22 @@ public interface RaftKeys {
           .doc(
               "The upper bound of the election timeout. It must exceed the lower bound, so that"
                   + " two candidates rarely start together.");
+
+  ConfigKey<Duration> FITNESS_TIMEOUT =
+      key("cadastre.master.fitness.timeout", DurationType.between("500ms", "10m"))
+          .defaultValue("3s")
+          .doc(
+              "How long a [fitness check](../operating/fitness.md) must fail before the master is"
+                  + " unfit to lead. Some checks wait three times as long. Unless you set this key,"
+                  + " it is at least three times the upper bound of the election timeout. Use the"
+                  + " same value on every master.");
+
+  ConfigKey<Set<FitnessCheck>> FITNESS_DISABLED =
+      key("cadastre.master.fitness.disabled", ValueTypes.anyOf(FitnessCheck.class))
+          .defaultValue("none")
+          .doc(
+              "The [fitness checks](../operating/fitness.md) that this master does not run. With"
+                  + " `store`, it sends no probes to the stores. Use the same value on every master.");
 
   ConfigKey<Long> RAFT_SEGMENT_SIZE =
       key("cadastre.master.raft.segment.size", ByteSizeType.between("1MB", "1GB"))

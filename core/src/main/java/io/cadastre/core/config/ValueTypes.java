@@ -171,6 +171,22 @@ final class ValueTypes {
             one.range()));
   }
 
+  /** Like {@link #someOf}, but also accepts {@code none}, {@code all}, and dashes in names. */
+  static <E extends Enum<E>> ValueType<Set<E>> anyOf(Class<E> choices) {
+    ValueType<Set<E>> some = someOf(choices);
+    return list(
+        new SimpleType<>(
+            text ->
+                switch (text.toLowerCase(Locale.ROOT)) {
+                  case "", "none" -> Set.<E>of();
+                  case "all" -> Collections.unmodifiableSet(EnumSet.allOf(choices));
+                  default -> some.parse(text.replace('-', '_'));
+                },
+            "none, all, or " + some.expected(),
+            some.unit(),
+            "none, all, " + some.range()));
+  }
+
   /** Any text, the empty one only if `emptyAllowed`. */
   static ValueType<String> string(boolean emptyAllowed, String expected) {
     return new SimpleType<>(

@@ -22,6 +22,18 @@ public interface ProcessMetricNames {
               "Above 0, `cadastre health` prints the text. See the"
                   + " [codes](../operating/monitoring.md#health-endpoints).")
           .help("Warnings of this master with this code.");
+  MetricName FITNESS_PROBLEMS =
+      HEALTH
+          .gauge("cadastre.fitness.problems", "check")
+          .unit("problems")
+          .advice("Above 0, see [Fitness](../operating/fitness.md#the-checks).")
+          .help("Problems that this fitness check finds on this master.");
+  MetricName FITNESS_HANDOVERS =
+      HEALTH
+          .counter("cadastre.fitness.handovers")
+          .unit("attempts")
+          .advice("The server log has the reason of each.")
+          .help("Attempts of this master to give up leadership because it was unfit.");
 
   MetricGroup PROCESS = new MetricGroup("Process");
   MetricName PROCESS_START_SECONDS =

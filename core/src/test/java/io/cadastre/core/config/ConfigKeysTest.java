@@ -121,6 +121,8 @@ class ConfigKeysTest {
       cadastre.master.leader.preference = 0
       cadastre.master.raft.election.timeout.min = 500ms
       cadastre.master.raft.election.timeout.max = 900ms
+      cadastre.master.fitness.timeout = 3s
+      cadastre.master.fitness.disabled = none
       cadastre.master.raft.segment.size = 16MB
       cadastre.master.raft.log.preservation = 100
       cadastre.master.raft.log.hold = 256MB

@@ -19,11 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' log appender, with six changes.
+ * Ratis' log appender, with seven changes.
  *
  * <p>It waits for a follower that is still starting ({@link StartingPeers}).
  *
  * <p>It notes when each append was sent, for the lease.
+ *
+ * <p>It sends nothing once the leader has renounced its lease, so that the followers elect another
+ * leader even if this one cannot step down.
  *
  * <p>It wakes up exactly when it has something to send ({@link AppenderSignal}).
  *
@@ -49,6 +52,7 @@ final class CadastreLogAppender extends GrpcLogAppender {
   private static final long TELL_NANOS = 2_000_000_000;
 
   private static final long ASK_NANOS = 1_000_000_000;
+  private static final long RENOUNCED_WAIT_MILLIS = 100;
 
   private final SendTimes sendTimes;
   private final LeaseClock lease;
@@ -132,8 +136,15 @@ final class CadastreLogAppender extends GrpcLogAppender {
    */
   @Override
   public long getWaitTimeMs() {
+    if (isRenounced()) {
+      return RENOUNCED_WAIT_MILLIS;
+    }
     long untilHeartbeat = getHeartbeatWaitTimeMs();
     return untilHeartbeat > 0 && !hasAppendEntries() ? untilHeartbeat : super.getWaitTimeMs();
+  }
+
+  private boolean isRenounced() {
+    return lease.isRenounced(getServer().getInfo().getCurrentTerm());
   }
 
   private boolean hasNothingToSend() {
@@ -211,7 +222,7 @@ final class CadastreLogAppender extends GrpcLogAppender {
   @Override
   public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
-    if (!heartbeat && getHeartbeatWaitTimeMs() > 0 && !isServed()) {
+    if (isRenounced() || (!heartbeat && getHeartbeatWaitTimeMs() > 0 && !isServed())) {
       return null;
     }
     sendTimes.sent(callId, lease.nanoTime());
@@ -232,6 +243,10 @@ final class CadastreLogAppender extends GrpcLogAppender {
 
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    if (isRenounced()) {
+      // A notification about a snapshot would count as a heartbeat.
+      return false;
+    }
     FollowerInfo follower = getFollower();
     if (getLeaderState().isFollowerBootstrapping(follower)
         && !follower.hasAttemptedToInstallSnapshot()) {

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.journal.raft.proto.PeerState;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -18,8 +19,9 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * The network as this member's Raft server sees it. Vote requests carry this member's peer state, a
- * rolled-back member gets no vote ({@link PeerExchange}), and the address of a member can change
- * ({@link PeerAddresses}). Any number of threads.
+ * rolled-back member gets no vote ({@link PeerExchange}), an unfit one stands late ({@link
+ * ElectionDeferral}), and the address of a member can change ({@link PeerAddresses}). Any number of
+ * threads.
  */
 final class GuardedNetwork implements InvocationHandler {
   private final GrpcServices network;
@@ -71,10 +73,12 @@ final class GuardedNetwork implements InvocationHandler {
   }
 
   private RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    if (peers.condition() == MemberCondition.ROLLED_BACK) {
+    if (peers.condition() == MemberCondition.ROLLED_BACK
+        || (request.getPreVote() && peers.defersElection())) {
       // Not sent: a voter that grants a pre-vote postpones its own election.
       return VoteGuard.refusal(request, request.getCandidateTerm());
     }
+    long sentNanos = System.nanoTime();
     RequestVoteReplyProto reply =
         network.requestVote(
             request.toBuilder()
@@ -84,7 +88,9 @@ final class GuardedNetwork implements InvocationHandler {
         server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
     String voter = request.getServerRequest().getReplyId().toStringUtf8();
     starting.responded(RaftPeerId.valueOf(voter));
-    return peers.mayVote(voter, PeerStates.of(reply), division)
+    PeerState state = PeerStates.of(reply);
+    peers.heardVoter(voter, state, sentNanos);
+    return peers.mayVote(voter, state, division)
         ? reply
         : VoteGuard.refusal(request, reply.getTerm());
   }

@@ -67,7 +67,9 @@ final class GuardedServer implements InvocationHandler {
       case "requestVote":
         RequestVoteRequestProto request = (RequestVoteRequestProto) arguments[0];
         checkAddressee(request.getServerRequest());
-        return vote(request).toBuilder().setUnknownFields(peerState()).build();
+        return vote(request).toBuilder()
+            .setUnknownFields(PeerStates.asField(peers.stateWithFitness()))
+            .build();
       case "startLeaderElection":
         StartLeaderElectionRequestProto election = (StartLeaderElectionRequestProto) arguments[0];
         checkAddressee(election.getServerRequest());

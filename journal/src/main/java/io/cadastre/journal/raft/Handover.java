@@ -44,7 +44,6 @@ final class Handover {
 
   /** See {@link RaftJournal#stepDown}. */
   void stepDown(String reason) {
-    LOG.warn("Stepping down as leader: {}", reason);
     try {
       server
           .transferLeadershipAsync(
@@ -59,6 +58,7 @@ final class Handover {
     } catch (IOException e) {
       LOG.warn("Cannot step down", e);
     }
+    LOG.warn("Stepping down as leader: {}", reason);
   }
 
   private static Membership.Member voter(Membership members, String name) {

@@ -3,7 +3,6 @@ package io.cadastre.journal.raft;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.PendingEntry;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,12 +43,6 @@ public interface Journal {
    * view taken before the check is valid only if the same term still leads.
    */
   boolean mayServe();
-
-  /**
-   * For a leader whose oldest entry is overdue: why an election could help. Empty if the entry is
-   * committed and no other voter is better off, as when all of them wait for compactions.
-   */
-  Optional<String> reasonToStepDown();
 
   /** Gives up leadership if this node has it, so that an election follows. Does not wait. */
   void stepDown(String reason);

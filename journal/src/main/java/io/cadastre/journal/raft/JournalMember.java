@@ -86,6 +86,22 @@ public interface JournalMember extends Journal, AutoCloseable {
    */
   void standNoMore();
 
+  /** Exchanges this master's fitness reports with the voters. Call this before {@link #start}. */
+  void link(FitnessLink fitness);
+
+  /**
+   * Stops this leader's heartbeats and its lease for the rest of a term, so that the others elect a
+   * new leader. It takes no lock, and works even if Raft's threads are stuck. Also call {@link
+   * #stepDown}, which ends the calls in progress.
+   */
+  void renounce(long term);
+
+  /** The Raft index of the newest entry that this member knows to be committed, or -1. */
+  long committedRaftIndex();
+
+  /** Whether the inode store was behind with flushes or compactions a moment ago. Takes no lock. */
+  boolean isStoreBehind();
+
   /** The members according to the current Raft configuration. */
   Membership membership();
 

@@ -42,9 +42,6 @@ public final class JournalWriter implements AutoCloseable {
   /** While entries are in flight, another is sent only if it is at least 1/N of a full entry. */
   private static final int WORTH_AN_ENTRY = 4;
 
-  /** An entry normally takes milliseconds, and a second or two on a stalling disk. */
-  private static final Duration STUCK = Duration.ofSeconds(10);
-
   /** The maximum size of one operation. A larger entry would make Ratis depose the leader. */
   public static final int MAX_OPERATION_BYTES = 1 << 20;
 
@@ -91,8 +88,7 @@ public final class JournalWriter implements AutoCloseable {
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
   private final Set<Batch> inFlight = new HashSet<>();
   private final Gathering gathering = new Gathering();
-  private final long stuckNanos;
-  private long gaveUpNanos;
+  private final CommitTimes times = new CommitTimes();
   private long queuedBytes;
   private boolean closed;
 
@@ -105,21 +101,7 @@ public final class JournalWriter implements AutoCloseable {
       Settings settings,
       JournalMetrics metrics,
       FatalHandler fatal) {
-    this(journal, term, clock, settings, metrics, fatal, STUCK);
-  }
-
-  /** Like the public constructor, with the time after which an entry is considered stuck. */
-  JournalWriter(
-      Journal journal,
-      long term,
-      ClusterClock clock,
-      Settings settings,
-      JournalMetrics metrics,
-      FatalHandler fatal,
-      Duration stuck) {
     this.journal = journal;
-    this.stuckNanos = stuck.toNanos();
-    this.gaveUpNanos = System.nanoTime() - stuckNanos;
     this.term = term;
     this.clock = clock;
     this.settings = settings;
@@ -217,6 +199,18 @@ public final class JournalWriter implements AutoCloseable {
     return locked(inFlight::size);
   }
 
+  /** How long the latest entries have typically taken until they were applied. */
+  public Duration typicalLatency() {
+    return Duration.ofNanos(locked(() -> times.medianNanos(System.nanoTime())));
+  }
+
+  /** How long the oldest entry has been in flight; zero if there is none. */
+  public Duration oldestInFlight() {
+    long now = System.nanoTime();
+    return Duration.ofNanos(
+        locked(() -> inFlight.stream().mapToLong(batch -> now - batch.startNanos).max().orElse(0)));
+  }
+
   private <T> T locked(Supplier<T> read) {
     lock.lock();
     try {
@@ -265,10 +259,7 @@ public final class JournalWriter implements AutoCloseable {
       long left = inFlight.isEmpty() ? gathering.nanosLeft(queue.size(), System.nanoTime()) : 0;
       if (left > 0) {
         changed.awaitNanos(left);
-      } else if (!inFlight.isEmpty()) {
-        changed.awaitNanos(stuckNanos / 4);
-        giveUpIfStuck();
-      } else if (queue.isEmpty()) {
+      } else if (!inFlight.isEmpty() || queue.isEmpty()) {
         changed.await();
       }
     }
@@ -299,37 +290,6 @@ public final class JournalWriter implements AutoCloseable {
     inFlight.add(batch);
     room.signalAll();
     return batch;
-  }
-
-  /**
-   * Callers wait for an entry and hold its locks. Ratis deposes a leader that a majority does not
-   * respond to, but not one that gets responses and commits nothing (in Ratis 3.3.0, a restarted
-   * log appender no longer counts for the commit). A new term repairs that. It does not repair a
-   * delay that the next leader would share, so the journal decides.
-   */
-  private void giveUpIfStuck() {
-    long now = System.nanoTime();
-    boolean stuck = inFlight.stream().anyMatch(batch -> now - batch.startNanos > stuckNanos);
-    if (stuck && !closed && now - gaveUpNanos >= stuckNanos) {
-      gaveUpNanos = now;
-      // Release the lock to avoid a deadlock: Ratis reports failed entries while it holds its own
-      // lock, and stepping down needs that lock too.
-      lock.unlock();
-      try {
-        String overdue = "an entry was not applied within " + stuckNanos / 1_000_000 + " ms";
-        journal
-            .reasonToStepDown()
-            .ifPresentOrElse(
-                reason -> journal.stepDown(overdue + ", and " + reason),
-                () ->
-                    LOG.warn(
-                        "Writes are slow: {}. This master remains the leader, because no other"
-                            + " voter is better off. Check the disks",
-                        overdue));
-      } finally {
-        lock.lock();
-      }
-    }
   }
 
   private static boolean isCheck(Submission submission) {
@@ -371,8 +331,9 @@ public final class JournalWriter implements AutoCloseable {
     lock.lock();
     try {
       inFlight.remove(batch);
+      long now = System.nanoTime();
+      times.add(now - batch.startNanos, now);
       if (inFlight.isEmpty()) {
-        long now = System.nanoTime();
         gathering.finished(batch.submissions.size(), queue.size(), now - batch.startNanos, now);
       }
       changed.signal();

@@ -30,6 +30,7 @@ final class LeaseClock {
   private final LongSupplier nanoTime;
   private volatile Followers followers = new Followers(null, new ConcurrentHashMap<>());
   private volatile long suspendedUntilNanos;
+  private volatile long renouncedTerm;
 
   private record Followers(Object leadership, Map<String, Follower> byId) {}
 
@@ -104,6 +105,15 @@ final class LeaseClock {
     suspendedUntilNanos = nanoTime.getAsLong() + millis * 1_000_000;
   }
 
+  /** Ends the lease of a term for good. The log appenders send nothing more in that term. */
+  void renounce(long term) {
+    renouncedTerm = term;
+  }
+
+  boolean isRenounced(long term) {
+    return term != 0 && term == renouncedTerm;
+  }
+
   boolean isSuspended(long nowNanos) {
     return nowNanos - suspendedUntilNanos < 0;
   }
@@ -134,7 +144,10 @@ final class LeaseClock {
    */
   boolean mayServe(LongSupplier leadingTerm, Supplier<Membership> members, String self) {
     long term = leadingTerm.getAsLong();
-    return term != 0 && isValid(members.get(), self) && leadingTerm.getAsLong() == term;
+    return term != 0
+        && !isRenounced(term)
+        && isValid(members.get(), self)
+        && leadingTerm.getAsLong() == term;
   }
 
   private static boolean hasAccepted(Map<String, Follower> known, String id, long now) {

@@ -91,7 +91,7 @@ public final class Membership {
   }
 
   /** The name in a Raft id. */
-  static String nameOf(String raftId) {
+  public static String nameOf(String raftId) {
     int life = raftId.indexOf(LIFE);
     return life < 0 ? raftId : raftId.substring(0, life);
   }

@@ -26,8 +26,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * ProgressWatch}).
  *
  * <p>Each member judges only itself. Positions also travel with vote requests and their replies, so
- * a rolled-back member finds out from the first peer that knows, even while no master leads.
- * Thread-safe.
+ * a rolled-back member finds out from the first peer that knows, even while no master leads. The
+ * replies also carry the reports of the {@link FitnessLink}. Thread-safe.
  */
 final class PeerExchange implements AutoCloseable {
   private static final long SAVE_MILLIS = 1_000;
@@ -43,6 +43,8 @@ final class PeerExchange implements AutoCloseable {
   private final Map<String, MemberCondition> followers = new ConcurrentHashMap<>();
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
   private final ScheduledExecutorService saver;
+  private final ElectionDeferral deferral;
+  private volatile FitnessLink fitness = FitnessLink.NONE;
 
   /** Sampled in the background, so that no Raft message waits for a lock of RocksDB. */
   private volatile boolean storeBehind;
@@ -68,6 +70,13 @@ final class PeerExchange implements AutoCloseable {
     this.positions = new MemberPositions(directory.resolve("member-positions"), members);
     this.progress = new ProgressWatch(settings.electionTimeoutMax(), System::nanoTime);
     this.saver = Threads.scheduler(1, Threads.named(self + "-member-positions"));
+    this.deferral =
+        new ElectionDeferral(
+            () -> fitness.defersElection(), settings.electionTimeoutMax(), System::nanoTime);
+  }
+
+  void link(FitnessLink link) {
+    fitness = link;
   }
 
   /**
@@ -104,6 +113,29 @@ final class PeerExchange implements AutoCloseable {
             });
   }
 
+  /** What this member adds to its reply to a probe or a vote request. */
+  PeerState stateWithFitness() {
+    PeerState.Builder state = state();
+    fitness.report().ifPresent(state::setFitness);
+    return state.build();
+  }
+
+  /** Processes a voter's reply to a probe or a vote request that was sent at this time. */
+  void heardVoter(String voter, PeerState state, long sentNanos) {
+    fitness.heard(
+        voter,
+        new FitnessLink.Reply(
+            state.hasFitness() ? Optional.of(state.getFitness()) : Optional.empty(),
+            state.getCondition() == PeerState.Condition.CONDITION_HEALTHY
+                && !state.getStoreBehind(),
+            sentNanos));
+  }
+
+  /** See {@link ElectionDeferral#defers}. */
+  boolean defersElection() {
+    return deferral.defers();
+  }
+
   /** Processes a vote request or its reply, and returns whether the vote may proceed. */
   boolean mayVote(String peer, PeerState state, RaftServer.Division division) throws IOException {
     history.requireNoConflict();
@@ -126,6 +158,7 @@ final class PeerExchange implements AutoCloseable {
     if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
       return;
     }
+    deferral.heardLeader();
     history.check(
         Membership.nameOf(leader), new TermStarts(state.getTermStartsList()), log, committed);
     TermIndex own = applied();
@@ -223,9 +256,12 @@ final class PeerExchange implements AutoCloseable {
     return new FollowerProgress(
         contact.raftId(),
         report == null ? contact.matchIndex() : report.appliedIndex(),
-        report != null,
         report != null && report.storeBehind(),
         contact.lastContactMillis());
+  }
+
+  boolean isStoreBehind() {
+    return storeBehind;
   }
 
   boolean isLeaderSilent() {

@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft;
 
+import io.cadastre.journal.raft.proto.PeerState;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.ConnectException;
@@ -21,13 +22,13 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 final class PeerProbes {
   private PeerProbes() {}
 
-  /** Sends a request that changes nothing, and returns if the member responds. */
-  static void probe(RaftServer.Division sender, RaftPeerId peer) throws IOException {
+  /** Sends a request that changes nothing, and returns the state in the member's reply. */
+  static PeerState probe(RaftServer.Division sender, RaftPeerId peer) throws IOException {
     GrpcServicesImpl network =
         (GrpcServicesImpl) GuardedNetwork.unwrap(sender.getRaftServer().getServerRpc());
     RequestVoteRequestProto request = ReaderRemoval.probe(sender, peer);
     try {
-      network.requestVote(request);
+      return PeerStates.of(network.requestVote(request));
     } catch (RuntimeException e) {
       if (isUnreachable(e)) {
         forgetAddress(network.getProxies().getProxy(peer));

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * so neither is stalled. Thread-safe.
  */
 final class ProgressWatch {
-  /** The time after which a leader steps down over an entry that it cannot apply. */
+  /** An entry normally takes milliseconds, and a second or two on a stalling disk. */
   static final Duration STALL = Duration.ofSeconds(10);
 
   /** A member that is no further behind serves. */

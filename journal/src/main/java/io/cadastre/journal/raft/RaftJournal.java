@@ -152,7 +152,7 @@ public final class RaftJournal implements JournalMember {
       LogCheck.check(settings.storageDirectory(), groupId.getUuid(), engine.applied());
       this.server = factory.build(first, stateMachine, parameters());
       this.requests = new RaftRequests(server, groupId, selfId);
-      this.connections = new VoterConnections(server, groupId, this::membership);
+      this.connections = new VoterConnections(server, groupId, this::membership, peers);
       this.removal = new ReaderRemoval(peers::isLeaderSilent, fatal);
       this.handover = new Handover(server, groupId, lease);
       built = true;
@@ -294,7 +294,9 @@ public final class RaftJournal implements JournalMember {
     if (leader == null || (division.getInfo().isListener() && peers.isLeaderSilent())) {
       return "";
     }
-    return Membership.nameOf(leader.toString());
+    return leader.equals(selfId) && lease.isRenounced(currentTerm())
+        ? ""
+        : Membership.nameOf(leader.toString());
   }
 
   @Override
@@ -357,7 +359,32 @@ public final class RaftJournal implements JournalMember {
 
   @Override
   public void stepDown(String reason) {
+    long term = currentTerm();
+    if (lease.isRenounced(term)) {
+      // Ratis may be unable to report it.
+      roles.notLeader(term);
+    }
     handover.stepDown(reason);
+  }
+
+  @Override
+  public void link(FitnessLink fitness) {
+    peers.link(fitness);
+  }
+
+  @Override
+  public void renounce(long term) {
+    lease.renounce(term);
+  }
+
+  @Override
+  public long committedRaftIndex() {
+    return division == null ? -1 : division.getRaftLog().getLastCommittedIndex();
+  }
+
+  @Override
+  public boolean isStoreBehind() {
+    return peers.isStoreBehind();
   }
 
   /** Initializes protobuf's reflection in Ratis, which first needs it when the leader changes. */
@@ -499,19 +526,6 @@ public final class RaftJournal implements JournalMember {
         .filter(contact -> !readers.contains(contact.raftId()))
         .map(peers::progressOf)
         .toList();
-  }
-
-  @Override
-  public Optional<String> reasonToStepDown() {
-    long committed = division == null ? -1 : division.getRaftLog().getLastCommittedIndex();
-    if (committed <= appliedRaftIndex()) {
-      return Optional.of("it is not committed");
-    }
-    boolean storeBehind = store.backlog().isHigh();
-    return followers().stream()
-        .filter(follower -> follower.isBetterOff(appliedRaftIndex(), storeBehind))
-        .findFirst()
-        .map(follower -> Membership.nameOf(follower.raftId()) + " is ready to apply it");
   }
 
   @Override

@@ -4,6 +4,9 @@ import io.cadastre.core.thread.Threads;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -24,50 +27,47 @@ import org.slf4j.LoggerFactory;
  * longer than the election timeout. The loss of the first leader would then cause many failed
  * elections.
  *
- * <p>It probes each voter once a second ({@link PeerProbes}), so that the connection follows a
+ * <p>It probes each voter twice a second ({@link PeerProbes}), so that the connection follows a
  * voter to a new address. Otherwise the next leader could not reach a voter whose pod was replaced.
+ * The replies carry the voters' fitness reports, so a silent voter must not delay the other probes.
  *
  * <p>To load those classes, it requests the vote of a newly reached voter for term 0, which ended
  * before the cluster's first election. The voter refuses, and nothing changes.
  */
 final class VoterConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VoterConnections.class);
-  private static final long PERIOD_MILLIS = 1_000;
+  private static final long PERIOD_MILLIS = 500;
 
   private final RaftServer server;
   private final RaftGroupId group;
   private final Supplier<Membership> members;
   private final Set<String> connected = ConcurrentHashMap.newKeySet();
-  private final Thread thread;
-  private volatile boolean closed;
+  private final Set<String> probing = ConcurrentHashMap.newKeySet();
+  private final PeerExchange peers;
+  private final ScheduledExecutorService timer;
+  private final ExecutorService probes;
 
-  VoterConnections(RaftServer server, RaftGroupId group, Supplier<Membership> members) {
+  VoterConnections(
+      RaftServer server, RaftGroupId group, Supplier<Membership> members, PeerExchange peers) {
     this.server = server;
     this.group = group;
     this.members = members;
-    this.thread = Threads.daemon(server.getId() + "-voter-connections", this::run);
+    this.peers = peers;
+    this.timer = Threads.scheduler(1, Threads.named(server.getId() + "-voter-connections"));
+    this.probes = Executors.newCachedThreadPool(Threads.numbered(server.getId() + "-voter-probe"));
   }
 
   void start() {
-    thread.start();
+    var unused =
+        timer.scheduleWithFixedDelay(
+            this::probeAll, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void run() {
-    try {
-      while (!closed) {
-        TimeUnit.MILLISECONDS.sleep(PERIOD_MILLIS);
-        look();
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("Stopped connecting to the other voters");
-    }
-  }
-
-  private void look() {
+  private void probeAll() {
     String self = server.getId().toString();
     for (Membership.Member voter : members.get().voters()) {
-      if (!voter.raftId().equals(self)) {
-        connect(voter.raftId());
+      if (!voter.raftId().equals(self) && probing.add(voter.raftId())) {
+        probes.execute(() -> connect(voter.raftId()));
       }
     }
   }
@@ -75,7 +75,8 @@ final class VoterConnections implements AutoCloseable {
   private void connect(String raftId) {
     try {
       RaftServer.Division division = server.getDivision(group);
-      PeerProbes.probe(division, RaftPeerId.valueOf(raftId));
+      long sentNanos = System.nanoTime();
+      peers.heardVoter(raftId, PeerProbes.probe(division, RaftPeerId.valueOf(raftId)), sentNanos);
       // Without a leader, term 0 may not be over.
       if (!connected.contains(raftId) && division.getInfo().getLeaderId() != null) {
         RequestVoteRequestProto request =
@@ -89,6 +90,8 @@ final class VoterConnections implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       connected.remove(raftId);
       LOG.debug("{} does not respond", raftId, e);
+    } finally {
+      probing.remove(raftId);
     }
   }
 
@@ -112,7 +115,7 @@ final class VoterConnections implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    thread.interrupt();
+    timer.shutdownNow();
+    probes.shutdownNow();
   }
 }

@@ -9,7 +9,6 @@ import io.cadastre.journal.apply.ApplyEngine;
 import io.cadastre.journal.apply.PendingEntry;
 import io.cadastre.journal.record.proto.PlannedOperation;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -55,11 +54,6 @@ class FullQueueTest {
     @Override
     public boolean mayServe() {
       return true;
-    }
-
-    @Override
-    public Optional<String> reasonToStepDown() {
-      return Optional.empty();
     }
 
     @Override

@@ -9,11 +9,8 @@ import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.time.TimeSource;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -123,7 +120,14 @@ class JournalWriterTest {
                   (proxy, method, arguments) -> {
                     throw new StackOverflowError("planted");
                   });
-      try (JournalWriter writer = impatientWriter(node, broken)) {
+      try (JournalWriter writer =
+          new JournalWriter(
+              broken,
+              node.journal.leadingTerm(),
+              new ClusterClock(TimeSource.system(), 0),
+              TestNode.WRITER,
+              JournalMetrics.NONE,
+              node::halt)) {
         writer.submit(new TestCluster.Outcome(cluster.create("lost")));
         await().until(() -> !node.fatal.isEmpty());
         assertThat(node.fatal)
@@ -132,67 +136,6 @@ class JournalWriterTest {
             .contains("journal-writer-" + writer.term(), "StackOverflowError: planted");
       }
     }
-  }
-
-  @Test
-  void aLeaderStepsDownIfOnlyItCannotApply() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
-      TestNode node = cluster.leader();
-      CountDownLatch hold = new CountDownLatch(1);
-      node.journal.engine().afterAll(() -> hold(hold));
-      try (JournalWriter writer = impatientWriter(node, node.journal)) {
-        writer.submit(new TestCluster.Outcome(cluster.create("stuck")));
-        await().until(() -> node.journal.leadingTerm() == 0);
-      } finally {
-        hold.countDown();
-      }
-      await().until(() -> TestCluster.has(node, "stuck"));
-    }
-  }
-
-  @Test
-  void aLeaderStaysIfTheEntryIsCommittedAndNoVoterIsFaster() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
-      TestNode node = cluster.leader();
-      assertThat(node.journal.reasonToStepDown()).contains("it is not committed");
-      CountDownLatch hold = new CountDownLatch(1);
-      node.journal.engine().afterAll(() -> hold(hold));
-      List<String> calls = new CopyOnWriteArrayList<>();
-      Journal observed =
-          (Journal)
-              Proxy.newProxyInstance(
-                  Journal.class.getClassLoader(),
-                  new Class<?>[] {Journal.class},
-                  (proxy, method, arguments) -> {
-                    calls.add(method.getName());
-                    // A slow fsync must not count as an entry that is not committed.
-                    if (method.getName().equals("reasonToStepDown")) {
-                      await().until(() -> node.journal.reasonToStepDown().isEmpty());
-                    }
-                    return method.invoke(node.journal, arguments);
-                  });
-      TestCluster.Outcome outcome = new TestCluster.Outcome(cluster.create("slow"));
-      try (JournalWriter writer = impatientWriter(node, observed)) {
-        writer.submit(outcome);
-        await().until(() -> Collections.frequency(calls, "reasonToStepDown") >= 2);
-        assertThat(calls).doesNotContain("stepDown");
-        hold.countDown();
-        assertThat(outcome.get()).isEqualTo("applied");
-      } finally {
-        hold.countDown();
-      }
-    }
-  }
-
-  @Test
-  void aCompactionBacklogThatTheFollowerProbablySharesIsNoReasonToStepDown() {
-    assertThat(new FollowerProgress("m2", 9, true, false, 0).isBetterOff(9, true)).isTrue();
-    assertThat(new FollowerProgress("m2", 9, true, true, 0).isBetterOff(9, true)).isFalse();
-    assertThat(new FollowerProgress("m2", 8, true, false, 0).isBetterOff(9, false)).isFalse();
-    assertThat(new FollowerProgress("m2", 9, true, false, 9_000).isBetterOff(9, false)).isFalse();
-    FollowerProgress ofOlderRelease = new FollowerProgress("m2", 9, false, false, 0);
-    assertThat(ofOlderRelease.isBetterOff(9, true)).isFalse();
-    assertThat(ofOlderRelease.isBetterOff(9, false)).isTrue();
   }
 
   @Test
@@ -216,17 +159,6 @@ class JournalWriterTest {
         hold.countDown();
       }
     }
-  }
-
-  private static JournalWriter impatientWriter(TestNode node, Journal journal) {
-    return new JournalWriter(
-        journal,
-        node.journal.leadingTerm(),
-        new ClusterClock(TimeSource.system(), 0),
-        TestNode.WRITER,
-        JournalMetrics.NONE,
-        node::halt,
-        Duration.ofMillis(200));
   }
 
   private static JournalWriter writer(TestNode node, JournalWriter.Settings settings) {

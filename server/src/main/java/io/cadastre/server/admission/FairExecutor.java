@@ -57,6 +57,7 @@ public final class FairExecutor implements Executor {
   private int queued;
   private long sequence;
   private boolean closed;
+  private long finished;
 
   /**
    * @param pool has at least {@code threads} threads, and rejects tasks only after its shutdown
@@ -171,6 +172,7 @@ public final class FairExecutor implements Executor {
   /** Returns the current thread's next task, or null. */
   private synchronized Entry finish(Entry done) {
     Lane lane = done.lane();
+    finished++;
     running--;
     lane.running--;
     if (lane != shared && lane.running == 0 && lane.queued.isEmpty()) {
@@ -182,6 +184,11 @@ public final class FairExecutor implements Executor {
       start(other);
     }
     return own;
+  }
+
+  /** The number of tasks that have ended. */
+  public synchronized long finished() {
+    return finished;
   }
 
   /** Starts no more tasks. Must be called before the pool is shut down. */

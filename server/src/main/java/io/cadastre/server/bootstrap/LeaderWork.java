@@ -17,7 +17,6 @@ import io.cadastre.server.namespace.upkeep.MountPlaces;
 import io.cadastre.server.namespace.upkeep.OperationExpirer;
 import io.cadastre.server.namespace.upkeep.Reclaimer;
 import io.cadastre.server.namespace.upkeep.TotalsCounter;
-import io.cadastre.server.quorum.DiskWatch;
 import io.cadastre.server.quorum.MemberFormats;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.PreferredLeader;
@@ -47,7 +46,7 @@ final class LeaderWork {
       ChangeParts changes,
       SyncParts syncs,
       MemberInfos members,
-      DiskWatch.Quorum quorum,
+      PreferredLeader.Quorum quorum,
       BackupParts backups,
       ClusterParts clusters,
       BalanceParts balances,

@@ -30,6 +30,7 @@ import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.call.GroupMapping;
 import io.cadastre.server.call.IssuedTokens;
+import io.cadastre.server.fitness.Fitness;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.http.routes.ApiSources;
 import io.cadastre.server.http.routes.ClusterWarnings;
@@ -99,6 +100,8 @@ public final class MasterServer implements AutoCloseable {
   private final StateCheckService checks;
   private final BackupParts backups;
   private final DiskWatch disk;
+  private final AuditLog audit;
+  private final Fitness fitness;
   private final ReplicaParts replica;
   private final RaftQuorum quorum;
   private final MemberMetrics memberMetrics;
@@ -209,6 +212,8 @@ public final class MasterServer implements AutoCloseable {
       others = new MemberInfos(name, storage.groupId(), journal::membership, dialer);
       epochs = new EpochParts(self, members, storage, journal, dialer, fatal);
       opened.add(epochs.watch());
+      audit = opened.add(audit(configuration, name));
+      fitness = opened.add(fitness(configuration, following, parts));
       status = status(configuration, name, parts.formatLevel());
       haltIfDifferent(name, fatal);
       replica = replica(configuration, following, changes, syncs, failpoints);
@@ -220,7 +225,7 @@ public final class MasterServer implements AutoCloseable {
       NamespaceParts namespace = namespace(configuration, following, ufs, changes, syncs);
       mountStates = namespace.mounts();
       views = opened.add(namespace.views());
-      quorum = new RaftQuorum(journal, role, name);
+      quorum = new RaftQuorum(journal, role, name, fitness::isLessFit);
       wire(configuration, parts, leaderWork(configuration, ufs, changes, syncs, parts));
       opened.add(role::notLeading);
       rpc = opened.add(rpc(configuration, self, namespace));
@@ -233,6 +238,24 @@ public final class MasterServer implements AutoCloseable {
       opened.close();
       throw e;
     }
+  }
+
+  private static AuditLog audit(Configuration configuration, String name) {
+    return new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
+  }
+
+  private Fitness fitness(Configuration configuration, JournalParts following, MasterParts parts) {
+    return FitnessParts.of(
+        configuration,
+        storage,
+        following,
+        checkpoints,
+        disk,
+        executors,
+        audit,
+        mounted,
+        parts.clusterTime(),
+        metrics);
   }
 
   private ReplicaParts replica(
@@ -329,7 +352,7 @@ public final class MasterServer implements AutoCloseable {
                 metrics,
                 disk::checkWrite,
                 backPressure,
-                parts,
+                parts.withClusterTime(fitness.agreedTime()),
                 fatal)
             ::open,
         work,
@@ -338,6 +361,7 @@ public final class MasterServer implements AutoCloseable {
 
   private void follow(MountTable mounts) {
     mounted.retain(mounts);
+    fitness.follow(mounts);
     balances.own().follow(mounts);
     mounts.all().forEach(mount -> mountStates.publish(metrics, journal::view, mount.path()));
   }
@@ -374,6 +398,7 @@ public final class MasterServer implements AutoCloseable {
         role,
         others,
         disk,
+        fitness,
         checkpoints.fetch(),
         SettingWarnings.of(configuration),
         new CredentialExpiryMonitor(tls, issued, metrics),
@@ -434,8 +459,6 @@ public final class MasterServer implements AutoCloseable {
             hosts::all,
             () -> journal.engine().image(TokenRows.TABLE));
     CallerResolver callers = new CallerResolver(configuration, groups, authenticator::check);
-    AuditLog audit =
-        new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
     top = new ClusterTop(name, audit, namespace.service(), callers, peers, executors.scans);
     clusterWarnings =
         new ClusterWarnings(
@@ -506,6 +529,7 @@ public final class MasterServer implements AutoCloseable {
     }
     rpc.start();
     http.start(metrics, status, this::apiSources);
+    fitness.start();
     journal.start();
     if (joins) {
       // Only a member receives the log, and a master needs a checkpoint to become a member.
@@ -513,7 +537,7 @@ public final class MasterServer implements AutoCloseable {
     } else if (!storage.identity().joined()) {
       storage.identity().markJoined(storage.directory().path());
     }
-    opened.add(disk).start(quorum);
+    opened.add(disk).start();
     executors.timer.scheduleWithFixedDelay(
         this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -599,6 +623,7 @@ public final class MasterServer implements AutoCloseable {
   @Override
   public void close() {
     quorum.leave(others);
+    fitness.close();
     rpc.close();
     opened.close();
   }
@@ -608,6 +633,7 @@ public final class MasterServer implements AutoCloseable {
    * the process.
    */
   void closeAtOnce() {
+    fitness.close();
     rpc.closeAtOnce();
     opened.close();
   }

@@ -17,6 +17,7 @@ import io.cadastre.server.balance.WasteWatch;
 import io.cadastre.server.call.CredentialExpiryMonitor;
 import io.cadastre.server.call.GroupMapping;
 import io.cadastre.server.checkpoint.CheckpointFetch;
+import io.cadastre.server.fitness.Fitness;
 import io.cadastre.server.http.Health;
 import io.cadastre.server.http.HealthSource;
 import io.cadastre.server.lock.LockSnapshot;
@@ -47,6 +48,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
   private final JournalMember journal;
   private final MasterRole role;
   private final DiskWatch disk;
+  private final Fitness fitness;
   private final CheckpointFetch fetch;
   private final List<HealthWarning> warnings;
   private final CredentialExpiryMonitor credentials;
@@ -70,6 +72,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       MasterRole role,
       MemberInfos members,
       DiskWatch disk,
+      Fitness fitness,
       CheckpointFetch fetch,
       List<HealthWarning> warnings,
       CredentialExpiryMonitor credentials,
@@ -88,6 +91,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
     this.journal = journal;
     this.role = role;
     this.disk = disk;
+    this.fitness = fitness;
     this.fetch = fetch;
     this.warnings = List.copyOf(warnings);
     this.credentials = credentials;
@@ -108,9 +112,10 @@ final class MasterStatus implements NodeStatus, HealthSource {
           WarningCode.DISK_LOW.warning(
               disk.reason() + ". This master refuses writes until you free disk space"));
     }
+    all.addAll(fitness.warnings());
     all.addAll(WarningCode.EPOCH_CONFLICT.warnings(epochs.watch().conflicts()));
     journal.rollbackWarning().map(WarningCode.MEMBER_ROLLED_BACK::warning).ifPresent(all::add);
-    if (state().equals(QuorumStatus.STALLED)) {
+    if (state().equals(QuorumStatus.STALLED) && journal.condition() == MemberCondition.STALLED) {
       all.add(
           WarningCode.MEMBER_STALLED.warning(
               "This master is behind the leader and applies no entries. Check its log and its disk"));
@@ -156,6 +161,11 @@ final class MasterStatus implements NodeStatus, HealthSource {
     fetch.invitedBy(leader);
   }
 
+  @Override
+  public void checkSuccessor(String successor) {
+    fitness.checkSuccessor(successor);
+  }
+
   private String roleName() {
     if (role.current() != null) {
       return QuorumStatus.LEADER;
@@ -194,6 +204,8 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .setAppliedRaftIndex(Math.max(0, journal.appliedRaftIndex()))
         .setDiskFreeBytes(disk.free())
         .setDiskUsedBytes(disk.used())
+        .setWallMillis(fitness.wallMillis())
+        .addAllProblems(fitness.problems())
         .build();
   }
 
@@ -254,7 +266,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
     if (!follows()) {
       return "waiting for a leader";
     }
-    if (condition == MemberCondition.STALLED) {
+    if (condition == MemberCondition.STALLED || fitness.isStuck()) {
       return QuorumStatus.STALLED;
     }
     return journal.isCatchingUp() ? QuorumStatus.CATCHING_UP : QuorumStatus.SERVING;
@@ -366,7 +378,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
         clusterId,
         Build.VERSION,
         Build.COMMIT,
-        true,
+        !fitness.needsRestart(),
         leads || state().equals(QuorumStatus.SERVING),
         leads,
         roleName(),

@@ -43,6 +43,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,8 +78,15 @@ public final class MountedFileSystems implements AutoCloseable {
    *
    * @param stuck the number of abandoned requests that the store has not answered; they may still
    *     take effect
+   * @param unguarded the same store without rate limit, root guard, breaker and separate threads
+   * @param failures see {@link BreakerUnderFileSystem#storeFailures}
    */
-  public record OpenStore(MountPoint mount, UnderFileSystem store, IntSupplier stuck) {}
+  public record OpenStore(
+      MountPoint mount,
+      UnderFileSystem store,
+      IntSupplier stuck,
+      UnderFileSystem unguarded,
+      LongSupplier failures) {}
 
   private final UnderFileSystems registry;
   private final Set<String> secretOptions;
@@ -171,10 +179,11 @@ public final class MountedFileSystems implements AutoCloseable {
 
   private OpenStore wrapped(MountPoint mount) {
     MountLimits limits = MountLimits.of(resolve(mount.options()));
-    UnderFileSystem store =
+    UnderFileSystem unguarded =
         new ObservedUnderFileSystem(
             openCounted(mount.storeUri(), mount.options(), cause -> sent.accept(mount, cause)),
             observer);
+    UnderFileSystem store = unguarded;
     if (limits.requestsPerSecond().isPresent()) {
       store =
           new RatedUnderFileSystem(
@@ -196,7 +205,14 @@ public final class MountedFileSystems implements AutoCloseable {
         mount.path().toString(),
         new StoreObserver.State(
             guarded::isOpen, cutOff::stuckRequests, guarded::requests, guarded.prices()));
-    return new OpenStore(mount, guarded, cutOff::stuckRequests);
+    return new OpenStore(mount, guarded, cutOff::stuckRequests, unguarded, guarded::storeFailures);
+  }
+
+  /** Rises when a request fails in a way that may concern the whole store. Opens no store. */
+  public long failures(MountPoint mount) {
+    Slot slot = slots.get(mount.mountId());
+    OpenStore open = slot == null ? null : slot.open;
+    return open == null ? 0 : open.failures().getAsLong();
   }
 
   /**

@@ -5,13 +5,10 @@ import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.thread.Threads;
-import io.cadastre.core.time.Backoff;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -20,44 +17,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the free space of the storage directory's disk every few seconds. While it is below
  * `cadastre.master.disk.free.min`, this master serves reads, refuses writes before they are
- * journaled, and transfers leadership. It tries the other members in turn, with growing pauses,
- * because their disks may be full too.
+ * journaled, and is unfit to lead.
  *
  * <p>Thread-safe. The checks run on a dedicated thread, because a failing disk may hang.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
   private static final long PERIOD_MILLIS = 2_000;
-  private static final Backoff HANDOVER_BACKOFF =
-      Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
   /** Hysteresis: writes resume only when the free space exceeds the minimum by 1/N. */
   private static final int MARGIN = 20;
-
-  /** The members that could lead instead. */
-  public interface Quorum {
-    /** Whether this master leads. */
-    boolean leads();
-
-    /** The names of the members that could take over now, the most suitable first. */
-    List<String> successors();
-
-    /**
-     * Transfers leadership, and waits for the result.
-     *
-     * @throws MetadataException if the member did not take over
-     */
-    void handOver(String node);
-  }
 
   private final Path directory;
   private final LongSupplier minimum;
   private final LongSupplier space;
   private final Thread thread;
-  private Quorum quorum;
-  private int handovers;
-  private long notBeforeNanos;
-  private int turn;
   private volatile long min;
   private volatile long free;
   private volatile long used;
@@ -112,8 +86,7 @@ public final class DiskWatch implements AutoCloseable {
     }
   }
 
-  public void start(Quorum members) {
-    quorum = members;
+  public void start() {
     thread.start();
   }
 
@@ -131,21 +104,20 @@ public final class DiskWatch implements AutoCloseable {
   /** A failed check must not stop the later ones. */
   private void lookAgain() {
     try {
-      look(System.nanoTime());
+      look();
     } catch (RuntimeException e) {
       LOG.error("The disk check failed; retrying", e);
     }
   }
 
   /** Checks once. Called by the watch's thread, and by tests before the thread is started. */
-  void look(long nowNanos) {
+  void look() {
     min = minimum.getAsLong();
     free = space.getAsLong();
     used = usedOf(directory);
     boolean lowNow = low ? free < min + min / MARGIN : free < min;
     if (lowNow != low) {
       low = lowNow;
-      handovers = 0;
       if (low) {
         LOG.error(
             "{}; this master rejects writes, and gives up leadership if another master can lead",
@@ -153,24 +125,6 @@ public final class DiskWatch implements AutoCloseable {
       } else {
         LOG.info("The disk of {} has {} bytes free again; accepting writes", directory, free);
       }
-    }
-    if (low && quorum.leads() && (handovers == 0 || nowNanos - notBeforeNanos >= 0)) {
-      handOver(nowNanos);
-    }
-  }
-
-  private void handOver(long nowNanos) {
-    List<String> others = quorum.successors();
-    notBeforeNanos = nowNanos + HANDOVER_BACKOFF.nanos(handovers++);
-    if (others.isEmpty()) {
-      return;
-    }
-    String next = others.get(turn++ % others.size());
-    try {
-      LOG.warn("Transferring leadership to {}: the disk is nearly full", next);
-      quorum.handOver(next);
-    } catch (MetadataException e) {
-      LOG.warn("Cannot transfer leadership to {}: {}", next, e.getMessage());
     }
   }
 

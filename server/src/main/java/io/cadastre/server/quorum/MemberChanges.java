@@ -267,8 +267,9 @@ public final class MemberChanges {
   }
 
   /**
-   * Chooses the next leader: of the members that have caught up, the one that has run the longest.
-   * The first election of a newly started member takes seconds on a busy machine.
+   * Chooses the next leader: of the members that have caught up, the one with the fewest fitness
+   * problems, and then the one that has run the longest. The first election of a newly started
+   * member takes seconds on a busy machine.
    *
    * @param heard the eligible members, the most advanced in the log first
    * @param infos the status of each member that has responded
@@ -277,7 +278,11 @@ public final class MemberChanges {
     return heard.stream()
         .filter(infos::containsKey)
         .filter(name -> applied - infos.get(name).getAppliedRaftIndex() <= FEW_ENTRIES)
-        .min(Comparator.comparingLong(name -> infos.get(name).getStartedMillis()))
+        .min(
+            Comparator.comparing(
+                infos::get,
+                Comparator.comparingInt(NodeInfo::getProblemsCount)
+                    .thenComparingLong(NodeInfo::getStartedMillis)))
         .orElseGet(() -> heard.get(0));
   }
 

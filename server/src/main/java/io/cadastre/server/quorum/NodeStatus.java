@@ -22,6 +22,14 @@ public interface NodeStatus {
   /** This leader is adding this master, and lends it a checkpoint now. Only a hint. */
   void invitedBy(String leader);
 
+  /**
+   * Checks the target of a leadership transfer.
+   *
+   * @throws io.cadastre.core.error.MetadataException INVALID_ARGUMENT if it is less fit to lead
+   *     than this master
+   */
+  void checkSuccessor(String node);
+
   QuorumInfo quorum();
 
   /** The same with what each member says of itself; within about a second. */

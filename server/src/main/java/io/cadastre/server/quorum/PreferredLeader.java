@@ -25,9 +25,22 @@ public final class PreferredLeader implements LeaderTask {
   static final Duration WELL_FOR = Duration.ofSeconds(60);
   static final Duration PAUSE = Duration.ofMinutes(10);
 
+  /** The voters that could lead instead. */
+  public interface Quorum {
+    /** The names of those that could take over now and are no less fit, the most advanced first. */
+    List<String> successors();
+
+    /**
+     * Transfers leadership, and waits for the result.
+     *
+     * @throws MetadataException if the member did not take over
+     */
+    void handOver(String node);
+  }
+
   private final int own;
   private final Supplier<Map<String, Integer>> preferences;
-  private final DiskWatch.Quorum quorum;
+  private final Quorum quorum;
   private final LongSupplier nanoTime;
   private final Map<String, Long> wellSince = new HashMap<>();
   private Long handedOver;
@@ -37,10 +50,7 @@ public final class PreferredLeader implements LeaderTask {
    * @param preferences of the other masters that answer; waits for the network
    */
   public PreferredLeader(
-      int own,
-      Supplier<Map<String, Integer>> preferences,
-      DiskWatch.Quorum quorum,
-      LongSupplier nanoTime) {
+      int own, Supplier<Map<String, Integer>> preferences, Quorum quorum, LongSupplier nanoTime) {
     this.own = own;
     this.preferences = preferences;
     this.quorum = quorum;

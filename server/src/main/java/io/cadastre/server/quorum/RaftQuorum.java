@@ -7,12 +7,18 @@ import io.cadastre.journal.raft.MemberCondition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The others of the quorum, as the leader sees them. */
-public record RaftQuorum(JournalMember journal, MasterRole role, String self)
-    implements DiskWatch.Quorum {
+/**
+ * The other voters, as the leader sees them.
+ *
+ * @param isLessFit whether the member with a name is less fit to lead than this master
+ */
+public record RaftQuorum(
+    JournalMember journal, MasterRole role, String self, Predicate<String> isLessFit)
+    implements PreferredLeader.Quorum {
   private static final Logger LOG = LoggerFactory.getLogger(RaftQuorum.class);
   private static final long HEARD_MILLIS = 2_000;
   private static final long HANDOVER_MILLIS = 3_000;
@@ -23,12 +29,11 @@ public record RaftQuorum(JournalMember journal, MasterRole role, String self)
   private static final long LEAVE_MILLIS = 2_000;
 
   @Override
-  public boolean leads() {
-    return role.current() != null;
+  public List<String> successors() {
+    return responsive().stream().filter(isLessFit.negate()).toList();
   }
 
-  @Override
-  public List<String> successors() {
+  private List<String> responsive() {
     return journal.members().stream()
         .filter(info -> info.member().voter() && !info.member().name().equals(self))
         .filter(info -> info.matchIndex() >= 0 && info.lastContactMillis() <= HEARD_MILLIS)
@@ -48,11 +53,11 @@ public record RaftQuorum(JournalMember journal, MasterRole role, String self)
    * does not answer is not tried: mostly all masters are being stopped.
    */
   public void leave(MemberInfos others) {
-    if (!leads()) {
+    if (role.current() == null) {
       return;
     }
     Map<String, NodeInfo> answers = others.ask(ASK_MILLIS).join();
-    List<String> successors = successors().stream().filter(answers::containsKey).toList();
+    List<String> successors = responsive().stream().filter(answers::containsKey).toList();
     if (successors.isEmpty()) {
       return;
     }

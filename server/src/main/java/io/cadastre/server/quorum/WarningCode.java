@@ -16,6 +16,14 @@ public enum WarningCode {
 
   /** The storage disk of this master is nearly full. */
   DISK_LOW,
+  /** A fitness check fails on this master, other than that of a store or of free disk space. */
+  MASTER_UNFIT,
+  /** This master cannot read the root of a mount, or sees another root than the mounted one. */
+  STORE_UNUSABLE,
+  /** This master's wall clock differs from those of the other voters. */
+  CLOCK_OFFSET,
+  /** The leader's journal entries take long. */
+  SLOW_COMMITS,
   /** A master of another epoch of this cluster is running. */
   EPOCH_CONFLICT,
   /** A member is down or unreachable. */

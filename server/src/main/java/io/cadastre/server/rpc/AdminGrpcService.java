@@ -117,6 +117,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         .clearCommit()
         .clearPid()
         .clearFetchProblem()
+        .clearProblems()
         .clearFormatLevel()
         .clearLeaderPreference()
         .clearRaftId()
@@ -256,6 +257,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
             throw new MetadataException(ErrorCode.NOT_LEADER, "This master is not the leader")
                 .with(ErrorInfos.LEADER, status.info().getLeader());
           }
+          status.checkSuccessor(request.getNode());
           long start = System.nanoTime();
           journal.transferLeadership(
               request.getNode(),

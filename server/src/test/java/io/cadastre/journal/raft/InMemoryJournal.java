@@ -309,17 +309,28 @@ final class InMemoryJournal implements JournalMember {
         .map(
             contact ->
                 new FollowerProgress(
-                    contact.raftId(),
-                    contact.matchIndex(),
-                    false,
-                    false,
-                    contact.lastContactMillis()))
+                    contact.raftId(), contact.matchIndex(), false, contact.lastContactMillis()))
         .toList();
   }
 
   /** Small stores never wait for a compaction. */
+  // No reports are exchanged, so a master never finds a fitter voter.
+
   @Override
-  public Optional<String> reasonToStepDown() {
-    return Optional.of("it is overdue");
+  public void link(FitnessLink fitness) {}
+
+  @Override
+  public void renounce(long term) {
+    throw new UnsupportedOperationException("A handover for fitness needs Ratis");
+  }
+
+  @Override
+  public long committedRaftIndex() {
+    return appliedRaftIndex();
+  }
+
+  @Override
+  public boolean isStoreBehind() {
+    return false;
   }
 }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.ratis.server.raftlog.segmented.LogAlarm;
 
 /** A whole master in this process, and what a test does to it from inside. Thread-safe. */
@@ -74,8 +75,27 @@ public final class InProcessMaster {
     return start(settings, fatal, parts.withFormatLevel(formatLevel));
   }
 
+  /** Starts a master with the clock and the disk of this host. */
+  public static InProcessMaster start(
+      Map<String, String> settings,
+      FatalHandler fatal,
+      PlantedBug bug,
+      int formatLevel,
+      TestHost host) {
+    return start(
+        settings,
+        fatal,
+        bug.parts().withFormatLevel(formatLevel).withClusterTime(host),
+        host::diskSpace);
+  }
+
   private static InProcessMaster start(
       Map<String, String> settings, FatalHandler fatal, MasterParts parts) {
+    return start(settings, fatal, parts, () -> Long.MAX_VALUE);
+  }
+
+  private static InProcessMaster start(
+      Map<String, String> settings, FatalHandler fatal, MasterParts parts, LongSupplier diskSpace) {
     Configuration configuration = ConfigurationLoader.load(ConfigScope.MASTER, settings);
     MasterLifecycle lifecycle =
         new MasterLifecycle(
@@ -85,7 +105,7 @@ public final class InProcessMaster {
                     fatal,
                     new UnderFileSystems(),
                     Failpoints.parse(configuration.get(ConfigKeys.TEST_FAILPOINTS)),
-                    () -> Long.MAX_VALUE,
+                    diskSpace,
                     MasterInside.checkingBlocks(parts, fatal)),
             fatal);
     try {
@@ -244,5 +264,10 @@ public final class InProcessMaster {
   public synchronized void kill() {
     killed = true;
     lifecycle.closeAtOnce();
+  }
+
+  /** Transfers leadership whatever the successor's fitness. */
+  public void forceTransfer(String successor) {
+    lifecycle.current().journal().transferLeadership(successor, 10_000);
   }
 }

@@ -60,6 +60,8 @@ final class SimulatedCluster implements AutoCloseable {
           Map.entry("cadastre.security.superuser", Namespace.USER),
           Map.entry("cadastre.security.supergroup", Namespace.GROUP),
           Map.entry("cadastre.master.http.enabled", "false"),
+          // The checks use real files and sockets, and their reports travel over Ratis.
+          Map.entry("cadastre.master.fitness.disabled", "all"),
           Map.entry("cadastre.master.raft.election.timeout.min", "200ms"),
           Map.entry("cadastre.master.raft.election.timeout.max", "400ms"),
           Map.entry("cadastre.master.ufs.deadline", "500ms"),

@@ -19,9 +19,7 @@ import io.cadastre.server.testing.TestMaster;
 import io.cadastre.ufs.testing.MemoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,64 +30,19 @@ class DiskWatchTest {
 
   private final AtomicLong space = new AtomicLong(MIN);
 
-  /** Three masters of which this one leads until it has handed over. */
-  private static final class ThreeMasters implements DiskWatch.Quorum {
-    private final List<String> handedTo = new ArrayList<>();
-    private boolean leads = true;
-    private boolean refuse;
-
-    @Override
-    public boolean leads() {
-      return leads;
-    }
-
-    @Override
-    public List<String> successors() {
-      return List.of("m2", "m3");
-    }
-
-    @Override
-    public void handOver(String node) {
-      handedTo.add(node);
-      if (refuse) {
-        throw new MetadataException(ErrorCode.UNAVAILABLE, "not now");
-      }
-      leads = false;
-    }
-  }
-
-  private static long seconds(long count) {
-    return TimeUnit.SECONDS.toNanos(count);
-  }
-
   @Test
-  void aLeaderHandsOverToOneAfterTheOtherWithGrowingPauses(@TempDir Path directory) {
-    ThreeMasters masters = new ThreeMasters();
-    masters.refuse = true;
-    // Closed before it begins to look by itself.
+  void writesResumeOnlyWellAboveTheMinimum(@TempDir Path directory) {
     try (DiskWatch watch = new DiskWatch(directory, () -> MIN, space::get)) {
-      watch.start(masters);
-      watch.close();
-      watch.look(0);
+      watch.look();
       assertThatCode(watch::checkWrite).doesNotThrowAnyException();
       space.set(MIN - 1);
-      watch.look(seconds(2));
-      watch.look(seconds(4));
-      assertThat(masters.handedTo).containsExactly("m2");
-      watch.look(seconds(13));
-      watch.look(seconds(32));
-      assertThat(masters.handedTo).containsExactly("m2", "m3");
-      masters.refuse = false;
-      watch.look(seconds(34));
-      assertThat(masters.handedTo).containsExactly("m2", "m3", "m2");
-      watch.look(seconds(1_000));
-      assertThat(masters.handedTo).hasSize(3);
-      // Just above the minimum is not enough.
+      watch.look();
+      assertThat(watch.isLow()).isTrue();
       space.set(MIN);
-      watch.look(seconds(1_002));
+      watch.look();
       assertThat(watch.isLow()).isTrue();
       space.set(2 * MIN);
-      watch.look(seconds(1_004));
+      watch.look();
       assertThat(watch.isLow()).isFalse();
     }
   }
@@ -186,7 +139,7 @@ class DiskWatchTest {
         new DiskWatch(directory, DiskWatch.minimum(defaults, store::get), () -> 20L << 30)) {
       assertThat(watch.min()).isEqualTo(defaults.get(ConfigKeys.MASTER_DISK_FREE_MIN));
       store.set(100L << 30);
-      watch.look(0);
+      watch.look();
       assertThat(watch.min()).isEqualTo(10L << 30);
     }
     Configuration set = defaults.with(ConfigKeys.MASTER_DISK_FREE_MIN, "1MB", "test");

@@ -27,7 +27,7 @@ class FollowerLagTest {
   }
 
   private static FollowerProgress at(long index) {
-    return new FollowerProgress("m2", index, true, false, 0);
+    return new FollowerProgress("m2", index, false, 0);
   }
 
   @Test
@@ -39,20 +39,19 @@ class FollowerLagTest {
 
   @Test
   void aFollowerWhoseStoreIsBehindCountsBeforeItLags() {
-    assertThat(after(1, leader -> new FollowerProgress("m2", leader, true, true, 0))).isTrue();
+    assertThat(after(1, leader -> new FollowerProgress("m2", leader, true, 0))).isTrue();
   }
 
   @Test
   void aFollowerThatIsDownIsNotWaitedFor() {
     after(5, leader -> at(leader));
-    assertThat(after(3, leader -> new FollowerProgress("m2", 105_000, true, true, 3_000)))
-        .isFalse();
+    assertThat(after(3, leader -> new FollowerProgress("m2", 105_000, true, 3_000))).isFalse();
   }
 
   @Test
   void aFollowerThatRespondsButAppliesNothingIsWaitedForOnlyBriefly() {
     after(5, leader -> at(leader));
-    FollowerProgress hung = new FollowerProgress("m2", 105_000, true, true, 0);
+    FollowerProgress hung = new FollowerProgress("m2", 105_000, true, 0);
     assertThat(after(5, leader -> hung)).isTrue();
     assertThat(after(6, leader -> hung)).isFalse();
   }

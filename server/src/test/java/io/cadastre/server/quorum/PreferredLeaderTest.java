@@ -23,12 +23,7 @@ class PreferredLeaderTest {
         new PreferredLeader(
             10,
             () -> preferences,
-            new DiskWatch.Quorum() {
-              @Override
-              public boolean leads() {
-                return true;
-              }
-
+            new PreferredLeader.Quorum() {
               @Override
               public List<String> successors() {
                 return successors;

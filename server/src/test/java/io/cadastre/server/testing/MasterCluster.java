@@ -13,6 +13,7 @@ import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.FormatVersion;
 import io.cadastre.server.bootstrap.InProcessMaster;
 import io.cadastre.server.bootstrap.PlantedBug;
+import io.cadastre.server.bootstrap.TestHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three whole masters in this process, as they are wired in the product: Raft over loopback, a
@@ -49,6 +51,7 @@ public final class MasterCluster implements AutoCloseable {
   private final String clusterId = UUID.randomUUID().toString();
   private final List<Integer> ports = FreePorts.find(3 * SIZE);
   private final AtomicReferenceArray<InProcessMaster> masters = new AtomicReferenceArray<>(SIZE);
+  private final List<TestHost> hosts = Stream.generate(TestHost::new).limit(SIZE).toList();
   private final List<String> halted = Collections.synchronizedList(new ArrayList<>());
 
   public MasterCluster(Path directory) {
@@ -75,8 +78,13 @@ public final class MasterCluster implements AutoCloseable {
    * @param first settings that only the first member has
    */
   public static MasterCluster partitionable(Path directory, Map<String, String> first) {
-    return new MasterCluster(
-        directory, PlantedBug.NONE, Map.of(), FormatVersion.LEVEL, true, first);
+    return partitionable(directory, Map.of(), first);
+  }
+
+  /** The same, with settings for all masters. */
+  public static MasterCluster partitionable(
+      Path directory, Map<String, String> all, Map<String, String> first) {
+    return new MasterCluster(directory, PlantedBug.NONE, all, FormatVersion.LEVEL, true, first);
   }
 
   private MasterCluster(
@@ -208,6 +216,7 @@ public final class MasterCluster implements AutoCloseable {
     settings.put("cadastre.master.metadata.sync.mark.delay", "10ms");
     // Tests count the store requests of reads.
     settings.put("cadastre.master.metadata.sync.invalidated.rate", "0");
+    settings.put("cadastre.master.fitness.disabled", "store");
     settings.put("cadastre.security.superuser", SUPERUSER);
     settings.putAll(more);
     return settings;
@@ -255,7 +264,12 @@ public final class MasterCluster implements AutoCloseable {
             settings,
             (reason, cause) -> halted.add(name(member) + ": " + reason + " / " + cause),
             planted,
-            formatLevel));
+            formatLevel,
+            hosts.get(member)));
+  }
+
+  public TestHost host(int member) {
+    return hosts.get(member);
   }
 
   public void startAll() {

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /**
  * TCP relays between the masters of a {@link MasterCluster}, which can cut off the Raft traffic of
  * one master without root. As in a real partition, connections stay open and silent, and what was
- * sent meanwhile arrives after healing. Client ports are never cut.
+ * sent meanwhile arrives after healing. Client ports are blocked separately.
  *
  * <p>The masters listen on 127.0.0.1 and know each other as {@link #HOST}, where a relay listens on
  * each of their ports. All masters use the same address for a peer, so a relay learns who has
@@ -29,9 +29,12 @@ public final class RaftNetwork implements AutoCloseable {
   private static final Pattern HEADER = Pattern.compile("\\x0a\\x02(m\\d)\\x12\\x02(m\\d)");
 
   private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
+  private final List<Integer> clientPorts;
   private String isolated = "";
+  private volatile int blockedPort;
 
   RaftNetwork(List<Integer> raftPorts, List<Integer> clientPorts) {
+    this.clientPorts = clientPorts;
     raftPorts.forEach(port -> listen(port, true));
     clientPorts.forEach(port -> listen(port, false));
   }
@@ -44,6 +47,11 @@ public final class RaftNetwork implements AutoCloseable {
 
   public synchronized boolean isIsolated(int member) {
     return isolated.equals(MasterCluster.name(member));
+  }
+
+  /** Leaves new connections to this member's client port without a response. */
+  public void blockClientPort(int member) {
+    blockedPort = clientPorts.get(member);
   }
 
   /** Ends the partition. */
@@ -72,7 +80,9 @@ public final class RaftNetwork implements AutoCloseable {
     while (!listener.isClosed()) {
       Socket caller = listener.accept();
       sockets.add(caller);
-      spawn(() -> new Connection(raft).relay(caller, listener.getLocalPort()));
+      if (listener.getLocalPort() != blockedPort) {
+        spawn(() -> new Connection(raft).relay(caller, listener.getLocalPort()));
+      }
     }
   }
 

@@ -79,6 +79,7 @@ public final class TestMaster implements AutoCloseable {
     settings.put("cadastre.master.raft.segment.size", "1MB");
     // Tests count the store requests of reads.
     settings.put("cadastre.master.metadata.sync.invalidated.rate", "0");
+    settings.put("cadastre.master.fitness.disabled", "store");
     settings.put("cadastre.security.superuser", "admin");
   }
 

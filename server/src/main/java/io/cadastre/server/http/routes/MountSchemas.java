@@ -197,6 +197,7 @@ final class MountSchemas {
             case SCHEDULE -> "For scheduled syncs.";
             case AUDIT -> "For the comparison that finds lost events.";
             case COMMAND -> "For loads, comparisons and checks that users have started.";
+            case PROBE -> "For the masters' checks that they can read the mount's root.";
           };
       sent = sent.optional(cause.label(), INTEGER, text);
     }

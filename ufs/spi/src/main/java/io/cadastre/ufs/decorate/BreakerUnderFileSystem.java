@@ -1,5 +1,6 @@
 package io.cadastre.ufs.decorate;
 
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.ufs.decorate.CircuitBreaker.Outcome;
 import io.cadastre.ufs.spi.StoreDeadline;
@@ -7,6 +8,7 @@ import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.UfsException;
 import io.cadastre.ufs.spi.UfsException.Kind;
 import io.cadastre.ufs.spi.UnderFileSystem;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +25,7 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
   private final CircuitBreaker breaker;
   private final TimeSource time;
   private final long patienceNanos;
+  private final AtomicLong storeFailures = new AtomicLong();
 
   public BreakerUnderFileSystem(
       UnderFileSystem store, BreakerSettings settings, TimeSource time, BreakerObserver observer) {
@@ -35,6 +38,11 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
   /** Whether requests fail without being sent. */
   public boolean isOpen() {
     return breaker.isOpen();
+  }
+
+  /** The number of requests that have failed in a way that may concern the whole store. */
+  public long storeFailures() {
+    return storeFailures.get();
   }
 
   @Override
@@ -64,6 +72,9 @@ public final class BreakerUnderFileSystem extends ForwardingUnderFileSystem {
   }
 
   private Outcome outcome(UfsException failure, long start, StoreDeadline deadline) {
+    if (failure.errorCode().fault() == ErrorCode.Fault.STORE) {
+      storeFailures.incrementAndGet();
+    }
     if (failure.kind() != Kind.UNAVAILABLE && failure.kind() != Kind.UNKNOWN) {
       return Outcome.ANSWERED;
     }

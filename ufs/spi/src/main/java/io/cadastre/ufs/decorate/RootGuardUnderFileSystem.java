@@ -82,7 +82,12 @@ public final class RootGuardUnderFileSystem extends ForwardingUnderFileSystem {
     }
   }
 
-  private void checkRoot(StoreDeadline deadline) {
+  /**
+   * Checks the root's identity, with one request.
+   *
+   * @throws UfsException ROOT_CHANGED if it is not the mounted root; UNKNOWN if it is unreachable
+   */
+  public void checkRoot(StoreDeadline deadline) {
     String actual = store.rootIdentity(deadline);
     if (!store.isSameRoot(expectedIdentity, actual)) {
       throw new UfsException(

@@ -20,7 +20,9 @@ public enum RequestCause {
   /** The periodic comparison that finds lost events. */
   AUDIT,
   /** A load, a comparison or a check that a user has started. */
-  COMMAND;
+  COMMAND,
+  /** A master's check that it can read the root of a mount. */
+  PROBE;
 
   private final String label = name().toLowerCase(Locale.ROOT);
 

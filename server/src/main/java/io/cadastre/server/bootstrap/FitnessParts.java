@@ -1,0 +1,45 @@
+package io.cadastre.server.bootstrap;
+
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.time.TimeSource;
+import io.cadastre.server.call.AuditLog;
+import io.cadastre.server.fitness.Fitness;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.quorum.DiskWatch;
+import java.util.List;
+
+/** Connects the fitness checks to the components that they check. */
+final class FitnessParts {
+  private FitnessParts() {}
+
+  static Fitness of(
+      Configuration configuration,
+      StorageParts storage,
+      JournalParts following,
+      CheckpointParts checkpoints,
+      DiskWatch disk,
+      MasterExecutors executors,
+      AuditLog audit,
+      MountedFileSystems stores,
+      TimeSource clock,
+      Metrics metrics) {
+    return new Fitness(
+        Fitness.Settings.of(configuration),
+        new Fitness.Parts(
+            following.journal(),
+            following.role(),
+            storage.directory(),
+            disk,
+            // The other pools run tasks that may rightly take minutes.
+            List.of(
+                new Fitness.Workers(executors.planner, executors.planner::finished),
+                new Fitness.Workers(
+                    executors.responders, executors.responders::getCompletedTaskCount)),
+            new Fitness.Audit(audit.directory(), audit::isWaiting, audit::progress, audit::failure),
+            stores,
+            () -> !checkpoints.fetch().state().isEmpty(),
+            clock),
+        metrics);
+  }
+}

@@ -1,0 +1,335 @@
+package io.cadastre.server.fitness;
+
+import io.cadastre.core.api.proto.FitnessProblem;
+import io.cadastre.core.config.ConfigKeys;
+import io.cadastre.core.config.Configuration;
+import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.mount.MountTable;
+import io.cadastre.core.thread.Threads;
+import io.cadastre.core.time.TimeSource;
+import io.cadastre.journal.raft.FitnessLink;
+import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.journal.raft.MemberCondition;
+import io.cadastre.journal.raft.Membership;
+import io.cadastre.journal.raft.proto.FitnessReport;
+import io.cadastre.journal.raft.storage.StorageDirectory;
+import io.cadastre.server.mount.MountedFileSystems;
+import io.cadastre.server.quorum.DiskWatch;
+import io.cadastre.server.quorum.HealthWarning;
+import io.cadastre.server.quorum.MasterRole;
+import io.cadastre.server.quorum.QuorumStatus;
+import io.cadastre.server.transaction.Leadership;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Runs this master's fitness checks, exchanges their results with the other voters, and reports the
+ * verdict. Thread-safe; no public method blocks.
+ *
+ * <p>Three kinds of thread share the work. The {@link Watchdog} decides. The pacer starts the
+ * probes and the watchdog's orders. Pool threads do everything that may hang.
+ */
+public final class Fitness implements FitnessLink, AutoCloseable {
+  private static final long TICK_MILLIS = 125;
+
+  /**
+   * @param timeout see {@link Rules}
+   * @param httpEnabled whether this master has an HTTP port
+   */
+  public record Settings(Duration timeout, Set<FitnessCheck> disabled, boolean httpEnabled) {
+    /** Long election timeouts say that the operator expects pauses. */
+    public static Settings of(Configuration configuration) {
+      Duration timeout = configuration.get(ConfigKeys.FITNESS_TIMEOUT);
+      Duration elections = configuration.get(ConfigKeys.RAFT_ELECTION_TIMEOUT_MAX).multipliedBy(3);
+      boolean raised =
+          !configuration.isSet(ConfigKeys.FITNESS_TIMEOUT) && elections.compareTo(timeout) > 0;
+      return new Settings(
+          raised ? elections : timeout,
+          configuration.get(ConfigKeys.FITNESS_DISABLED),
+          configuration.get(ConfigKeys.HTTP_ENABLED));
+    }
+  }
+
+  /**
+   * Threads that every call needs.
+   *
+   * @param progress changes whenever they finish a task
+   */
+  public record Workers(Executor threads, LongSupplier progress) {}
+
+  /** The state of the audit log's writer. */
+  public record Audit(
+      Optional<Path> directory,
+      BooleanSupplier isWaiting,
+      LongSupplier progress,
+      Supplier<Optional<String>> failure) {}
+
+  /**
+   * What is checked.
+   *
+   * @param isFetching whether this master is fetching a snapshot
+   * @param clock this host's clocks
+   */
+  public record Parts(
+      JournalMember journal,
+      MasterRole role,
+      StorageDirectory storage,
+      DiskWatch disk,
+      List<Workers> workers,
+      Audit audit,
+      MountedFileSystems stores,
+      BooleanSupplier isFetching,
+      TimeSource clock) {}
+
+  private final Settings settings;
+  private final Parts parts;
+  private final JournalMember journal;
+  private final Rules rules;
+  private final Reports reports;
+  private final Clocks clocks;
+  private final Pauses pauses = new Pauses(System.nanoTime());
+  private final Prober prober;
+  private final Watchdog watchdog;
+  private final Orders orders;
+  private final ExecutorService pool;
+  private final ScheduledExecutorService pacer;
+  private final Thread watchdogThread;
+  private volatile Watchdog.Context context;
+  private volatile boolean started;
+
+  /** {@link #start} starts the checks. */
+  public Fitness(Settings settings, Parts parts, Metrics metrics) {
+    this.settings = settings;
+    this.parts = parts;
+    journal = parts.journal();
+    String name = Membership.nameOf(journal.raftId());
+    context = new Watchdog.Context(journal.membership().voters(), false, false);
+    rules = new Rules(settings.timeout());
+    reports = new Reports(journal.raftId(), rules);
+    clocks = new Clocks(parts.clock(), journal.raftId(), () -> context.voters());
+    pool = Executors.newCachedThreadPool(Threads.numbered(name + "-fitness"));
+    pacer = Threads.scheduler(1, Threads.named(name + "-fitness-pacer"));
+    prober = new Prober(settings, parts, reports, clocks, pauses, pool);
+    watchdog =
+        new Watchdog(
+            name,
+            () -> raftTerm(journal),
+            journal::renounce,
+            rules,
+            reports,
+            prober::findings,
+            isOn(FitnessCheck.PORTS),
+            System.nanoTime());
+    watchdogThread = Threads.daemon(name + "-watchdog", this::watch);
+    orders = new Orders(journal, rules, pool, metrics.counter(MetricNames.FITNESS_HANDOVERS));
+    for (FitnessCheck check : FitnessCheck.values()) {
+      metrics.gauge(
+          MetricNames.FITNESS_PROBLEMS,
+          () -> ownProblems().stream().filter(problem -> problem.check() == check).count(),
+          check.toString());
+    }
+  }
+
+  private boolean isOn(FitnessCheck check) {
+    return !settings.disabled().contains(check);
+  }
+
+  /** Call this before the journal starts, so that its first election can use the findings. */
+  public void start() {
+    if (settings.disabled().size() < FitnessCheck.values().length) {
+      started = true;
+      journal.link(this);
+      watchdogThread.start();
+      var unused = pacer.scheduleWithFixedDelay(this::pace, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void watch() {
+    while (started) {
+      long now = System.nanoTime();
+      pauses.tick(now);
+      watchdog.tick(context, now);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+    }
+  }
+
+  private void pace() {
+    Watchdog.Verdict verdict = watchdog.verdict();
+    orders.follow(verdict);
+    List<Membership.Member> voters = journal.membership().voters();
+    context =
+        new Watchdog.Context(
+            voters,
+            journal.condition() == MemberCondition.HEALTHY
+                && !journal.isCatchingUp()
+                && !parts.isFetching().getAsBoolean(),
+            journal.isStoreBehind());
+    List<Membership.Member> others =
+        voters.stream().filter(voter -> !voter.raftId().equals(journal.raftId())).toList();
+    prober.startDue(
+        others, others.size() < voters.size(), parts.role().current() != null, verdict.others());
+  }
+
+  /** The term in which Raft has this master as its leader, even if it cannot serve; or 0. */
+  static long raftTerm(JournalMember journal) {
+    long term = journal.currentTerm();
+    return journal.raftRole().equals(QuorumStatus.LEADER) && journal.currentTerm() == term
+        ? term
+        : 0;
+  }
+
+  /** Follows the mount table. */
+  public void follow(MountTable mounts) {
+    prober.follow(mounts.all());
+  }
+
+  /** The wall clock on which most voters agree, and this host's monotonic clock. */
+  public TimeSource agreedTime() {
+    return isOn(FitnessCheck.CLOCK) ? clocks : parts.clock();
+  }
+
+  /** This host's own wall clock. */
+  public long wallMillis() {
+    return parts.clock().wallMillis();
+  }
+
+  @Override
+  public Optional<FitnessReport> report() {
+    long now = System.nanoTime();
+    FitnessReport.Builder report =
+        Reports.encode(watchdog.verdict().own(), now)
+            .setWallMillis(wallMillis())
+            .setHttpEnabled(settings.httpEnabled());
+    prober
+        .ports()
+        .forEach(
+            (port, probe) ->
+                probe
+                    .finding(now)
+                    .ifPresent(
+                        one ->
+                            report.addResults(Reports.encode(one, now).setMember(port.raftId()))));
+    return Optional.of(report.build());
+  }
+
+  @Override
+  public void heard(String raftId, Reply reply) {
+    long roundTrip = System.nanoTime() - reply.sentNanos();
+    reply.report().ifPresent(report -> clocks.heard(raftId, report.getWallMillis(), roundTrip));
+    reports.heard(raftId, reply);
+  }
+
+  @Override
+  public boolean defersElection() {
+    return watchdog.verdict().defersElection();
+  }
+
+  private List<Finding> ownProblems() {
+    return rules.problems(watchdog.verdict().own());
+  }
+
+  /** Why this master is unfit to lead. */
+  public List<FitnessProblem> problems() {
+    return ownProblems().stream()
+        .map(
+            problem ->
+                FitnessProblem.newBuilder()
+                    .setCheck(problem.check().toString())
+                    .setMount(problem.check() == FitnessCheck.STORE ? problem.subject() : "")
+                    .setText(ProblemText.what(problem) + ". " + ProblemText.remedy(problem))
+                    .build())
+        .toList();
+  }
+
+  /** Whether a problem keeps this master from serving calls. */
+  public boolean isStuck() {
+    return ownProblems().stream().anyMatch(problem -> Rules.stopsMaster(problem.check()));
+  }
+
+  /** See {@link Rules#needsRestart}. */
+  public boolean needsRestart() {
+    return watchdog.verdict().needsRestart();
+  }
+
+  /** Whether the voter with this name has a problem that would make it a worse leader. */
+  public boolean isLessFit(String name) {
+    return !drawbacks(name).isEmpty();
+  }
+
+  private List<Finding> drawbacks(String name) {
+    Watchdog.Verdict verdict = watchdog.verdict();
+    return verdict.others().stream()
+        .filter(other -> other.name().equals(name))
+        .flatMap(other -> rules.drawbacks(other, verdict.own()).stream())
+        .toList();
+  }
+
+  /**
+   * Checks the target of an operator's leadership transfer.
+   *
+   * @throws MetadataException INVALID_ARGUMENT if it is less fit than this master
+   */
+  public void checkSuccessor(String name) {
+    List<Finding> drawbacks = drawbacks(name);
+    if (!drawbacks.isEmpty()) {
+      throw MetadataException.invalid(
+          "node",
+          "'"
+              + name
+              + "' is unfit to lead: "
+              + drawbacks.stream().limit(3).map(ProblemText::what).collect(Collectors.joining("; "))
+              + ". Choose another master, or repair this one; `cadastre health` has the details");
+    }
+  }
+
+  /** The conditions that need an operator's attention. */
+  public List<HealthWarning> warnings() {
+    long now = System.nanoTime();
+    List<HealthWarning> all =
+        new ArrayList<>(FitnessWarnings.of(ownProblems(), watchdog.verdict().others()));
+    prober
+        .ports()
+        .forEach(
+            (port, probe) -> {
+              if (probe.finding(now).filter(rules::isProblem).isPresent()) {
+                all.add(FitnessWarnings.closedPort(port));
+              }
+            });
+    if (isOn(FitnessCheck.CLOCK)) {
+      FitnessWarnings.clock(clocks.offsets(settings.timeout().toNanos())).ifPresent(all::add);
+    }
+    Leadership leadership = parts.role().current();
+    if (leadership != null) {
+      FitnessWarnings.commits(leadership.writer()).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  /** Does not wait for probes, which may hang. */
+  @Override
+  public void close() {
+    if (started) {
+      started = false;
+      pacer.shutdownNow();
+      pool.shutdownNow();
+      prober.close();
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.cadastre.server.fitness;
+
+import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.journal.raft.JournalMember;
+import io.cadastre.journal.raft.storage.StorageDirectory;
+import io.cadastre.server.fitness.Probe.Outcome;
+import io.cadastre.server.quorum.DiskWatch;
+import io.cadastre.server.quorum.MasterRole;
+import io.cadastre.server.transaction.Leadership;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/** The checks of this master's own volumes and threads. Each method is one attempt of a probe. */
+final class OwnChecks implements AutoCloseable {
+  /** One caller then gets fewer than two writes a second. */
+  private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A volume between the two limits is not slow, but neither is it clearly better. */
+  private static final long FAST_NANOS = SLOW_NANOS / 4;
+
+  private final JournalMember journal;
+  private final MasterRole role;
+  private final DiskWatch disk;
+  private final StorageDirectory storage;
+  private final Fitness.Audit audit;
+  private final Canary applier;
+  private final List<Canary> workers;
+  private final List<ScratchFile> volumes = new CopyOnWriteArrayList<>();
+  private final Optional<ScratchFile> auditVolume;
+
+  OwnChecks(Fitness.Parts parts) {
+    journal = parts.journal();
+    role = parts.role();
+    disk = parts.disk();
+    storage = parts.storage();
+    audit = parts.audit();
+    applier = new Canary(journal.engine()::afterAll, journal::appliedRaftIndex);
+    workers =
+        parts.workers().stream().map(pool -> new Canary(pool.threads(), pool.progress())).toList();
+    auditVolume = audit.directory().map(directory -> new ScratchFile(directory, false));
+  }
+
+  List<Probe> probes(Rules rules, Pauses pauses, Probe.Attempt clock) {
+    BiFunction<FitnessCheck, Probe.Attempt, Probe> probe =
+        (check, attempt) -> new Probe(check, "", rules.waitNanos(check), pauses, attempt);
+    Probe volume = probe.apply(FitnessCheck.VOLUME, this::volume);
+    return List.of(
+        volume,
+        probe.apply(FitnessCheck.SLOW_VOLUME, () -> speed(volume)),
+        probe.apply(FitnessCheck.DISK_SPACE, this::diskSpace),
+        probe.apply(FitnessCheck.APPLIER, this::applier),
+        probe.apply(FitnessCheck.WORKERS, this::workers),
+        probe.apply(FitnessCheck.COMMITS, this::commits),
+        probe.apply(FitnessCheck.DESCRIPTORS, OwnChecks::descriptors),
+        probe.apply(FitnessCheck.AUDIT, this::audit),
+        probe.apply(FitnessCheck.CLOCK, clock));
+  }
+
+  /** The Raft log may have a volume of its own. */
+  private Outcome volume() throws IOException {
+    if (volumes.isEmpty()) {
+      if (Files.isDirectory(storage.raft())
+          && !Files.getFileStore(storage.raft()).equals(Files.getFileStore(storage.path()))) {
+        volumes.add(new ScratchFile(storage.raft(), true));
+      }
+      volumes.add(new ScratchFile(storage.path(), true));
+    }
+    for (ScratchFile volume : volumes) {
+      volume.write();
+    }
+    return Outcome.PASSED;
+  }
+
+  /** A median would miss a volume that is throttled in bursts. */
+  static Outcome speed(Probe volume) {
+    long mean = volume.meanNanos().orElse(FAST_NANOS);
+    if (mean >= SLOW_NANOS) {
+      return Outcome.failed(TimeUnit.NANOSECONDS.toMillis(mean) + " ms for a write");
+    }
+    return mean < FAST_NANOS ? Outcome.PASSED : Outcome.UNKNOWN;
+  }
+
+  private Outcome diskSpace() {
+    return disk.isLow() ? Outcome.failed(disk.free() + " bytes free") : Outcome.PASSED;
+  }
+
+  /**
+   * A follower applies only what the leader has applied, so it idles while compactions stall the
+   * leader. If it has a backlog too, it would stall alike.
+   */
+  private Outcome applier() throws InterruptedException {
+    applier.await();
+    // Raft's own thread passes the entries to the applier, and can hang too.
+    Canary.awaitProgress(this::hasEntriesToApply, journal::appliedRaftIndex);
+    return journal.isStoreBehind() ? Outcome.UNKNOWN : Outcome.PASSED;
+  }
+
+  private boolean hasEntriesToApply() {
+    return journal.committedRaftIndex() > journal.appliedRaftIndex();
+  }
+
+  private Outcome workers() throws InterruptedException {
+    for (Canary pool : workers) {
+      pool.await();
+    }
+    return Outcome.PASSED;
+  }
+
+  /**
+   * Ratis deposes a leader that gets no responses, but not one that gets responses and commits
+   * nothing. In Ratis 3.3.0, a restarted log appender no longer counts for commits, and only a new
+   * term repairs that.
+   */
+  private Outcome commits() throws InterruptedException {
+    Canary.awaitProgress(this::waitsForCommit, journal::committedRaftIndex);
+    return Outcome.PASSED;
+  }
+
+  /** A new leader waits for the first entry of its term. */
+  private boolean waitsForCommit() {
+    Leadership leadership = role.current();
+    return Fitness.raftTerm(journal) != 0
+        && !hasEntriesToApply()
+        && (leadership == null || leadership.writer().entriesInFlight() > 0);
+  }
+
+  private static Outcome descriptors() throws IOException {
+    new FileInputStream("/dev/null").close();
+    return Outcome.PASSED;
+  }
+
+  /** An idle master writes no audit lines, so the volume gets a write of its own. */
+  private Outcome audit() throws IOException, InterruptedException {
+    if (auditVolume.isPresent()) {
+      auditVolume.get().write();
+    }
+    Canary.awaitProgress(audit.isWaiting(), audit.progress());
+    return audit.failure().get().map(Outcome::failed).orElse(Outcome.PASSED);
+  }
+
+  /** Can block while a volume hangs. */
+  @Override
+  public void close() throws IOException {
+    for (ScratchFile volume : volumes) {
+      volume.close();
+    }
+    if (auditVolume.isPresent()) {
+      auditVolume.get().close();
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.cadastre.server.fitness;
+
+import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.core.mount.MountPoint;
+import io.cadastre.core.thread.Threads;
+import io.cadastre.journal.raft.Membership;
+import io.cadastre.server.fitness.Probe.Outcome;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts each probe when it is due, on a thread of its own, because any of them may hang. One
+ * thread calls {@link #startDue}; any thread reads the findings, without a lock.
+ */
+final class Prober implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Set<FitnessCheck> disabled;
+  private final Executor threads;
+  private final OwnChecks checks;
+  private final List<Probe> own;
+  private final PortProbes ports;
+  private final StoreProbes stores;
+  private volatile List<MountPoint> mounts = List.of();
+  private List<MountPoint> followed = List.of();
+  private boolean voted;
+
+  Prober(
+      Fitness.Settings settings,
+      Fitness.Parts parts,
+      Reports reports,
+      Clocks clocks,
+      Pauses pauses,
+      Executor threads) {
+    Rules rules = new Rules(settings.timeout());
+    this.disabled = settings.disabled();
+    this.threads = threads;
+    this.checks = new OwnChecks(parts);
+    this.own =
+        checks.probes(rules, pauses, clocks::check).stream()
+            .filter(probe -> !disabled.contains(probe.check()))
+            .toList();
+    this.ports = new PortProbes(rules, pauses, reports);
+    this.stores = new StoreProbes(parts.stores(), rules, pauses);
+  }
+
+  void follow(List<MountPoint> current) {
+    if (!disabled.contains(FitnessCheck.STORE)) {
+      mounts = current;
+    }
+  }
+
+  /**
+   * @param voters the other voters
+   * @param votes false on a reader, which never leads and so needs no store
+   */
+  void startDue(
+      List<Membership.Member> voters, boolean votes, boolean leads, List<Standing> others) {
+    long now = System.nanoTime();
+    List<MountPoint> current = mounts;
+    if (current != followed || votes != voted) {
+      followed = current;
+      voted = votes;
+      stores.follow(votes ? current : List.of(), leads, now);
+    }
+    ports.follow(votes && !disabled.contains(FitnessCheck.PORTS) ? voters : List.of(), now);
+    List<Probe> periodic = new ArrayList<>(own);
+    periodic.addAll(ports.all().values());
+    periodic.stream().filter(probe -> probe.isIdleFor(PERIOD_NANOS, now)).forEach(this::start);
+    stores.due(others, leads, now).forEach(this::start);
+  }
+
+  private void start(Probe probe) {
+    probe.begin(System.nanoTime());
+    threads.execute(
+        () -> {
+          Outcome outcome = Outcome.UNKNOWN;
+          try {
+            outcome = probe.attempt().run();
+          } catch (IOException e) {
+            outcome = Outcome.failed(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            // The journal and the stores refuse calls while this master stops.
+            LOG.debug("The fitness check {} has no result", probe.check(), e);
+          } finally {
+            probe.end(outcome, System.nanoTime());
+          }
+        });
+  }
+
+  /** What this master has found out about itself. */
+  List<Finding> findings(List<Standing> others, long now) {
+    List<Finding> all = new ArrayList<>();
+    own.forEach(probe -> probe.finding(now).ifPresent(all::add));
+    all.addAll(stores.findings(others, now));
+    return all;
+  }
+
+  /** The probes of the other voters' ports. */
+  Map<PortProbes.Port, Probe> ports() {
+    return ports.all();
+  }
+
+  /** Does not wait for a volume that hangs. */
+  @Override
+  public void close() {
+    Threads.daemon(
+            "fitness-close",
+            () -> {
+              try {
+                checks.close();
+              } catch (IOException e) {
+                LOG.debug("Cannot close a scratch file", e);
+              }
+            })
+        .start();
+  }
+}

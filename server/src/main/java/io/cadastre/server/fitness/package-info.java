@@ -1,0 +1,11 @@
+/**
+ * Finds out whether this master could serve as the leader, and moves leadership to a voter that is
+ * clearly fitter. Start with {@link io.cadastre.server.fitness.Fitness}.
+ *
+ * <p>Each check is a {@code Probe} that may hang on its own thread. The {@code Watchdog} combines
+ * their findings with the other voters' reports, {@code Rules} compares the masters, and {@code
+ * Handovers} decides when leadership moves.
+ *
+ * <p>Nothing here is needed for safety. A wrong finding can only cause an election, or delay one.
+ */
+package io.cadastre.server.fitness;

@@ -1,0 +1,307 @@
+package io.cadastre.server.fitness;
+
+import static io.cadastre.core.config.FitnessCheck.APPLIER;
+import static io.cadastre.core.config.FitnessCheck.AUDIT;
+import static io.cadastre.core.config.FitnessCheck.CLOCK;
+import static io.cadastre.core.config.FitnessCheck.COMMITS;
+import static io.cadastre.core.config.FitnessCheck.DESCRIPTORS;
+import static io.cadastre.core.config.FitnessCheck.DISK_SPACE;
+import static io.cadastre.core.config.FitnessCheck.STORE;
+import static io.cadastre.core.config.FitnessCheck.VOLUME;
+import static io.cadastre.core.config.FitnessCheck.WORKERS;
+import static io.cadastre.server.fitness.SimulatedVoters.Behavior.FAILS;
+import static io.cadastre.server.fitness.SimulatedVoters.Behavior.HANGS;
+import static io.cadastre.server.fitness.SimulatedVoters.Behavior.WORKS;
+import static io.cadastre.server.fitness.SimulatedVoters.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cadastre.core.config.FitnessCheck;
+import io.cadastre.core.testing.SeededTest;
+import io.cadastre.server.fitness.Probe.Outcome;
+import io.cadastre.server.fitness.SimulatedVoters.Behavior;
+import io.cadastre.server.fitness.SimulatedVoters.Voter;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** When leadership moves and when it stays, on virtual time. */
+class WatchdogTest {
+  private record Fault(FitnessCheck check, Behavior behavior, double maxSeconds) {}
+
+  private static final List<Fault> FAULTS =
+      List.of(
+          new Fault(VOLUME, HANGS, 4.5),
+          new Fault(VOLUME, FAILS, 4.5),
+          new Fault(VOLUME, takes(0.8), 16),
+          new Fault(DISK_SPACE, FAILS, 4.5),
+          new Fault(APPLIER, HANGS, 10.5),
+          new Fault(WORKERS, HANGS, 4.5),
+          new Fault(DESCRIPTORS, FAILS, 4.5),
+          new Fault(AUDIT, HANGS, 4.5),
+          new Fault(CLOCK, FAILS, 4.5),
+          new Fault(STORE, FAILS, 20));
+
+  private static Behavior takes(double seconds) {
+    return nanos -> Optional.of(Outcome.PASSED).filter(unused -> nanos >= seconds * SECOND);
+  }
+
+  private static SimulatedVoters busy(int count, long seed) {
+    SimulatedVoters cluster = new SimulatedVoters(count, seed);
+    cluster.voters.forEach(voter -> voter.callsUseStore = true);
+    return cluster;
+  }
+
+  @SeededTest({1, 2})
+  void aLeaderWithAProblemOfItsOwnHandsOverOnceAndInTime(long seed) {
+    for (int count : List.of(3, 5)) {
+      for (Fault fault : FAULTS) {
+        SimulatedVoters cluster = busy(count, seed);
+        cluster.leader.behavior.put(fault.check(), fault.behavior());
+        assertThat(cluster.awaitChange())
+            .as("%s of %d", fault, count)
+            .isBetween(2.9, fault.maxSeconds());
+        cluster.run(25);
+        assertThat(cluster.changes).as("%s of %d", fault, count).hasSize(1);
+      }
+    }
+  }
+
+  @SeededTest
+  void aProblemOfAFollowerMovesNothing(long seed) {
+    for (Fault fault : FAULTS) {
+      SimulatedVoters cluster = busy(3, seed);
+      cluster.voters.get(1).behavior.put(fault.check(), fault.behavior());
+      cluster.run(140);
+      assertThat(cluster.changes).as("%s", fault).isEmpty();
+      assertThat(cluster.voters.get(1).watchdog.verdict().defersElection()).isTrue();
+      assertThat(cluster.voters.get(2).watchdog.verdict().defersElection()).isFalse();
+    }
+  }
+
+  @SeededTest({1, 2})
+  void aProblemOfAllMovesNothingWhenItBeginsOrEnds(long seed) {
+    for (Fault fault : FAULTS) {
+      SimulatedVoters cluster = busy(3, seed);
+      Voter leader = cluster.leader;
+      cluster.setAll(fault.check(), fault.behavior());
+      if (fault.check() == VOLUME && fault.behavior() == HANGS) {
+        // Only the leader has work to do, so only it shows these symptoms.
+        leader.behavior.put(COMMITS, HANGS);
+        leader.behavior.put(APPLIER, HANGS);
+      }
+      cluster.run(40 + cluster.random(60));
+      assertThat(cluster.voters)
+          .as("%s", fault)
+          .allMatch(voter -> !voter.problems().isEmpty() || fault.check() == STORE)
+          .noneMatch(voter -> voter.watchdog.verdict().needsRestart());
+      assertThat(leader.problems()).isNotEmpty();
+      cluster.setAll(fault.check(), WORKS);
+      leader.behavior.put(COMMITS, WORKS);
+      leader.behavior.put(APPLIER, WORKS);
+      cluster.run(130);
+      assertThat(cluster.changes).as("%s", fault).isEmpty();
+      assertThat(cluster.voters).allMatch(voter -> voter.problems().isEmpty());
+    }
+  }
+
+  @SeededTest({1, 2, 3, 4, 5})
+  void volumesThatAllStallInTurnMoveNothing(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    for (Voter voter : cluster.voters) {
+      long start = cluster.now;
+      long cycle = (long) ((3.1 + cluster.random(0.3)) * SECOND);
+      voter.behavior.put(
+          VOLUME,
+          nanos ->
+              Optional.of(Outcome.PASSED)
+                  .filter(unused -> (cluster.now - start) % cycle > cycle - SECOND / 20));
+      cluster.run(cluster.random(0.3));
+    }
+    cluster.run(300);
+    assertThat(cluster.changes).isEmpty();
+  }
+
+  @Test
+  void aSlowVolumeIsBetterThanAFrozenOne() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.setAll(VOLUME, takes(2));
+    cluster.run(30);
+    cluster.leader.behavior.put(VOLUME, HANGS);
+    assertThat(cluster.awaitChange()).isLessThan(15);
+  }
+
+  @SeededTest({1, 2})
+  void aShortOutageOfTheStoreMovesNothing(long seed) {
+    for (double seconds = 1; seconds < 25; seconds += 1.5) {
+      SimulatedVoters cluster = busy(3, seed);
+      cluster.voters.forEach(voter -> voter.behavior.put(STORE, FAILS));
+      cluster.run(seconds);
+      cluster.voters.forEach(voter -> voter.behavior.put(STORE, WORKS));
+      cluster.run(30);
+      assertThat(cluster.changes).as("%s s", seconds).isEmpty();
+    }
+  }
+
+  @SeededTest
+  void storeProbesStayWithinOneAMinute(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    long start = cluster.now;
+    cluster.voters.forEach(voter -> voter.storeProbes.clear());
+    cluster.run(20 * 60);
+    assertThat(cluster.voters).allSatisfy(voter -> assertThat(voter.storeProbes).hasSize(10));
+    while (cluster.now - start < 40 * 60 * SECOND) {
+      Voter voter = cluster.voters.get((int) cluster.random(3));
+      voter.behavior.put(STORE, cluster.random(1) < 0.6 ? FAILS : WORKS);
+      cluster.run(cluster.random(20));
+    }
+    for (Voter voter : cluster.voters) {
+      List<Long> times = voter.storeProbes;
+      for (int first = 0; first < times.size(); first++) {
+        for (int last = first; last < times.size(); last++) {
+          long minutes = (times.get(last) - times.get(first)) / (60 * SECOND);
+          assertThat((long) last - first + 1).isLessThanOrEqualTo(minutes + 5);
+        }
+      }
+    }
+  }
+
+  @SeededTest
+  void anOverloadThatFollowsLeadershipSoonStopsMovingIt(long seed) {
+    SimulatedVoters cluster = busy(3, seed);
+    for (Voter voter : cluster.voters) {
+      voter.behavior.put(
+          WORKERS, nanos -> cluster.leader == voter ? takes(8).apply(nanos) : WORKS.apply(nanos));
+    }
+    cluster.run(120);
+    assertThat(cluster.changes).hasSizeBetween(1, 6);
+    int before = cluster.changes.size();
+    cluster.run(30 * 60);
+    assertThat(cluster.changes.size() - before)
+        .as("one in ten minutes each")
+        .isLessThanOrEqualTo(9);
+  }
+
+  @Test
+  void aBusyLeaderKeepsLeadership() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.leader.behavior.put(WORKERS, takes(2.5));
+    cluster.leader.behavior.put(APPLIER, takes(8));
+    cluster.leader.behavior.put(COMMITS, takes(8));
+    cluster.leader.behavior.put(VOLUME, takes(0.4));
+    cluster.run(300);
+    assertThat(cluster.changes).isEmpty();
+    assertThat(cluster.leader.problems()).isEmpty();
+  }
+
+  @Test
+  void aPauseOfTheWholeProcessIsNoHang() {
+    SimulatedVoters cluster = busy(3, 1);
+    Voter leader = cluster.leader;
+    leader.behavior.put(WORKERS, HANGS);
+    cluster.run(1.5);
+    leader.paused = true;
+    cluster.run(20);
+    leader.paused = false;
+    cluster.run(2);
+    leader.behavior.put(WORKERS, WORKS);
+    cluster.run(20);
+    assertThat(cluster.changes).isEmpty();
+  }
+
+  @Test
+  void aCompactionBacklogThatTheFollowersShareMovesNothing() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.setAll(APPLIER, nanos -> Optional.of(Outcome.UNKNOWN));
+    cluster.leader.behavior.put(APPLIER, HANGS);
+    cluster.run(120);
+    assertThat(cluster.changes).isEmpty();
+  }
+
+  @Test
+  void onlyAMoreSevereProblemMovesLeadershipToAVoterWithAnother() {
+    SimulatedVoters cluster = busy(3, 1);
+    Voter first = cluster.leader;
+    cluster.voters.get(1).behavior.put(CLOCK, FAILS);
+    cluster.voters.get(2).behavior.put(WORKERS, HANGS);
+    first.behavior.put(AUDIT, FAILS);
+    cluster.run(60);
+    assertThat(cluster.changes).isEmpty();
+
+    first.behavior.put(DISK_SPACE, FAILS);
+    cluster.run(120);
+    assertThat(cluster.changes).hasSize(1);
+    assertThat(cluster.leader.name).isEqualTo("m2");
+  }
+
+  @Test
+  void aLeaderThatCannotTransferStopsItsHeartbeats() {
+    SimulatedVoters cluster = busy(3, 1);
+    Voter leader = cluster.leader;
+    cluster.transfersWork = false;
+    leader.behavior.put(VOLUME, HANGS);
+    assertThat(cluster.awaitChange()).isLessThan(6.5);
+    assertThat(leader.renounced).isTrue();
+  }
+
+  @Test
+  void aLeaderThatStillServesOnlyRetriesItsTransferWithGrowingPauses() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.transfersWork = false;
+    cluster.leader.behavior.put(CLOCK, FAILS);
+    cluster.run(300);
+    assertThat(cluster.leader.renounced).isFalse();
+    assertThat(cluster.transfers).isBetween(3, 6);
+  }
+
+  @Test
+  void aLeaderWithAFrozenVolumeStaysIfNoElectionCouldSucceed() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.voters.get(2).up = false;
+    cluster.run(3);
+    cluster.leader.behavior.put(VOLUME, HANGS);
+    cluster.run(60);
+    assertThat(cluster.transfers).isZero();
+
+    cluster.voters.get(2).up = true;
+    assertThat(cluster.awaitChange()).isLessThan(3);
+  }
+
+  @Test
+  void aVoterOfAnEarlierReleaseTakesOverOnlyFromALeaderThatCannotWrite() {
+    SimulatedVoters cluster = busy(3, 1);
+    cluster.voters.subList(1, 3).forEach(voter -> voter.sendsReports = false);
+    cluster.leader.behavior.put(STORE, FAILS);
+    cluster.run(200);
+    assertThat(cluster.changes).isEmpty();
+
+    cluster.leader.behavior.put(VOLUME, HANGS);
+    assertThat(cluster.awaitChange()).isBetween(6.0, 7.5);
+  }
+
+  @Test
+  void aRestartIsAskedForOnlyIfItCanHelp() {
+    SimulatedVoters cluster = busy(5, 1);
+    List<Voter> voters = cluster.voters;
+    voters.get(1).behavior.put(WORKERS, HANGS);
+    voters.get(2).behavior.put(APPLIER, HANGS);
+    voters.get(2).behavior.put(VOLUME, HANGS);
+    voters.get(3).behavior.put(APPLIER, HANGS);
+    voters.get(3).storeBehind = true;
+    List.of(CLOCK, STORE, AUDIT, DISK_SPACE).forEach(one -> voters.get(4).behavior.put(one, FAILS));
+    cluster.run(25);
+    assertThat(voters).noneMatch(voter -> voter.watchdog.verdict().needsRestart());
+    cluster.run(150);
+    assertThat(voters)
+        .filteredOn(voter -> voter.watchdog.verdict().needsRestart())
+        .containsExactly(voters.get(1));
+  }
+
+  @Test
+  void aSoleMasterWhoseThreadsHangAsksForARestart() {
+    SimulatedVoters cluster = busy(1, 1);
+    cluster.leader.behavior.put(APPLIER, HANGS);
+    cluster.run(32);
+    assertThat(cluster.leader.watchdog.verdict().needsRestart()).isTrue();
+    assertThat(cluster.transfers).isZero();
+  }
+}

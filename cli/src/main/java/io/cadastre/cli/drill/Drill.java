@@ -14,12 +14,11 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.shell.ShellWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -30,18 +29,25 @@ import java.util.stream.Collectors;
 
 /**
  * Runs faults, one after the other, under a {@link Workload}. Each round waits until the cluster is
- * healthy, causes the fault, waits for a new leader, undoes the fault, and waits until every master
- * serves again. The first failure ends the drill. Runs on the command's thread; an interrupt ends
- * it cleanly.
+ * healthy and fit, causes the fault, waits for a new leader, looks up the mounts, undoes the fault,
+ * and waits until every master serves again. The first failure ends the drill. Runs on the
+ * command's thread; an interrupt ends it cleanly.
  */
 final class Drill {
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
+
+  /** A master may still report a problem for a while after the fault has ended. */
+  private static final Duration FITNESS_TIMEOUT = Duration.ofMinutes(2);
+
   private static final long POLL_MILLIS = 100;
 
   /** A follower whose reads fail for this long, beside a serving leader, is down. */
   private static final long DOWN_MILLIS = 2_000;
+
+  private static final String MEMBERS_CHANGED =
+      "The members of the cluster have changed during the drill.";
 
   private static final Set<ExitCodes> NO_ANSWER = Set.of(ExitCodes.UNAVAILABLE, ExitCodes.UNKNOWN);
 
@@ -68,8 +74,11 @@ final class Drill {
   private final List<Round> rounds = new ArrayList<>();
   private final List<String> remaining = new ArrayList<>();
 
-  /** Each member's own status by its name, from the same check as the quorum. */
-  private final Map<String, NodeInfo> statuses = new HashMap<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final MountLookups mounts;
+
+  /** Each member's own status, from the same check as the quorum. */
+  private Fitness fitness;
 
   private QuorumInfo quorum;
   private String replicas = DrillResult.NOT_COMPARED;
@@ -95,6 +104,7 @@ final class Drill {
     this.output = output;
     this.notes = notes;
     this.workload = new Workload(client, reading, timeline, violations);
+    this.mounts = new MountLookups(client);
   }
 
   DrillResult run(QuorumInfo initial, List<Fault> faults) throws InterruptedException {
@@ -122,6 +132,8 @@ final class Drill {
         duration,
         violations,
         replicas,
+        mounts.all(),
+        warnings,
         remaining);
   }
 
@@ -147,8 +159,12 @@ final class Drill {
     throw (RuntimeException) failure;
   }
 
-  private DrillEnded runRounds(List<Fault> faults) throws InterruptedException {
-    requireFit(faults.get(0));
+  /** Starts the load, and ends the drill unless the cluster is ready for the first fault. */
+  private void prepare(Fault first) throws InterruptedException {
+    requireVoters(first);
+    // Before the first write, which a leader with a wrong clock would refuse.
+    fitness = Fitness.ask(reading);
+    requireFitness();
     directory.create();
     notes.accept(
         "Working in " + directory.path() + ", with " + settings.rate() + " changes a second.");
@@ -157,6 +173,9 @@ final class Drill {
         Collections.max(List.of(HEALTH_TIMEOUT, timeout(HEALTH_TIMEOUT))),
         Verdict.REFUSED,
         "No fault was started");
+    requireFitness();
+    warnings.addAll(fitness.warnings(quorum));
+    warnings.forEach(output::warn);
     directory
         .runningDrill()
         .ifPresent(
@@ -165,7 +184,35 @@ final class Drill {
                   Verdict.REFUSED,
                   "No fault was started, because another drill is running in " + other + ".");
             });
+    mounts.beforeFaults(ClusterHealth.leader(quorum));
+  }
+
+  private void requireFitness() {
+    String obstacles = fitness.obstacles(quorum);
+    if (!obstacles.isEmpty()) {
+      throw new DrillEnded(Verdict.REFUSED, "No fault was started, because " + obstacles + ".");
+    }
+  }
+
+  /** Also updates the quorum, because the lookups of mounts may have taken long. */
+  private void awaitFitness() throws InterruptedException {
+    String obstacles =
+        await(
+            Collections.max(List.of(HEALTH_TIMEOUT, timeout(FITNESS_TIMEOUT))),
+            () -> {
+              String unhealthy = unhealthy();
+              return unhealthy.isEmpty() ? fitness.obstacles(quorum) : unhealthy;
+            });
+    if (!obstacles.isEmpty()) {
+      throw new DrillEnded(
+          Verdict.REFUSED, "The next fault was not started, because " + obstacles + ".");
+    }
+  }
+
+  private DrillEnded runRounds(List<Fault> faults) throws InterruptedException {
+    prepare(faults.get(0));
     for (int i = 0; i < faults.size(); i++) {
+      awaitFitness();
       if (faults.get(i).stopsLeader()) {
         transferToPreferred();
       }
@@ -210,9 +257,9 @@ final class Drill {
    * for the effect of a fault that did nothing.
    */
   private void transferToPreferred() throws InterruptedException {
-    NodeInfo preferred = statuses.get(quorum.getLeader());
+    NodeInfo preferred = fitness.of(quorum.getLeader()).orElseThrow();
     for (QuorumMember member : quorum.getMembersList()) {
-      NodeInfo status = statuses.get(member.getNode());
+      NodeInfo status = fitness.of(member.getNode()).orElseThrow();
       if (member.getVoter() && status.getLeaderPreference() > preferred.getLeaderPreference()) {
         preferred = status;
       }
@@ -224,7 +271,7 @@ final class Drill {
     }
   }
 
-  private void requireFit(Fault fault) {
+  private void requireVoters(Fault fault) {
     long voters = quorum.getMembersList().stream().filter(QuorumMember::getVoter).count();
     int needed = fault.stopsLeader() ? 3 : 2;
     if (voters < needed) {
@@ -248,7 +295,7 @@ final class Drill {
   }
 
   private void runRound(Fault fault, String title) throws InterruptedException {
-    requireFit(fault);
+    requireVoters(fault);
     // The last check of the cluster does not always end at an interrupt.
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -258,13 +305,17 @@ final class Drill {
     notes.accept(title + description + ".");
     long began = timeline.now();
     OptionalLong returned = OptionalLong.empty();
+    List<MountLookup> failed;
     timeline.faultBegan();
     try {
       open = fault;
       Term term =
-          awaitFailover(before, fault, fault.inject(before, statuses.get(before.getLeader())));
+          awaitFailover(
+              before, fault, fault.inject(before, fitness.of(before.getLeader()).orElseThrow()));
       timeline.failoverEnded();
       notes.accept("  " + term.leader() + " is the leader of term " + term.number() + ".");
+      // Before the old leader returns, because it may take leadership back.
+      failed = mounts.afterFailover(rounds.size() + 1, member(term.leader()));
       fault.recover();
       open = null;
       awaitSteady(timeout(RETURN_TIMEOUT), Verdict.UNAVAILABLE, "The cluster did not recover");
@@ -291,6 +342,46 @@ final class Drill {
               timeline.longestPause(Call.READ, began),
               returned));
     }
+    if (!failed.isEmpty()) {
+      throw mountsFailed(failed, before.getLeader());
+    }
+  }
+
+  private QuorumMember member(String name) {
+    return quorum.getMembersList().stream()
+        .filter(member -> member.getNode().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new DrillEnded(Verdict.REFUSED, MEMBERS_CHANGED));
+  }
+
+  /** The drill must not leave the cluster with a leader that cannot serve a mount. */
+  private DrillEnded mountsFailed(List<MountLookup> failed, String oldLeader) {
+    MountLookup first = failed.get(0);
+    if (quorum.getLeader().equals(first.leader())) {
+      notes.accept(
+          "A mount fails on "
+              + first.leader()
+              + ". Transferring leadership back to "
+              + oldLeader
+              + ".");
+      try {
+        client.admin().transferLeadership(oldLeader);
+      } catch (MetadataException e) {
+        remaining.add(
+            first.leader()
+                + " may still be the leader ("
+                + e.getMessage()
+                + "). Run: cadastre quorum transfer "
+                + oldLeader);
+      }
+    }
+    return new DrillEnded(
+        Verdict.UNAVAILABLE,
+        (failed.size() == 1 ? "The mount " + first.mount() : failed.size() + " mounts")
+            + " worked before the drill, but not with "
+            + first.leader()
+            + " as the leader. Run: "
+            + ShellWords.join(List.of("cadastre", "fs", "check-mount", first.mount())));
   }
 
   private Duration timeout(Duration usual) {
@@ -411,19 +502,15 @@ final class Drill {
       return ClusterHealth.NO_LEADER;
     }
     if (!addresses(current.get()).equals(addresses(quorum))) {
-      throw new DrillEnded(
-          Verdict.REFUSED, "The members of the cluster have changed during the drill.");
+      throw new DrillEnded(Verdict.REFUSED, MEMBERS_CHANGED);
     }
     quorum = current.get();
     if (quorum.getConflictsCount() > 0) {
       return quorum.getConflicts(0);
     }
-    statuses.clear();
-    reading.admin().nodeInfos().stream()
-        .flatMap(answer -> answer.info().stream())
-        .forEach(status -> statuses.put(status.getNode(), status));
+    fitness = Fitness.ask(reading);
     return quorum.getMembersList().stream()
-        .filter(member -> !statuses.containsKey(member.getNode()))
+        .filter(member -> fitness.of(member.getNode()).isEmpty())
         .map(member -> member.getNode() + " reports no status at " + member.getClientAddress())
         .findFirst()
         .orElseGet(() -> ClusterHealth.notServing(quorum));

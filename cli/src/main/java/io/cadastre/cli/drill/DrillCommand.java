@@ -30,10 +30,10 @@ import picocli.CommandLine.Option;
     name = "drill",
     description = {
       "Test failover on this cluster, under a load whose results are checked. Works in a new directory outside all mounts, and"
-          + " starts a fault only while the cluster is healthy. Without --fault or --wait, transfers leadership to each voter.",
+          + " starts a fault only while the cluster is healthy, its masters are fit to lead, and their clocks agree. Looks up each mount after each failover. Without --fault or --wait, transfers leadership to each voter.",
       "--timeout limits each wait. By default, a failover may take 1 minute after --fault, and a master 10 minutes to return.",
-      "Exit code: 0 if the drill passed, 1 if no failover happened, 4 if the cluster was not fit for a fault, 5 if it did not"
-          + " recover, 7 if a pause exceeded --max-pause, 8 if a guarantee was broken."
+      "Exit code: 0 if the drill passed, 1 if no failover happened, 3 if the cluster is read-only or you lack a permission, 4 if the cluster was not fit for a fault, 5 if it did not"
+          + " recover or a mount failed, 7 if a pause exceeded --max-pause, 8 if a guarantee was broken."
     })
 public final class DrillCommand extends ClusterCommand {
   private static final int MAX_RATE = 1_000;

@@ -49,7 +49,12 @@ final class DrillReport {
         .append("\">")
         .append(verdict)
         .append("</span></h1>\n");
-    Stream.of(List.of(result.reason()), result.violations().descriptions(), result.remaining())
+    Stream.of(
+            List.of(result.reason()),
+            result.violations().descriptions(),
+            DrillText.mountProblems(result),
+            result.warnings(),
+            result.remaining())
         .flatMap(List::stream)
         .distinct()
         .forEach(text -> page.append(element("p", text)));

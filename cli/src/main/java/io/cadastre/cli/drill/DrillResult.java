@@ -8,6 +8,7 @@ import java.util.OptionalLong;
  *
  * @param reason the verdict in whole sentences
  * @param replicas the verdict of the comparison of the masters' states, or NOT_COMPARED
+ * @param warnings what the drill could not check or has tolerated, a sentence each
  * @param remaining what the operator must still do, a sentence each
  */
 record DrillResult(
@@ -21,6 +22,8 @@ record DrillResult(
     long durationMillis,
     Violations violations,
     String replicas,
+    List<MountLookup> mountLookups,
+    List<String> warnings,
     List<String> remaining) {
   static final String NOT_COMPARED = "NOT_COMPARED";
 

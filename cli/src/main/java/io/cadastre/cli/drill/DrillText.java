@@ -2,6 +2,7 @@ package io.cadastre.cli.drill;
 
 import com.codahale.metrics.Snapshot;
 import io.cadastre.cli.drill.Violations.Kind;
+import io.cadastre.cli.format.ListingFormat;
 import io.cadastre.cli.format.SizeText;
 import io.cadastre.cli.format.Table;
 import io.cadastre.cli.format.TimeText;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The result of a drill as text and as JSON. The HTML report shows the same rows. */
 final class DrillText {
@@ -39,9 +42,30 @@ final class DrillText {
     result.violations().descriptions().stream()
         .filter(text -> !text.equals(result.reason()))
         .forEach(lines::add);
+    lines.addAll(mountProblems(result));
     lines.addAll(result.remaining());
     lines.add(result.verdict().text() + ": " + result.reason());
     return lines;
+  }
+
+  /** A sentence for each lookup of a mount that has failed or was skipped. */
+  static List<String> mountProblems(DrillResult result) {
+    return result.mountLookups().stream()
+        .filter(lookup -> lookup.status() != MountLookup.Status.OK)
+        .map(
+            lookup ->
+                ListingFormat.printable(
+                    "The mount "
+                        + lookup.mount()
+                        + (lookup.status() == MountLookup.Status.FAILED
+                            ? " failed"
+                            : " was skipped")
+                        + (lookup.round() == 0
+                            ? ""
+                            : " on " + lookup.leader() + " in round " + lookup.round())
+                        + ". "
+                        + lookup.detail()))
+        .toList();
   }
 
   static List<List<String>> roundRows(DrillResult result) {
@@ -85,7 +109,26 @@ final class DrillText {
     }
     figures.put(
         "States of the masters", result.replicas().toLowerCase(Locale.ROOT).replace('_', ' '));
+    if (!result.mountLookups().isEmpty()) {
+      figures.put("Lookups of mounts", lookups(result));
+    }
     return figures;
+  }
+
+  /** Counts those after the failovers, and the mounts that were skipped from the start. */
+  private static String lookups(DrillResult result) {
+    return Stream.of(MountLookup.Status.values())
+        .map(
+            status ->
+                result.mountLookups().stream()
+                        .filter(lookup -> lookup.status() == status)
+                        .filter(lookup -> lookup.round() > 0 || status != MountLookup.Status.OK)
+                        .count()
+                    + " "
+                    + (status == MountLookup.Status.OK
+                        ? "OK"
+                        : status.name().toLowerCase(Locale.ROOT)))
+        .collect(Collectors.joining(", "));
   }
 
   private static String returned(OptionalLong millis) {
@@ -119,7 +162,18 @@ final class DrillText {
     return json.put("violations", result.violations().descriptions())
         .put("replicas", result.replicas())
         .putAll("rounds", result.rounds(), DrillText::json)
+        .putAll("mountLookups", result.mountLookups(), DrillText::json)
+        .put("warnings", result.warnings())
         .put("remaining", result.remaining());
+  }
+
+  private static Json json(MountLookup lookup) {
+    return Json.object()
+        .put("round", lookup.round())
+        .put("mount", lookup.mount())
+        .put("leader", lookup.leader())
+        .put("status", lookup.status())
+        .putIfPresent("detail", lookup.detail());
   }
 
   private static Json json(Round round) {

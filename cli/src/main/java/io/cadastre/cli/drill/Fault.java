@@ -6,6 +6,7 @@ import io.cadastre.client.MetadataClient;
 import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -89,6 +90,17 @@ interface Fault {
               || Thread.currentThread().isInterrupted()) {
             throw e;
           }
+          if (isRefusal(e, quorum)) {
+            throw new DrillEnded(
+                Verdict.REFUSED,
+                quorum.getLeader()
+                    + " refuses to transfer leadership to "
+                    + voter
+                    + ". See `cadastre health`, and repair "
+                    + voter
+                    + ". "
+                    + e.getMessage());
+          }
           if (attempt == ATTEMPTS) {
             throw new DrillEnded(
                 Verdict.NO_FAILOVER,
@@ -102,6 +114,12 @@ interface Fault {
           TimeUnit.SECONDS.sleep(1);
         }
       }
+    }
+
+    /** Another attempt is useless if the voter has become less fit than the leader. */
+    private boolean isRefusal(MetadataException failure, QuorumInfo quorum) {
+      return failure.code().fault() == ErrorCode.Fault.CALLER
+          || Fitness.ask(client).hasOwnProblem(voter, quorum);
     }
 
     @Override

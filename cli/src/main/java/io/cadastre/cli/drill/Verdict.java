@@ -6,9 +6,9 @@ import io.cadastre.cli.base.ExitCodes;
 enum Verdict {
   PASSED(ExitCodes.OK),
   NO_FAILOVER(ExitCodes.NO),
-  /** The cluster was not healthy enough for a fault. */
+  /** The cluster was not healthy or fit enough for a fault. */
   REFUSED(ExitCodes.CONFLICT),
-  /** No new leader served, a call failed, or a master did not return. */
+  /** No new leader served, a call or a mount failed, or a master did not return. */
   UNAVAILABLE(ExitCodes.UNAVAILABLE),
   LIMIT_EXCEEDED(ExitCodes.PARTIAL),
   GUARANTEE_BROKEN(ExitCodes.INTERNAL),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cadastre.client.DeleteOptions;
+import io.cadastre.client.DirectoryOptions;
 import io.cadastre.client.FileOptions;
 import io.cadastre.client.ListStream;
 import io.cadastre.client.MetadataClient;
@@ -18,6 +19,8 @@ import io.cadastre.server.badinput.Shell;
 import io.cadastre.server.bootstrap.PlantedBug;
 import io.cadastre.server.http.Chromium;
 import io.cadastre.server.testing.MasterCluster;
+import io.cadastre.ufs.testing.MemoryStore;
+import io.cadastre.ufs.testing.StoreOperation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +31,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,7 +113,10 @@ class DrillTest {
     start();
     client.createDirectory("/kept");
     Map<Object, Object> result = result(shell.run(arguments(PATIENT)), 0);
-    assertThat(result).containsEntry("verdict", "PASSED").containsEntry("replicas", "EQUAL");
+    assertThat(result)
+        .containsEntry("verdict", "PASSED")
+        .containsEntry("replicas", "EQUAL")
+        .containsEntry("warnings", List.of());
     assertThat(result.get("rounds").toString())
         .contains("transfer to m1", "transfer to m2", "transfer to m3");
     assertThat(names("/")).containsExactly("kept");
@@ -268,6 +275,62 @@ class DrillTest {
             arguments("--timeout=1s", "--fault=exit 127", "--recover=sleep 2; : >" + recovered)),
         1);
     assertThat(recovered).exists();
+  }
+
+  @Test
+  void aMountThatFailsAfterAFailoverFailsTheDrillAndLeadershipReturns() throws IOException {
+    start();
+    cluster.makeLeader(0);
+    Path store = Files.createDirectory(directory.resolve("store"));
+    Path broken = Files.createDirectory(directory.resolve("broken"));
+    client.mount("/m", store.toUri().toString(), MountOptions.DEFAULT);
+    client.mount("/broken", broken.toUri().toString(), MountOptions.DEFAULT);
+    assertThat(names("/m")).isEmpty();
+    Files.delete(broken);
+    Path report = directory.resolve("report.html");
+    Running drill = new Running("--wait", PATIENT, "--report", report.toString());
+    drill.awaitNote("Now stop");
+    Files.delete(store);
+    cluster.makeLeader(1);
+    Map<Object, Object> result = result(drill.result.join(), 5);
+    assertThat(result.get("reason").toString())
+        .contains("The mount /m worked before the drill, but not with m2", "check-mount /m");
+    assertThat(result.get("mountLookups").toString())
+        .contains(
+            "round=0, mount=/broken, leader=m1, status=SKIPPED",
+            "round=1, mount=/m, leader=m2, status=FAILED");
+    assertThat(report)
+        .content()
+        .contains("The mount /m failed on m2 in round 1", "The mount /broken was skipped");
+    assertThat(cluster.leader()).isZero();
+  }
+
+  @Test
+  void eachFailoverCostsOneLookupOfAMountAndNeedsNoFurtherRights() {
+    start();
+    String name = UUID.randomUUID().toString();
+    MemoryStore store = MemoryStore.named(name);
+    try {
+      client.createDirectory("/open", DirectoryOptions.DEFAULT.withMode(0777));
+      client.createDirectory("/closed", DirectoryOptions.DEFAULT.withMode(0700));
+      store.mkdirs("a");
+      store.mkdirs("b");
+      client.mount("/m", store.uri() + "a", MountOptions.DEFAULT);
+      client.mount("/closed/m", store.uri() + "b", MountOptions.DEFAULT);
+      long before = store.requests(StoreOperation.STATUS);
+      String out =
+          shell
+              .run("drill", "--interval=300ms", PATIENT, "--in=/open", "--user=alice")
+              .succeeds()
+              .out();
+      assertThat(out)
+          .contains(
+              "3 OK, 0 failed, 1 skipped", "The mount /closed/m was skipped", "PERMISSION_DENIED");
+      assertThat(store.requests(StoreOperation.STATUS) - before).isBetween(4L, 5L);
+      assertThat(store.requests(StoreOperation.LIST)).isZero();
+    } finally {
+      MemoryStore.forget(name);
+    }
   }
 
   @Test

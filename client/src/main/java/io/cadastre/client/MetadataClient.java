@@ -326,8 +326,9 @@ public final class MetadataClient implements AutoCloseable {
   }
 
   /**
-   * Has the leader try what a mount needs from its store. A failed check is part of the report, and
-   * not an exception. The checks end within this client's timeout. Only for superusers.
+   * Has every master try what a mount needs from its store; only the leader tests writes. The
+   * report's masters show which were not checked. A failed check is part of the report, and not an
+   * exception. The checks end within this client's timeout. Only for superusers.
    *
    * @throws MetadataException UNSUPPORTED if the leader runs an earlier release
    */

@@ -19,9 +19,9 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "check-mount",
     description = {
-      "Try what a mount needs from its store, such as permissions, listings and events. The leader"
-          + " uses the mount's options and credentials, and writes nothing without --test-writes.",
-      "Prints one line for each check, and exits with 1 if a check has failed."
+      "Try what a mount needs from its store, such as permissions, listings and events. Every master"
+          + " uses the mount's options and its own credentials. Only the leader writes, and only with --test-writes.",
+      "Prints one line for each check of the leader, and for each difference on another master. Exits with 1 if a check has failed."
     })
 public final class CheckMountCommand extends ClusterCommand {
   @Mixin private CheckOptions checks;

@@ -4,12 +4,14 @@ import io.cadastre.cli.base.ExitCodes;
 import io.cadastre.cli.base.Output;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.MountCheckRequest;
+import io.cadastre.core.api.proto.CheckedMaster;
 import io.cadastre.core.api.proto.MountCheck;
 import io.cadastre.core.api.proto.MountCheckReport;
 import io.cadastre.core.json.MountJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import picocli.CommandLine.Option;
 
 /** The options of a mount check, and its output. */
@@ -44,12 +46,13 @@ public final class CheckOptions {
     if (json) {
       output.json(MountJson.of(report));
     } else {
-      print(report.getChecksList(), output);
+      print(report, output);
     }
     return report.getPassed() ? ExitCodes.OK : ExitCodes.NO;
   }
 
-  private static void print(List<MountCheck> checks, Output output) {
+  private static void print(MountCheckReport report, Output output) {
+    List<MountCheck> checks = report.getChecksList();
     int width = checks.stream().mapToInt(check -> check.getName().length()).max().orElse(1);
     for (MountCheck check : checks) {
       String text =
@@ -65,6 +68,11 @@ public final class CheckOptions {
                   check.getName(),
                   text.replaceAll("\\s*\\R\\s*", " "))));
     }
+    if (report.getMastersCount() == 0) {
+      output.line("Masters: only the leader was checked, because it runs a release before 0.5.0");
+    } else if (report.getMastersCount() > 1) {
+      output.line(masters(report.getMastersList()));
+    }
     output.line(
         String.format(
             Locale.ROOT,
@@ -73,6 +81,22 @@ public final class CheckOptions {
             count(checks, MountCheck.Status.WARNING),
             count(checks, MountCheck.Status.FAILED),
             count(checks, MountCheck.Status.SKIPPED)));
+  }
+
+  private static String masters(List<CheckedMaster> masters) {
+    StringJoiner line = new StringJoiner(", ", "Masters: ", "");
+    for (CheckedMaster master : masters) {
+      line.add(
+          master.getName()
+              + (master.equals(masters.get(0)) ? " (leader) " : " ")
+              + switch (master.getStatus()) {
+                case OK -> "passed";
+                case WARNING -> "passed with a warning";
+                case FAILED -> "failed";
+                default -> "not checked";
+              });
+    }
+    return line.toString();
   }
 
   private static long count(List<MountCheck> checks, MountCheck.Status status) {

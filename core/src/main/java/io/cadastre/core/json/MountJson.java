@@ -100,6 +100,11 @@ public final class MountJson {
     return report.getPolicy().isEmpty()
         ? json.put("passed", report.getPassed())
             .putAll("checks", report.getChecksList(), MountJson::check)
+            .putAll(
+                "masters",
+                report.getMastersList(),
+                master ->
+                    Json.object().put("name", master.getName()).put("status", master.getStatus()))
         : json.put("policy", report.getPolicy());
   }
 
@@ -108,7 +113,8 @@ public final class MountJson {
         .put("name", check.getName())
         .put("status", check.getStatus())
         .put("detail", check.getDetail())
-        .putIfPresent("remedy", check.getRemedy());
+        .putIfPresent("remedy", check.getRemedy())
+        .putIfPresent("master", check.getMaster());
   }
 
   private static Json of(MountEvents events) {

@@ -329,6 +329,7 @@ public final class MasterServer implements AutoCloseable {
         changes,
         syncs,
         balances,
+        peers,
         executors,
         metrics);
   }

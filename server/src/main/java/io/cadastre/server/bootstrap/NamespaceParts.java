@@ -10,6 +10,7 @@ import io.cadastre.server.balance.ServedReads;
 import io.cadastre.server.mount.ContentVersions;
 import io.cadastre.server.mount.SyncSources;
 import io.cadastre.server.namespace.FeedReads;
+import io.cadastre.server.namespace.FollowerChecks;
 import io.cadastre.server.namespace.MountChecks;
 import io.cadastre.server.namespace.MountStates;
 import io.cadastre.server.namespace.NamespaceReads;
@@ -21,6 +22,7 @@ import io.cadastre.server.namespace.listing.ListViews;
 import io.cadastre.server.namespace.operation.OperationFactory;
 import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.replica.ReplicaReads;
+import io.cadastre.server.rpc.TopLinks;
 import io.cadastre.server.sync.task.SyncOverview;
 import io.cadastre.server.transaction.Failpoints;
 
@@ -35,6 +37,7 @@ record NamespaceParts(
       ChangeParts changes,
       SyncParts syncs,
       BalanceParts balances,
+      TopLinks peers,
       MasterExecutors executors,
       Metrics metrics) {
     MasterRole role = following.role();
@@ -83,7 +86,13 @@ record NamespaceParts(
             replica,
             reads,
             feeds,
-            new MountChecks(role, reads, ufs.mounted()),
+            new MountChecks(
+                configuration.get(ConfigKeys.MASTER_NAME),
+                role,
+                reads,
+                replica::newestView,
+                ufs.mounted(),
+                new FollowerChecks(following.journal()::membership, peers::forward)),
             mounts,
             changes.transactions(),
             new OperationFactory.Parts(

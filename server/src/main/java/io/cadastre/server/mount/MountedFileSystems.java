@@ -290,14 +290,14 @@ public final class MountedFileSystems implements AutoCloseable {
             deadline -> {
               openUnmounted(uri, options, Optional.empty()).close();
               valid.set(settings(resolve(options)));
-              return Finding.ok("The options are valid, and the leader can read their secrets");
+              return Finding.ok("The options are valid, and this master can read their secrets");
             });
     if (opens && options.stream().anyMatch(WebhookSecrets::isOption)) {
       run.check(
           "webhook",
           deadline -> {
             WebhookSecrets.read(options).check();
-            return Finding.ok("The leader can read the webhook's secrets, and all are valid");
+            return Finding.ok("This master can read the webhook's secrets, and all are valid");
           });
     }
     if (opens) {

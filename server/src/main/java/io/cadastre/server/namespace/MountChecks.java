@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a store on the leader, for a superuser. A check opens its own client, so it neither uses
- * nor disturbs the threads and the circuit breaker of a mount. It journals nothing. Thread-safe.
+ * Checks a store for a superuser: on the leader, and through {@link FollowerChecks} on the others.
+ * A check opens its own client, so it neither uses nor disturbs the threads and the circuit breaker
+ * of a mount. It journals nothing. Thread-safe.
  */
 public final class MountChecks {
   private static final Logger LOG = LoggerFactory.getLogger(MountChecks.class);
@@ -39,6 +40,9 @@ public final class MountChecks {
   /** Each takes two threads and a client. */
   private static final int MAX_RUNNING = 4;
 
+  private final String node;
+  private final Supplier<AppliedView> views;
+  private final FollowerChecks followers;
   private final LeadershipSource leaderships;
   private final NamespaceReads reads;
   private final MountedFileSystems stores;
@@ -49,7 +53,15 @@ public final class MountChecks {
       String uri, List<MountOption> options, boolean writable, Optional<MountPoint> mount) {}
 
   public MountChecks(
-      LeadershipSource leaderships, NamespaceReads reads, MountedFileSystems stores) {
+      String node,
+      LeadershipSource leaderships,
+      NamespaceReads reads,
+      Supplier<AppliedView> views,
+      MountedFileSystems stores,
+      FollowerChecks followers) {
+    this.node = node;
+    this.views = views;
+    this.followers = followers;
     this.leaderships = leaderships;
     this.reads = reads;
     this.stores = stores;
@@ -65,10 +77,14 @@ public final class MountChecks {
   CompletableFuture<CallResponse.Builder> check(NamespaceReads.Call call) {
     Permissions.checkSuperuser(call.caller(), "check a mount");
     validate(call.request().getCheckMount());
-    Leadership leadership = leaderships.require();
+    Leadership leadership =
+        call.request().getCheckMount().hasFollower() ? null : leaderships.require();
     return reads
         .read(NamespaceReads.ofState(call), (view, pass) -> CallResponse.newBuilder())
-        .thenCompose(response -> start(leadership, call).thenApply(response::setMountCheck));
+        .thenCompose(
+            response ->
+                (leadership == null ? onFollower(call) : onEveryMaster(leadership, call))
+                    .thenApply(response::setMountCheck));
   }
 
   private static void validate(CheckMount request) {
@@ -87,31 +103,71 @@ public final class MountChecks {
           ErrorCode.INVALID_ARGUMENT,
           "A request for the policy runs no checks, so it cannot test writes or a user");
     }
+    if (request.hasFollower() && (request.getTestWrites() || request.getPolicyOnly())) {
+      throw new MetadataException(
+          ErrorCode.INVALID_ARGUMENT, "Only the leader tests writes or returns the policy");
+    }
   }
 
-  private CompletableFuture<MountCheckReport> start(
+  /**
+   * The followers come second, because they need the leader's root, and because its test writes
+   * would disturb their comparisons of listings.
+   */
+  private CompletableFuture<MountCheckReport> onEveryMaster(
       Leadership leadership, NamespaceReads.Call call) {
     CheckMount request = call.request().getCheckMount();
-    Target target = request.getPath().isEmpty() ? store(request) : mount(leadership, request);
+    Target target = target(request);
     if (request.getPolicyOnly()) {
       return onOwnThread(() -> policy(target));
     }
+    CheckRun run = newRun(target, call);
+    Supplier<MountCheckReport> own = () -> onLeader(leadership, target, run);
+    return onOwnThread(
+            () -> request.getTestWrites() ? leadership.readOnly().asChange(own) : own.get())
+        .thenCompose(report -> followers.addTo(report, call, run.acceptedRoot().orElse("")));
+  }
+
+  private MountCheckReport onLeader(Leadership leadership, Target target, CheckRun run) {
+    if (run.whyNoWrites().isEmpty()) {
+      LOG.info("Checking {} in the scratch directory {}", target.uri(), run.scratch());
+    }
+    Optional<DeliveryCheck> delivery =
+        target.mount().map(mount -> new DeliveryCheck(leadership, mount));
+    stores.check(target.uri(), target.options(), target.mount(), run);
+    delivery.ifPresent(check -> check.run(run));
+    return report(target, run);
+  }
+
+  private CompletableFuture<MountCheckReport> onFollower(NamespaceReads.Call call) {
+    CheckMount request = call.request().getCheckMount();
+    Target target = target(request);
+    CheckRun run = newRun(target, call);
+    if (!request.getFollower().getLeadersRoot().isEmpty()) {
+      run.requireLeadersRoot(request.getFollower().getLeadersRoot());
+    }
+    return onOwnThread(
+        () -> {
+          stores.check(target.uri(), target.options(), target.mount(), run);
+          return report(target, run);
+        });
+  }
+
+  private CheckRun newRun(Target target, NamespaceReads.Call call) {
     if (target.mount().filter(MountPoint::inactive).isPresent()) {
       throw InactiveMounts.refused(target.mount().get());
     }
-    CheckRun run =
-        stores.newCheck(
-            new CheckRun.Request(
-                target.writable(),
-                request.getTestWrites(),
-                request.getTestUser().isEmpty() ? call.caller().user() : request.getTestUser(),
-                target.mount().map(MountPoint::rootIdentity)),
-            Duration.ofNanos(call.deadlineNanos() - System.nanoTime()));
-    return onOwnThread(
-        () ->
-            request.getTestWrites()
-                ? leadership.readOnly().asChange(() -> report(leadership, target, run))
-                : report(leadership, target, run));
+    CheckMount request = call.request().getCheckMount();
+    return stores.newCheck(
+        new CheckRun.Request(
+            target.writable(),
+            request.getTestWrites(),
+            request.getTestUser().isEmpty() ? call.caller().user() : request.getTestUser(),
+            target.mount().map(MountPoint::rootIdentity)),
+        Duration.ofNanos(call.deadlineNanos() - System.nanoTime()));
+  }
+
+  private Target target(CheckMount request) {
+    return request.getPath().isEmpty() ? store(request) : mount(request);
   }
 
   private Target store(CheckMount request) {
@@ -127,9 +183,9 @@ public final class MountChecks {
         Optional.empty());
   }
 
-  private static Target mount(Leadership leadership, CheckMount request) {
+  private Target mount(CheckMount request) {
     NamespacePath path = NamespacePath.of(request.getPath());
-    try (AppliedView view = leadership.view()) {
+    try (AppliedView view = views.get()) {
       Optional<MountPoint> mount = view.mounts().at(path);
       if (mount.isEmpty()) {
         MetadataException error =
@@ -163,14 +219,7 @@ public final class MountChecks {
     return MountCheckReport.newBuilder().setStoreUri(target.uri()).setPolicy(policy).build();
   }
 
-  private MountCheckReport report(Leadership leadership, Target target, CheckRun run) {
-    if (run.whyNoWrites().isEmpty()) {
-      LOG.info("Checking {} in the scratch directory {}", target.uri(), run.scratch());
-    }
-    Optional<DeliveryCheck> delivery =
-        target.mount().map(mount -> new DeliveryCheck(leadership, mount));
-    stores.check(target.uri(), target.options(), target.mount(), run);
-    delivery.ifPresent(check -> check.run(run));
+  private MountCheckReport report(Target target, CheckRun run) {
     // A store's error message may repeat what was sent to it.
     Redactor redactor = new Redactor(ResolvedSecrets.all());
     MountCheckReport.Builder report =
@@ -181,6 +230,7 @@ public final class MountChecks {
               report.addChecks(
                   MountCheck.newBuilder()
                       .setName(name)
+                      .setMaster(node)
                       .setStatus(MountCheck.Status.valueOf(finding.status().name()))
                       .setDetail(redactor.redact(finding.detail()))
                       .setRemedy(finding.remedy()));
@@ -188,6 +238,6 @@ public final class MountChecks {
                 report.setPassed(false);
               }
             });
-    return report.build();
+    return report.addMasters(FollowerChecks.summary(node, report.getChecksList())).build();
   }
 }

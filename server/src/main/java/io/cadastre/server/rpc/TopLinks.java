@@ -2,10 +2,15 @@ package io.cadastre.server.rpc;
 
 import io.cadastre.core.api.StatusMapper;
 import io.cadastre.core.api.proto.AdminServiceGrpc;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.CallResponse;
 import io.cadastre.core.api.proto.CancelCallRequest;
 import io.cadastre.core.api.proto.CancelCallResult;
 import io.cadastre.core.api.proto.CountsRequest;
 import io.cadastre.core.api.proto.MemberCounts;
+import io.cadastre.core.api.proto.MetadataServiceGrpc;
+import io.cadastre.core.api.proto.NodeInfo;
+import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportRequest;
 import io.cadastre.core.api.proto.TopReport;
@@ -27,7 +32,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Calls the top service and reads the reports of the members, readers included. Thread-safe. */
+/**
+ * Calls the top service, reads the reports of the members, readers included, and forwards calls to
+ * them. Thread-safe.
+ */
 public final class TopLinks implements TopPeers {
   /** A frozen member delays a report by this long. */
   private static final long TIMEOUT_MILLIS = 3_000;
@@ -76,9 +84,45 @@ public final class TopLinks implements TopPeers {
         (stub, answer) -> stub.getCounts(CountsRequest.getDefaultInstance(), answer));
   }
 
-  /** Makes one call, on a connection of its own. */
+  /**
+   * Sends a call that may take long. A request for the member's status comes first, so that a
+   * frozen member causes only a short delay, and another master at its address gets nothing.
+   */
+  public CompletableFuture<CallResponse> forward(String name, CallRequest request) {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis());
+    CompletableFuture<NodeInfo> status =
+        call(
+            name,
+            Math.min(TIMEOUT_MILLIS, request.getTimeoutMillis()),
+            AdminServiceGrpc::newStub,
+            (stub, answer) -> stub.getNodeInfo(NodeInfoRequest.getDefaultInstance(), answer));
+    return status.thenCompose(
+        info -> {
+          if (!info.getNode().equals(name) || !info.getGroupId().equals(groupId)) {
+            throw new MetadataException(
+                ErrorCode.UNAVAILABLE, "a different master listens at its address");
+          }
+          int left = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
+          return call(
+              name,
+              left,
+              MetadataServiceGrpc::newStub,
+              (stub, answer) ->
+                  stub.call(request.toBuilder().setTimeoutMillis(left).build(), answer));
+        });
+  }
+
   private <S extends AbstractStub<S>, T> CompletableFuture<T> call(
       String name, Function<ManagedChannel, S> newStub, BiConsumer<S, StreamObserver<T>> method) {
+    return call(name, TIMEOUT_MILLIS, newStub, method);
+  }
+
+  /** Makes one call, on a connection of its own. */
+  private <S extends AbstractStub<S>, T> CompletableFuture<T> call(
+      String name,
+      long timeoutMillis,
+      Function<ManagedChannel, S> newStub,
+      BiConsumer<S, StreamObserver<T>> method) {
     ManagedChannel channel =
         membership.get().all().stream()
             .filter(member -> member.name().equals(name))
@@ -92,7 +136,7 @@ public final class TopLinks implements TopPeers {
     }
     OneAnswer<T> answer = new OneAnswer<>();
     method.accept(
-        newStub.apply(channel).withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), answer);
+        newStub.apply(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS), answer);
     return answer.handle(
         (response, failure) -> {
           channel.shutdownNow();

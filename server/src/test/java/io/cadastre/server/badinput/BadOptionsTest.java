@@ -400,7 +400,7 @@ class BadOptionsTest extends RunningMaster {
 
   /**
    * Covers a local store that does not exist. The error is NOT_FOUND: "There is no directory DIR on
-   * the leader's host". The exit code is 1.
+   * this master's host". The exit code is 1.
    */
   @Test
   @Tag("bad-input:mount.missing")

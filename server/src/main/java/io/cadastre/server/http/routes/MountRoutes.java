@@ -141,7 +141,7 @@ final class MountRoutes {
   private static Route checkMount(ApiCalls calls) {
     return Route.post(
             "/v1/mounts/check",
-            "Tries what a mount needs from its store, like `fs check-mount`. The status is 200"
+            "Tries what a mount needs from its store on every master, like `fs check-mount`. The status is 200"
                 + " even if a check fails.",
             List.of(
                 optional("path", Field.Type.PATH, "The mount point of an existing mount."),
@@ -174,7 +174,8 @@ final class MountRoutes {
                 """,
             """
                 {"storeUri":"file:///srv/data","passed":true,"checks":[
-                 {"name":"root","status":"OK","detail":"file:///srv/data is a directory"}]}
+                 {"name":"root","status":"OK","detail":"file:///srv/data is a directory","master":"m1"}],
+                 "masters":[{"name":"m1","status":"OK"}]}
                 """);
   }
 

@@ -144,13 +144,29 @@ final class MountSchemas {
           .has("name", STRING, "What was checked, such as `listing` or `s3:PutObject`.")
           .has("status", STRING, "`OK`, `WARNING`, `FAILED` or `SKIPPED`.")
           .has("detail", STRING, "What the check has seen, or why it did not run.")
-          .optional("remedy", STRING, "What to do.");
+          .optional("remedy", STRING, "What to do.")
+          .optional("master", STRING, "The master that the check is about.");
+
+  private static final Schema CHECKED_MASTER =
+      Schema.object("CheckedMaster", "The result of one master.")
+          .has("name", STRING, "The master's name.")
+          .has(
+              "status",
+              STRING,
+              "The worst status of its checks, or `SKIPPED` if it was not checked.");
 
   static final Schema CHECKED =
       Schema.object("MountChecks", "The response without `policyOnly`.")
           .has("storeUri", STRING, "The URI of the store.")
           .has("passed", BOOLEAN, "Whether no check has failed.")
-          .has("checks", Type.of(CHECK).array(), "The checks, in order.");
+          .has(
+              "checks",
+              Type.of(CHECK).array(),
+              "The leader's checks in order, and then the other masters' warnings and failures that differ.")
+          .has(
+              "masters",
+              Type.of(CHECKED_MASTER).array(),
+              "Every master, the leader first. Empty if the leader runs a release before 0.5.0.");
 
   static final Schema ACCESS_POLICY =
       Schema.object("MountAccessPolicy", "The response with `policyOnly`.")

@@ -42,7 +42,7 @@ record LocalChecks(Path root, boolean ignoresAcls) {
   private Finding fileSystem(boolean writable) throws IOException {
     if (writable && Files.getFileStore(root).isReadOnly()) {
       return Finding.failed(
-          "The leader's host has mounted " + type() + " read-only",
+          "This master's host has mounted " + type() + " read-only",
           "Remount it read-write, or make this mount read-only");
     }
     Optional<String> risk = NfsCaching.riskOf(root);
@@ -53,8 +53,8 @@ record LocalChecks(Path root, boolean ignoresAcls) {
     return Finding.ok(
         type()
             + (HostDisks.holds(root)
-                ? " on the leader's host, which other hosts do not see"
-                : "; the other masters' hosts are not checked"));
+                ? " on this master's host, which other hosts do not see"
+                : ""));
   }
 
   private Finding acls() throws IOException {

@@ -40,7 +40,7 @@ final class MountCheck {
           Kind.ABSENT,
           "There is no directory "
               + root
-              + " on the leader's host; create it, or mount its file system there, and try again");
+              + " on this master's host; create it, or mount its file system there, and try again");
     }
     if (!Files.isDirectory(root)) {
       throw new UfsException(Kind.NOT_A_DIRECTORY, "Not a directory: " + root);

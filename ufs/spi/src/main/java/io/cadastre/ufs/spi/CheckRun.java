@@ -64,6 +64,9 @@ public final class CheckRun {
 
   private boolean timedOut;
 
+  private volatile Optional<String> leadersRoot = Optional.empty();
+  private volatile Optional<String> acceptedRoot = Optional.empty();
+
   /**
    * @param checkTimeout the limit for one check
    * @param total how long the caller waits; a part of it is reserved for the cleanup and the
@@ -79,6 +82,24 @@ public final class CheckRun {
 
   public Request request() {
     return request;
+  }
+
+  /** On a follower: requires the root that is the leader's {@link #acceptedRoot}. */
+  public void requireLeadersRoot(String identity) {
+    leadersRoot = Optional.of(identity);
+  }
+
+  Optional<String> leadersRoot() {
+    return leadersRoot;
+  }
+
+  void acceptRoot(String identity) {
+    acceptedRoot = Optional.of(identity);
+  }
+
+  /** The identity of the store's root; empty unless the run has found it to be the right one. */
+  public Optional<String> acceptedRoot() {
+    return acceptedRoot;
   }
 
   /**
@@ -201,7 +222,7 @@ public final class CheckRun {
     stoppedBy = stoppedBy == null ? name : stoppedBy;
     return Finding.failed(
         "The store did not respond within " + (millis + 999) / 1_000 + " s",
-        "Check that the leader can reach the store. If the store is only slow, raise --timeout and"
+        "Check that this master can reach the store. If the store is only slow, raise --timeout and"
             + " cadastre.master.ufs.deadline");
   }
 
@@ -215,10 +236,10 @@ public final class CheckRun {
           "Correct the URI or the option, and check again");
     }
     LOG.warn("The mount check {} has failed unexpectedly", name, cause);
-    return Finding.failed(cause.toString(), "See the leader's log");
+    return Finding.failed(cause.toString(), "See this master's log");
   }
 
-  /** The leader's time. */
+  /** This master's time. */
   public long nowMillis() {
     return clock.millis();
   }
@@ -228,14 +249,14 @@ public final class CheckRun {
     long skew = Math.max(storeMillis - afterMillis, beforeMillis - storeMillis);
     if (skew <= WARNING_SKEW_MILLIS) {
       return Finding.ok(
-          "The store's clock is within " + WARNING_SKEW_MILLIS / 1_000 + " s of the leader's");
+          "The store's clock is within " + WARNING_SKEW_MILLIS / 1_000 + " s of this master's");
     }
     return new Finding(
         skew > MAX_SKEW_MILLIS ? Finding.Status.FAILED : Finding.Status.WARNING,
         "The store's clock is "
             + skew / 1_000
             + (storeMillis > afterMillis ? " s ahead of" : " s behind")
-            + " the leader's",
+            + " this master's",
         "Synchronize the clocks of the masters and the store, for example with NTP");
   }
 

@@ -17,20 +17,29 @@ public final class CommonChecks {
     return new WriteChecks(store, run).check();
   }
 
-  /** Checks that the root can be mounted, and is the one that an existing mount has recorded. */
+  /**
+   * Checks that the root can be mounted, and is the one that an existing mount has recorded, or a
+   * new mount would record.
+   */
   public static void root(UnderFileSystem store, CheckRun run) {
     run.require(
         "root",
         deadline -> {
           store.checkMount(run.request().writable(), deadline);
           String now = store.rootIdentity(deadline);
-          String mounted = run.request().rootIdentity().orElse(now);
+          String mounted = run.request().rootIdentity().or(run::leadersRoot).orElse(now);
           if (!store.isSameRoot(mounted, now)) {
+            if (run.leadersRoot().isPresent()) {
+              return Finding.failed(
+                  "The root is " + now + ", but the leader sees " + run.leadersRoot().get(),
+                  "Give this master the same store as the leader");
+            }
             return Finding.failed(
                 "The root is " + now + ", but " + mounted + " was mounted",
                 "Restore the original root or, if this is the same data, run `cadastre fs"
                     + " update-mount --accept-root`");
           }
+          run.acceptRoot(now);
           return store.status("", deadline).orThrow().filter(UfsStatus::isDirectory).isPresent()
               ? Finding.ok(store.uriOf("") + " is a directory")
               : Finding.failed(store.uriOf("") + " is not a directory", "Correct the URI");

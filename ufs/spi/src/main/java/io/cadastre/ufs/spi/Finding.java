@@ -38,7 +38,7 @@ public record Finding(Status status, String detail, String remedy) {
     return failed(
         failure.getMessage(),
         failure.retryable()
-            ? "Check that the store is running, and that the leader can reach it"
+            ? "Check that the store is running, and that this master can reach it"
             : "Correct the URI, the options or the store, and check again");
   }
 

@@ -207,7 +207,7 @@ public final class S3Checks {
       if (!(e.getCause() instanceof AwsServiceException answer) || e.retryable()) {
         return Finding.failed(
             e.getMessage(),
-            "Check that the leader can reach "
+            "Check that this master can reach "
                 + endpoint
                 + ", and the options s3.endpoint, s3.path.style and s3.ca.file");
       }

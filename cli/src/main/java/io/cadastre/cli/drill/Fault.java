@@ -90,7 +90,8 @@ interface Fault {
               || Thread.currentThread().isInterrupted()) {
             throw e;
           }
-          if (isRefusal(e, quorum)) {
+          // The voter has become less fit than the leader.
+          if (e.code() == ErrorCode.INVALID_ARGUMENT) {
             throw new DrillEnded(
                 Verdict.REFUSED,
                 quorum.getLeader()
@@ -114,12 +115,6 @@ interface Fault {
           TimeUnit.SECONDS.sleep(1);
         }
       }
-    }
-
-    /** Another attempt is useless if the voter has become less fit than the leader. */
-    private boolean isRefusal(MetadataException failure, QuorumInfo quorum) {
-      return failure.code().fault() == ErrorCode.Fault.CALLER
-          || Fitness.ask(client).hasOwnProblem(voter, quorum);
     }
 
     @Override

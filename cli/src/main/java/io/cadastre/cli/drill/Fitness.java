@@ -45,12 +45,6 @@ record Fitness(List<NodeInfo> statuses, long roundTripMillis) {
     return String.join("; ", obstacles);
   }
 
-  boolean hasOwnProblem(String master, QuorumInfo quorum) {
-    return of(master).stream()
-        .flatMap(status -> status.getProblemsList().stream())
-        .anyMatch(problem -> !isShared(problem, quorum));
-  }
-
   /** What the operator should know although a fault may start, a sentence each. */
   List<String> warnings(QuorumInfo quorum) {
     List<String> warnings = new ArrayList<>();

@@ -56,7 +56,6 @@ class FitnessTest {
   void aProblemOfAllVotersIsOnlyAWarning() {
     Fitness shared = of(master("m1", NOW, "/a"), master("m2", NOW, "/a"), master("reader", NOW));
     assertThat(shared.obstacles(QUORUM)).isEmpty();
-    assertThat(shared.hasOwnProblem("m2", QUORUM)).isFalse();
     assertThat(shared.warnings(QUORUM))
         .containsExactly("All voters share a problem: /a fails on m1.");
   }
@@ -65,6 +64,5 @@ class FitnessTest {
   void aProblemOfSomeVotersIsAnObstacle() {
     Fitness uneven = of(master("m1", NOW, "/a"), master("m2", NOW, "/a", "/b"));
     assertThat(uneven.obstacles(QUORUM)).isEqualTo("m2 is unfit to lead: /b fails on m2");
-    assertThat(uneven.hasOwnProblem("m2", QUORUM)).isTrue();
   }
 }

@@ -194,7 +194,6 @@ final class MasterStatus implements NodeStatus, HealthSource {
         .setVersion(Build.VERSION)
         .setCommit(Build.COMMIT)
         .setStartedMillis(startedMillis)
-        .setWallMillis(System.currentTimeMillis())
         .setSnapshotIndex(Math.max(0, journal.snapshotIndex()))
         .setPid(ProcessHandle.current().pid())
         .setFormatLevel(formatLevel)

@@ -13,7 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /** Records each finished request, as a line of JSON and in the metrics. Thread-safe. */
 record AccessLog(Metrics metrics) {
-  private static final Logger LOG = LoggerFactory.getLogger("io.cadastre.access");
+  static final String NAME = "io.cadastre.access";
+
+  private static final Logger LOG = LoggerFactory.getLogger(NAME);
 
   /** What is known about one request. It never holds the query, which may be a credential. */
   static final class Entry {

@@ -7,6 +7,7 @@ import io.cadastre.core.api.proto.GatewayInfo;
 import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.config.Configuration;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.logging.Logs;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.metrics.ProcessMetrics;
@@ -57,6 +58,7 @@ public final class Gateway implements AutoCloseable {
                             "is not set; create a key file with `cadastre gateway key --file FILE`")));
     Metrics metrics = new Metrics();
     ProcessMetrics.register(metrics);
+    metrics.count(MetricNames.LOG_LINES_DROPPED, Logs::dropped);
     metrics.gauge(MetricNames.GATEWAY_KEY_FILE_PROBLEMS, keys::problems);
     endpoint = Endpoint.of(configuration, System.getenv());
     Store store =

@@ -3,10 +3,10 @@ package io.cadastre.gateway;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.client.ReadOptions;
 import io.cadastre.core.config.Configuration;
+import io.cadastre.core.logging.Logs;
 import io.cadastre.core.thread.Threads;
 import io.netty.util.ResourceLeakDetector;
 import java.util.concurrent.CountDownLatch;
-import org.apache.logging.log4j.LogManager;
 import org.slf4j.LoggerFactory;
 
 /** The process of {@code cadastre gateway start}, which calls {@link #run} by reflection. */
@@ -20,6 +20,7 @@ public final class GatewayMain {
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
     Gateway gateway = new Gateway(configuration, client, reads);
+    Logs.install(AccessLog.NAME);
     Runtime.getRuntime().addShutdownHook(Threads.daemon("shutdown", () -> stop(gateway)));
     LoggerFactory.getLogger(GatewayMain.class).info("Started the {}", gateway);
     new CountDownLatch(1).await();
@@ -28,7 +29,6 @@ public final class GatewayMain {
   /** After a signal, the JVM's own exit code would look like a failure to a service manager. */
   private static void stop(Gateway gateway) {
     gateway.close();
-    LogManager.shutdown();
-    Runtime.getRuntime().halt(0);
+    Logs.flushAndHalt(0);
   }
 }

@@ -314,6 +314,13 @@ class ImportRulesTest {
   static final ArchRule JNA =
       onlyIn(List.of("io.cadastre.core.file..", "io.cadastre.ufs.testing.."), "com.sun.jna..");
 
+  /** It needs Log4j's core, which is optional for the users of the module core. */
+  @ArchTest
+  static final ArchRule LOGGING =
+      onlyIn(
+          List.of("io.cadastre.core.logging..", "io.cadastre.server..", "io.cadastre.gateway.."),
+          "io.cadastre.core.logging..");
+
   @ArchTest
   static final ArchRule AZURE =
       onlyIn(List.of("io.cadastre.ufs.azure.."), "com.azure..", "reactor..");

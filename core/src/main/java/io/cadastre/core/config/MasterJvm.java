@@ -16,6 +16,10 @@ import java.util.List;
  * <p>The heap is touched at startup, which would otherwise lengthen collections. The optimizing
  * compiler waits four times as long as by default, which saves a third of a start's CPU time. A
  * master that is out of memory exits.
+ *
+ * <p>The JVM writes its own log and its performance counters while all threads are paused, so a
+ * blocked volume would stop the master. Therefore the log is asynchronous, and the counters are not
+ * mapped to a file.
  */
 public final class MasterJvm {
   private static final long MAX_PARALLEL_MB = 2_048;
@@ -60,7 +64,9 @@ public final class MasterJvm {
         parallel ? "-XX:+UseParallelGC" : "-XX:+UseG1GC",
         parallel ? "-XX:NewRatio=1" : "-XX:MaxGCPauseMillis=100",
         "-XX:+AlwaysPreTouch",
-        "-XX:+ExitOnOutOfMemoryError");
+        "-XX:+ExitOnOutOfMemoryError",
+        "-XX:+PerfDisableSharedMem",
+        "-Xlog:async");
   }
 
   /** At most 1 GB per core, because few cores collect a large heap slowly. */

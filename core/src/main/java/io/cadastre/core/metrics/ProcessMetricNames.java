@@ -112,6 +112,18 @@ public interface ProcessMetricNames {
           .unit("0 or 1")
           .advice("At 1, see [Disk nearly full](../operating/troubleshooting.md#disk-nearly-full).")
           .help("1 while this master must not lead or write because its disk is nearly full.");
+  MetricName LOG_LINES_DROPPED =
+      PROCESS
+          .counter("cadastre.log.lines.dropped")
+          .unit("lines")
+          .advice("If it rises, see [Blocked logs](../operating/monitoring.md#blocked-logs).")
+          .help("Lines that the server log, standard output or standard error could not take.");
+  MetricName AUDIT_LINES_DROPPED =
+      PROCESS
+          .counter("cadastre.audit.lines.dropped")
+          .unit("lines")
+          .advice("If it rises, see [Blocked logs](../operating/monitoring.md#blocked-logs).")
+          .help("Lines that are missing from the audit log, because it could not be written.");
   MetricName SERIES_DROPPED =
       PROCESS
           .counter("cadastre.metrics.series.dropped")

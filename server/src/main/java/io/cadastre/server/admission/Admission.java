@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +68,8 @@ public final class Admission {
   private final Shares common;
   private final Shares reserve;
   private final WaitQueue queue;
+  private BooleanSupplier paused = () -> false;
+  private String pauseReason = "";
 
   /** Threads inside {@link #admitQueued}: a listener that releases a permit must not recurse. */
   private final Set<Thread> admitting = new HashSet<>();
@@ -88,6 +91,22 @@ public final class Admission {
   }
 
   /**
+   * Queues all requests but administrative ones while a condition holds. They are admitted by the
+   * next {@link #admitQueued} or {@link #sweep} after it has ended.
+   *
+   * @param condition called under the lock; must not block
+   * @param reason for the message of a refusal
+   */
+  public synchronized void pauseWhile(BooleanSupplier condition, String reason) {
+    paused = condition;
+    pauseReason = reason;
+  }
+
+  private boolean isPaused(User user) {
+    return paused.getAsBoolean() && !user.equals(User.ADMINISTRATION);
+  }
+
+  /**
    * Requests slots, all or none.
    *
    * @param count at least 1
@@ -98,7 +117,7 @@ public final class Admission {
     Permit permit = new Permit(this, user, count, listener);
     MetadataException refusal = null;
     synchronized (this) {
-      if (queue.has(user) || !tryTake(permit)) {
+      if (queue.has(user) || isPaused(user) || !tryTake(permit)) {
         if (settings.maxWaitNanos() > 0 && queue.hasRoom(permit)) {
           permit.queuedNanos = time.nanoTime();
           permit.deadlineNanos =
@@ -168,7 +187,8 @@ public final class Admission {
     }
   }
 
-  private void admitQueued() {
+  /** Admits the queued requests that may start now. */
+  public void admitQueued() {
     Thread thread = Thread.currentThread();
     synchronized (this) {
       if (!admitting.add(thread)) {
@@ -191,8 +211,8 @@ public final class Admission {
   private synchronized Permit next(Thread thread) {
     Permit permit =
         queue.first(
-            waiting -> common.fitsWhole(waiting.user, waiting.count),
-            waiting -> reserve.fits(waiting.user, waiting.count));
+            waiting -> !isPaused(waiting.user) && common.fitsWhole(waiting.user, waiting.count),
+            waiting -> !isPaused(waiting.user) && reserve.fits(waiting.user, waiting.count));
     if (permit == null) {
       admitting.remove(thread);
       return null;
@@ -225,9 +245,7 @@ public final class Admission {
         LOG.error("Cannot refuse a call that was queued", e);
       }
     }
-    if (!refusals.isEmpty()) {
-      admitQueued();
-    }
+    admitQueued();
   }
 
   private String noRoom() {
@@ -237,6 +255,15 @@ public final class Admission {
   }
 
   private MetadataException refusal(User user, String why) {
+    if (isPaused(user)) {
+      return new MetadataException(
+          ErrorCode.BUSY,
+          "The master delays new requests because "
+              + pauseReason
+              + ", and "
+              + why
+              + ". Nothing was done; retry later");
+    }
     return new MetadataException(
             ErrorCode.BUSY,
             "The master has too many "

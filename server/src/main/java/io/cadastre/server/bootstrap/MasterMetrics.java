@@ -3,6 +3,7 @@ package io.cadastre.server.bootstrap;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Timer;
+import io.cadastre.core.logging.Logs;
 import io.cadastre.core.metrics.MetricName;
 import io.cadastre.core.metrics.MetricNames;
 import io.cadastre.core.metrics.Metrics;
@@ -124,6 +125,7 @@ final class MasterMetrics {
     metrics.gauge(MetricNames.DISK_LOW, () -> disk.isLow() ? 1 : 0);
     store(metrics, journal.store());
     ProcessMetrics.register(metrics);
+    metrics.count(MetricNames.LOG_LINES_DROPPED, Logs::dropped);
     HealthMetrics.register(metrics, status.node(), status);
     return new MemberMetrics(metrics, journal, role);
   }

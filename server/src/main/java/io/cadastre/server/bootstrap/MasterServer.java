@@ -240,8 +240,8 @@ public final class MasterServer implements AutoCloseable {
     }
   }
 
-  private static AuditLog audit(Configuration configuration, String name) {
-    return new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)));
+  private AuditLog audit(Configuration configuration, String name) {
+    return new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)), metrics);
   }
 
   private Fitness fitness(Configuration configuration, JournalParts following, MasterParts parts) {

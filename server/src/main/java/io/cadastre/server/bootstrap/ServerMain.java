@@ -8,18 +8,22 @@ import io.cadastre.core.config.MachineReport;
 import io.cadastre.core.config.MemoryLimits;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.core.logging.Logs;
 import io.cadastre.core.net.HostLookups;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.raft.storage.StorageDirectory;
 import io.cadastre.journal.store.StoreException;
+import io.cadastre.server.call.AuditLog;
 import java.io.UncheckedIOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.logging.log4j.LogManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +51,9 @@ public final class ServerMain {
 
   /** The size at which conf/log4j2.xml rotates the audit log. */
   private static final long AUDIT_FILE_BYTES = 64L << 20;
+
+  /** How long a stop may take while a log is stuck, whose volume may also hold the storage. */
+  private static final Duration STUCK_STOP = Duration.ofSeconds(5);
 
   private ServerMain() {}
 
@@ -83,6 +90,7 @@ public final class ServerMain {
       long auditFiles = configuration.get(ConfigKeys.AUDIT_LOG_MAX) / AUDIT_FILE_BYTES;
       System.setProperty("cadastre.logs.audit.files", Long.toString(auditFiles));
       System.setProperty(LOG_CLOSES_ITSELF, "false");
+      Logs.install(AuditLog.NAME);
       LibraryLogs.install();
       NativeWorkDirectory.fallBackTo(
           new StorageDirectory(configuration.get(ConfigKeys.MASTER_STORAGE_DIR)).nativeLibraries());
@@ -135,15 +143,33 @@ public final class ServerMain {
    * signal's number, which a service manager treats as a failure.
    */
   private static void stop(MasterLifecycle lifecycle) {
-    int code = STOPPED;
+    LogManager.getLogger(ServerMain.class).info("Stopping this master");
+    AtomicInteger code = new AtomicInteger(FAILED);
+    Thread closing = Threads.daemon("stop", () -> code.set(close(lifecycle)));
+    closing.start();
+    try {
+      do {
+        closing.join(STUCK_STOP.toMillis());
+      } while (closing.isAlive() && !Logs.isStuck());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (closing.isAlive()) {
+      String text = "This master exits before it has stopped, because a write to a log is blocked";
+      LogManager.getLogger(ServerMain.class).error(text);
+      System.err.println(text);
+    }
+    Logs.flushAndHalt(code.get());
+  }
+
+  private static int close(MasterLifecycle lifecycle) {
     try {
       lifecycle.close();
+      return STOPPED;
     } catch (RuntimeException e) {
-      code = FAILED;
       LogManager.getLogger(ServerMain.class).error("This master did not shut down cleanly", e);
+      return FAILED;
     }
-    LogManager.shutdown();
-    Runtime.getRuntime().halt(code);
   }
 
   private static void halt(String reason, Throwable cause) {
@@ -152,13 +178,11 @@ public final class ServerMain {
         "This master halts: "
             + reason
             + (cause == null ? "" : " (" + IoErrors.innermost(cause) + ")"));
-    LogManager.shutdown();
-    // Not exit: shutdown hooks would wait for threads that can no longer make progress.
-    Runtime.getRuntime().halt(HALTED);
+    Logs.flushAndHalt(HALTED);
   }
 
   private static void fail(int code, String text) {
     System.err.println(text);
-    Runtime.getRuntime().halt(code);
+    Logs.flushAndHalt(code);
   }
 }

@@ -30,6 +30,9 @@ record AuditLine(
   /** No valid path is longer. */
   private static final int MAX_CHARACTERS = NamespacePath.MAX_PATH_BYTES;
 
+  /** The record, its place in the queue, and the headers of its strings. */
+  private static final int FIXED_BYTES = 200;
+
   private static final DateTimeFormatter TO_SECONDS =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.").withZone(ZoneOffset.UTC);
 
@@ -67,6 +70,12 @@ record AuditLine(
     return text.length() <= MAX_CHARACTERS
         ? text
         : text.substring(0, MAX_CHARACTERS) + "...(" + text.length() + ")";
+  }
+
+  /** An estimate of the memory that the line holds while it is queued. */
+  int heapBytes() {
+    int characters = user.length() + path.length() + proof.length() + actor.length();
+    return FIXED_BYTES + 2 * (characters + (to == null ? 0 : to.length()));
   }
 
   /** Appends the line, without a line break. */

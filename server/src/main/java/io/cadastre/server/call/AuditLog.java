@@ -1,17 +1,14 @@
 package io.cadastre.server.call;
 
-import io.cadastre.core.error.IoErrors;
-import io.cadastre.core.thread.Threads;
+import io.cadastre.core.logging.LogQueue;
+import io.cadastre.core.logging.Logs;
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
 import io.cadastre.server.access.Caller;
 import io.cadastre.server.activity.CallActivity;
-import io.cadastre.server.logging.LogFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +17,11 @@ import org.slf4j.LoggerFactory;
  * One line for each call: time, master, user, client address, operation, path, result, duration,
  * how the caller was authenticated, and the state index of a change.
  *
- * <p>Callers only queue the fields, because the applier is one of them. A background thread formats
- * the lines and passes them to the logger in batches, about 10 ms after the call. If too many lines
- * are queued, callers write them themselves, so no line is dropped. Thread-safe.
+ * <p>Callers only queue the fields and never wait, because the applier and event loops are among
+ * them. A background thread formats the lines and passes them to the logger in batches, about 10 ms
+ * after the call. While that thread works but {@link #isBehind is behind}, no calls are admitted,
+ * so no line is lost. While it is stuck or its writes fail, calls continue, and the lines that do
+ * not fit into the queue are dropped and counted. Thread-safe.
  *
  * <p>Every protocol reports its calls here, so this is also where they reach {@link CallActivity}.
  */
@@ -31,47 +30,50 @@ public final class AuditLog implements AutoCloseable {
   public static final String NAME = "io.cadastre.audit";
 
   private static final Logger LOG = LoggerFactory.getLogger(NAME);
-  private static final int MAX_WAITING = 65_536;
+
+  /** The memory for lines that wait for a writer that does not work: about 65,000 lines. */
+  private static final long MAX_QUEUED_BYTES = 16 << 20;
+
+  /** Low, so that the lines of the calls in progress still fit. */
+  private static final long BEHIND_BYTES = MAX_QUEUED_BYTES / 4;
 
   private static final int LINES_AT_ONCE = 256;
   private static final int LINE_CHARACTERS = 256;
-  private static final long REST_NANOS = 10_000_000;
 
   private final String node;
   private final Consumer<CharSequence> sink;
   private final CallActivity activity;
-  private final ConcurrentLinkedQueue<AuditLine> waiting = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger count = new AtomicInteger();
-  private final AtomicLong batches = new AtomicLong();
   private final Optional<Path> directory;
-  private final Thread thread;
-  private volatile Optional<String> failure = Optional.empty();
-  private volatile boolean asleep;
-  private volatile boolean closed;
+  private final LogQueue<AuditLine> queue;
+  private volatile Runnable progressListener = () -> {};
 
   /**
    * Writes to the logger {@link #NAME}.
    *
    * @param node the name of this master
    */
-  public AuditLog(String node, CallActivity activity) {
-    this(node, LOG.isInfoEnabled() ? lines -> LOG.info("{}", lines) : null, activity);
+  public AuditLog(String node, CallActivity activity, Metrics metrics) {
+    this(node, LOG.isInfoEnabled() ? AuditLog::log : null, activity, metrics);
   }
 
   /**
    * @param sink receives complete lines, without the final line break; null disables the log
    */
   public AuditLog(String node, Consumer<CharSequence> sink) {
-    this(node, sink, new CallActivity(node, CallActivity.Settings.DEFAULT));
+    this(node, sink, new CallActivity(node, CallActivity.Settings.DEFAULT), new Metrics());
   }
 
-  private AuditLog(String node, Consumer<CharSequence> sink, CallActivity activity) {
+  AuditLog(String node, Consumer<CharSequence> sink, CallActivity activity, Metrics metrics) {
     this.node = node;
     this.activity = activity;
     this.sink = sink;
-    this.directory = sink == null ? Optional.empty() : LogFiles.of(NAME).map(Path::getParent);
-    this.thread = Threads.daemon(node + "-audit", this::run);
-    thread.start();
+    this.directory = sink == null ? Optional.empty() : Logs.fileOf(NAME).map(Path::getParent);
+    this.queue = new LogQueue<>(node + "-audit", MAX_QUEUED_BYTES, LINES_AT_ONCE, new Writer());
+    metrics.count(MetricNames.AUDIT_LINES_DROPPED, queue::dropped);
+  }
+
+  private static void log(CharSequence lines) {
+    Logs.checked(() -> LOG.info("{}", lines));
   }
 
   /** The calls that were written here recently, and those that are running. */
@@ -81,22 +83,32 @@ public final class AuditLog implements AutoCloseable {
 
   /** Rises whenever the writer finishes a batch. Never blocks. */
   public long progress() {
-    return batches.get();
+    return queue.batches();
   }
 
   /** Whether lines are queued or being written. Never blocks. */
   public boolean isWaiting() {
-    return count.get() > 0;
+    return queue.queuedBytes() > 0;
   }
 
-  /** Why the last write failed; empty if it succeeded. Never blocks. */
+  /** Why the last write failed. It is repeated, so this clears by itself. Never blocks. */
   public Optional<String> failure() {
-    return failure;
+    return queue.failure();
   }
 
   /** The directory of the audit file; empty if the audit log is off or has no file. */
   public Optional<Path> directory() {
     return directory;
+  }
+
+  /** Whether new calls must wait, so that the writer can catch up. Never blocks. */
+  boolean isBehind() {
+    return queue.queuedBytes() > BEHIND_BYTES && queue.isWorking();
+  }
+
+  /** Sets the listener that the writer calls after each batch. It must not block. */
+  void onProgress(Runnable listener) {
+    progressListener = listener;
   }
 
   /** The caller of a request that was refused before its user was known, or that names no user. */
@@ -136,71 +148,33 @@ public final class AuditLog implements AutoCloseable {
     if (sink == null) {
       return;
     }
-    waiting.add(
-        AuditLine.of(
-            System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex));
-    if (count.incrementAndGet() > MAX_WAITING) {
-      writeSome();
-    } else if (asleep || closed) {
-      wake();
-    }
+    AuditLine line =
+        AuditLine.of(System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex);
+    queue.add(line, line.heapBytes(), isBehind());
   }
 
-  private void wake() {
-    if (closed) {
-      writeSome();
-    } else {
-      asleep = false;
-      LockSupport.unpark(thread);
-    }
-  }
-
-  private void run() {
-    while (!closed) {
-      while (writeSome()) {
-        // Drain the queue.
+  private final class Writer implements LogQueue.Destination<AuditLine> {
+    @Override
+    public void write(List<AuditLine> lines) {
+      StringBuilder text = new StringBuilder(LINE_CHARACTERS * lines.size());
+      // A failed write may have left a part of a line, which must not run into the next one.
+      String separator = queue.failure().isPresent() ? "\n" : "";
+      for (AuditLine line : lines) {
+        line.appendTo(text.append(separator), node);
+        separator = "\n";
       }
-      // Under load, lines accumulate during this pause, and their callers need not wake the thread.
-      LockSupport.parkNanos(REST_NANOS);
-      if (waiting.isEmpty()) {
-        asleep = true;
-        if (waiting.isEmpty() && !closed) {
-          LockSupport.park(this);
-        }
-        asleep = false;
-      }
-    }
-  }
-
-  /** Writes one batch, and returns whether any line was queued. */
-  private boolean writeSome() {
-    StringBuilder text =
-        new StringBuilder(LINE_CHARACTERS * Math.min(LINES_AT_ONCE, Math.max(0, count.get())));
-    int lines = 0;
-    for (AuditLine line; lines < LINES_AT_ONCE && (line = waiting.poll()) != null; lines++) {
-      line.appendTo(lines == 0 ? text : text.append('\n'), node);
-    }
-    if (lines == 0) {
-      return false;
-    }
-    try {
       sink.accept(text);
-      failure = Optional.empty();
-    } catch (RuntimeException e) {
-      failure = Optional.of(IoErrors.innermost(e));
     }
-    count.addAndGet(-lines);
-    batches.incrementAndGet();
-    return true;
+
+    @Override
+    public void written() {
+      progressListener.run();
+    }
   }
 
-  /** Writes the queued lines. Later lines are written by their callers. */
+  /** Waits briefly for the queued lines. Later lines are still written. */
   @Override
   public void close() {
-    closed = true;
-    LockSupport.unpark(thread);
-    while (writeSome()) {
-      // Drain the queue.
-    }
+    queue.close();
   }
 }

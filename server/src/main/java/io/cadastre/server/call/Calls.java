@@ -57,6 +57,8 @@ public final class Calls {
     this.handler = handler;
     this.admission =
         new CallAdmission(admission, callers, audit.activity(), settings.defaultTimeoutMillis());
+    admission.pauseWhile(audit::isBehind, "its audit log is behind");
+    audit.onProgress(admission::admitQueued);
     this.scans = scans;
     this.planner = planner;
     this.audit = audit;

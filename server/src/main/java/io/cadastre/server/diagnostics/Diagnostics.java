@@ -15,6 +15,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.json.QuorumJson;
+import io.cadastre.core.logging.Logs;
 import io.cadastre.core.mount.MountOption;
 import io.cadastre.core.secret.Redactor;
 import io.cadastre.server.call.AuditLog;
@@ -112,6 +113,7 @@ public final class Diagnostics {
   }
 
   private void log(Path file, long maxBytes, Consumer<String> lines) throws IOException {
+    Logs.flush();
     Redactor redactor = secrets.forLogs();
     LogTail.read(file, maxBytes, line -> lines.accept(redactor.redactLogLine(line)));
   }

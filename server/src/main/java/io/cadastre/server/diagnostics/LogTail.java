@@ -2,7 +2,7 @@ package io.cadastre.server.diagnostics;
 
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
-import io.cadastre.server.logging.LogFiles;
+import io.cadastre.core.logging.Logs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ final class LogTail {
    * @throws MetadataException NOT_FOUND if the logging configuration gives it none
    */
   static Path fileOf(String logger) {
-    return LogFiles.of(logger)
+    return Logs.fileOf(logger)
         .orElseThrow(
             () ->
                 new MetadataException(

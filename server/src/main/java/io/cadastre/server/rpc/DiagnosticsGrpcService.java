@@ -145,7 +145,6 @@ public final class DiagnosticsGrpcService
             fail(observer, e, audited);
             return;
           }
-          // The response comes first, because the audit log may be on a disk that hangs.
           observer.onCompleted();
           audited.accept("OK");
         });

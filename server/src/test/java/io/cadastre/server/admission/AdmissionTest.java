@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,24 @@ class AdmissionTest {
 
   private long refused(String reason) {
     return metrics.counter(MetricNames.ADMISSION_REFUSED, "calls", reason).getCount();
+  }
+
+  @Test
+  void aPauseQueuesAllButAdministrativeRequests() {
+    limit(1_000, 1_000);
+    AtomicBoolean paused = new AtomicBoolean(true);
+    admission.pauseWhile(paused::get, "its audit log is behind");
+    Request patient = new Request(ALICE);
+    Request hurried = new Request(BOB, 1, Duration.ZERO);
+    assertThat(new Request(User.ADMINISTRATION).admitted).isTrue();
+
+    admission.sweep();
+    assertThat(patient.isQueued()).isTrue();
+    assertThat(hurried.refusal).hasMessageContaining("because its audit log is behind");
+
+    paused.set(false);
+    admission.sweep();
+    assertThat(patient.admitted).isTrue();
   }
 
   @Test

@@ -3,11 +3,25 @@ package io.cadastre.server.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cadastre.core.metrics.MetricNames;
+import io.cadastre.core.metrics.Metrics;
+import io.cadastre.core.testing.ManualTimeSource;
 import io.cadastre.server.access.Caller;
+import io.cadastre.server.activity.CallActivity;
+import io.cadastre.server.admission.Admission;
+import io.cadastre.server.admission.Limit;
+import io.cadastre.server.admission.User;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class AuditLogTest {
@@ -15,8 +29,48 @@ class AuditLogTest {
 
   private final List<String> written = Collections.synchronizedList(new ArrayList<>());
 
+  private final Metrics metrics = new Metrics();
+
   private AuditLog audit() {
-    return new AuditLog("m1", lines -> Collections.addAll(written, lines.toString().split("\n")));
+    return audit(() -> {});
+  }
+
+  /**
+   * @param disk runs before each write
+   */
+  private AuditLog audit(Runnable disk) {
+    Consumer<CharSequence> sink =
+        lines -> {
+          disk.run();
+          Collections.addAll(written, lines.toString().split("\n"));
+        };
+    return new AuditLog("m1", sink, new CallActivity("m1", CallActivity.Settings.DEFAULT), metrics);
+  }
+
+  private long dropped() {
+    return metrics.counter(MetricNames.AUDIT_LINES_DROPPED).getCount();
+  }
+
+  /** Its time stands still, so no queued call times out. */
+  private Calls calls(AuditLog audit) {
+    Admission admission =
+        new Admission(
+            Limit.CALLS, new Admission.Settings(100, 100, 1_000), new ManualTimeSource(), metrics);
+    return new Calls(
+        null, null, null, null, admission, null, null, audit, new Calls.Settings("m1", "c", 1_000));
+  }
+
+  /** A call that writes this many lines. */
+  private static CompletableFuture<Void> call(Calls calls, User user, int lines) {
+    return calls.admitted(
+        user,
+        0,
+        () -> {
+          for (int i = 0; i < lines; i++) {
+            calls.audit().write(ALICE, "mkdir", "/" + i, "OK", 0);
+          }
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   @Test
@@ -83,33 +137,68 @@ class AuditLogTest {
   }
 
   @Test
-  void noLineIsLostWhenMoreComeThanAreWritten() throws InterruptedException {
-    int each = 60_000;
-    try (AuditLog audit = audit()) {
-      List<Thread> writers = new ArrayList<>();
-      for (int t = 0; t < 4; t++) {
-        Thread writer =
-            new Thread(
-                () -> {
-                  for (int i = 0; i < each; i++) {
-                    audit.write(ALICE, "mkdir", "/" + i, "OK", 0);
-                  }
-                });
-        writer.start();
-        writers.add(writer);
+  void noLineIsLostWhenMoreComeThanAreWritten() {
+    // The disk takes 2 ms for each write, which is far slower than the callers.
+    try (AuditLog audit = audit(() -> LockSupport.parkNanos(2_000_000))) {
+      Calls calls = calls(audit);
+      for (int i = 0; i < 300; i++) {
+        call(calls, ALICE.share(), 1_000).join();
       }
-      for (Thread writer : writers) {
-        writer.join();
-      }
+      await().until(() -> !audit.isWaiting());
     }
-    await().untilAsserted(() -> assertThat(written).hasSize(4 * each));
+    assertThat(dropped()).isZero();
+    assertThat(written.size()).isEqualTo(300_000);
   }
 
   @Test
-  void aLineBehindTheEndIsWrittenByItsCaller() {
-    AuditLog audit = audit();
+  void aStuckWriterDelaysNoCallAndItsDroppedLinesAreCounted() {
+    Semaphore disk = new Semaphore(0);
+    try (AuditLog audit = audit(disk::acquireUninterruptibly)) {
+      call(calls(audit), ALICE.share(), 200_000).join();
+      await().until(() -> !audit.isBehind());
+      assertThat(call(calls(audit), ALICE.share(), 1)).isCompleted();
+      assertThat(audit.isWaiting()).isTrue();
+      assertThat(audit.progress()).isZero();
+
+      disk.release(200_000);
+      await().until(() -> !audit.isWaiting());
+      assertThat(audit.progress()).isPositive();
+      assertThat(dropped()).isPositive().isEqualTo(200_001 - written.size());
+    }
+  }
+
+  @Test
+  void aFailedWriteIsRepeatedWithoutAnotherCall() {
+    AtomicBoolean full = new AtomicBoolean(true);
+    Runnable disk =
+        () -> {
+          if (full.get()) {
+            throw new UncheckedIOException(new IOException("No space left on device"));
+          }
+        };
+    try (AuditLog audit = audit(disk)) {
+      audit.write(ALICE, "mkdir", "/a", "OK", 0);
+      await().until(() -> audit.failure().isPresent());
+      assertThat(audit.failure().orElseThrow()).containsIgnoringCase("no space left");
+
+      full.set(false);
+      await().until(() -> audit.failure().isEmpty());
+      assertThat(written).hasSize(2).first().isEqualTo("");
+      assertThat(written.get(1)).contains("path=/a ");
+    }
+  }
+
+  @Test
+  void aLineAfterTheCloseIsWrittenByAnotherThread() {
+    List<Thread> writers = Collections.synchronizedList(new ArrayList<>());
+    AuditLog audit = audit(() -> writers.add(Thread.currentThread()));
+    audit.write(ALICE, "mkdir", "/early", "OK", 0);
     audit.close();
+    await().until(() -> !writers.isEmpty() && !writers.get(0).isAlive());
+
     audit.write(AuditLog.somebody(Principal.unproven("127.0.0.1:9")), "mkdir", "/late", "OK", 0);
-    assertThat(written).singleElement().asString().contains("user=? from=127.0.0.1:9 op=mkdir");
+    await().until(() -> written.size() == 2);
+    assertThat(written.get(1)).contains("user=? from=127.0.0.1:9 op=mkdir");
+    assertThat(writers).doesNotContain(Thread.currentThread());
   }
 }

@@ -263,7 +263,7 @@ final class ListResponse implements RunningCalls.Cancellable {
     }
   }
 
-  /** Like {@link #fail}, it may be called on an event loop, where the audit log must not block. */
+  /** Like {@link #fail}, it may be called on an event loop. */
   private void disconnected() {
     api.workers()
         .background(

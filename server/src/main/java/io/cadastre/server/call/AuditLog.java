@@ -1,5 +1,6 @@
 package io.cadastre.server.call;
 
+import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.logging.LogQueue;
 import io.cadastre.core.logging.Logs;
 import io.cadastre.core.metrics.MetricNames;
@@ -9,7 +10,10 @@ import io.cadastre.server.activity.CallActivity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * so no line is lost. While it is stuck or its writes fail, calls continue, and the lines that do
  * not fit into the queue are dropped and counted. Thread-safe.
  *
- * <p>Every protocol reports its calls here, so this is also where they reach {@link CallActivity}.
+ * <p>Every protocol reports the end of its calls here, so this is also where they are {@link #count
+ * counted}.
  */
 public final class AuditLog implements AutoCloseable {
   /** The logger's name, for the logging configuration. A message holds one or more lines. */
@@ -40,9 +45,14 @@ public final class AuditLog implements AutoCloseable {
   private static final int LINES_AT_ONCE = 256;
   private static final int LINE_CHARACTERS = 256;
 
+  /** Results such as RUNNING and LEFT are not failures. */
+  private static final Set<String> FAILURES =
+      Stream.of(ErrorCode.values()).map(ErrorCode::name).collect(Collectors.toSet());
+
   private final String node;
   private final Consumer<CharSequence> sink;
   private final CallActivity activity;
+  private final Metrics metrics;
   private final Optional<Path> directory;
   private final LogQueue<AuditLine> queue;
   private volatile Runnable progressListener = () -> {};
@@ -66,6 +76,7 @@ public final class AuditLog implements AutoCloseable {
   AuditLog(String node, Consumer<CharSequence> sink, CallActivity activity, Metrics metrics) {
     this.node = node;
     this.activity = activity;
+    this.metrics = metrics;
     this.sink = sink;
     this.directory = sink == null ? Optional.empty() : Logs.fileOf(NAME).map(Path::getParent);
     this.queue = new LogQueue<>(node + "-audit", MAX_QUEUED_BYTES, LINES_AT_ONCE, new Writer());
@@ -144,13 +155,24 @@ public final class AuditLog implements AutoCloseable {
       String result,
       long nanos,
       long stateIndex) {
-    activity.record(caller, what, path, result, nanos);
+    count(caller, what, path, result, nanos);
     if (sink == null) {
       return;
     }
     AuditLine line =
         AuditLine.of(System.currentTimeMillis(), caller, what, path, to, result, nanos, stateIndex);
     queue.add(line, line.heapBytes(), isBehind());
+  }
+
+  /**
+   * Counts the end of a call for `top` and in the metric of failed calls. {@link #write} does so
+   * too; call this only for a call that gets no line.
+   */
+  public void count(Caller caller, String what, String path, String result, long nanos) {
+    activity.record(caller, what, path, result, nanos);
+    if (FAILURES.contains(result)) {
+      metrics.counter(MetricNames.CALL_ERRORS, what, result).inc();
+    }
   }
 
   private final class Writer implements LogQueue.Destination<AuditLine> {

@@ -7,7 +7,6 @@ import io.cadastre.core.api.proto.ErrorInfo;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.server.access.Caller;
-import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.admission.User;
@@ -27,15 +26,12 @@ import java.util.concurrent.TimeUnit;
 public final class CallAdmission {
   private final Admission admission;
   private final CallerResolver callers;
-  private final CallActivity activity;
+  private final AuditLog audit;
   private final long defaultTimeoutMillis;
 
   public CallAdmission(
-      Admission admission,
-      CallerResolver callers,
-      CallActivity activity,
-      long defaultTimeoutMillis) {
-    this.activity = activity;
+      Admission admission, CallerResolver callers, AuditLog audit, long defaultTimeoutMillis) {
+    this.audit = audit;
     this.admission = admission;
     this.callers = callers;
     this.defaultTimeoutMillis = defaultTimeoutMillis;
@@ -130,7 +126,7 @@ public final class CallAdmission {
     } catch (MetadataException e) {
       caller = AuditLog.somebody(principal);
     }
-    activity.record(caller, operation, path, code.name(), 0);
+    audit.count(caller, operation, path, code.name(), 0);
   }
 
   /** Counts a call that was not admitted, and returns its response. */

@@ -36,7 +36,6 @@ public final class CallHandler {
   private final CallerResolver callers;
   private final String clusterId;
   private final long defaultTimeoutNanos;
-  private final Metrics metrics;
   private final AuditLog audit;
   private final LongAdder inProgress = new LongAdder();
   private final Counter repeated;
@@ -53,7 +52,6 @@ public final class CallHandler {
     this.callers = callers;
     this.clusterId = clusterId;
     this.defaultTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(defaultTimeoutMillis);
-    this.metrics = metrics;
     this.audit = audit;
     for (CallRequest.OpCase op : CallRequest.OpCase.values()) {
       timers.put(op, metrics.timer(MetricNames.CALL_MICROS, CallSpecs.of(op).name()));
@@ -148,7 +146,6 @@ public final class CallHandler {
         result = "RUNNING";
       } else {
         result = error.code().name();
-        metrics.counter(MetricNames.CALL_ERRORS, spec.name(), result).inc();
       }
       built = CallResponse.newBuilder().setError(ErrorInfos.toProto(error));
     }

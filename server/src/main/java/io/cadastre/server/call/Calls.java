@@ -55,8 +55,7 @@ public final class Calls {
     this.authenticator = authenticator;
     this.callers = callers;
     this.handler = handler;
-    this.admission =
-        new CallAdmission(admission, callers, audit.activity(), settings.defaultTimeoutMillis());
+    this.admission = new CallAdmission(admission, callers, audit, settings.defaultTimeoutMillis());
     admission.pauseWhile(audit::isBehind, "its audit log is behind");
     audit.onProgress(admission::admitQueued);
     this.scans = scans;

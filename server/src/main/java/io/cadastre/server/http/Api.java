@@ -58,6 +58,7 @@ final class Api {
 
   void handle(Exchange exchange, Sender sender) {
     ApiExchange call = new ApiExchange(exchange, workers, sources.groupId());
+    call.countWith((operation, code) -> count(call, sender, operation, code));
     try {
       HostPort leader = sources.ports().get().get(sources.leaderName().get());
       if (leader != null) {
@@ -83,7 +84,7 @@ final class Api {
       }
       serve(route, call, arguments, principal);
     } catch (RuntimeException e) {
-      reject(call, sender, e);
+      reject(call, e);
     }
   }
 
@@ -91,27 +92,28 @@ final class Api {
     try {
       serve(route, call, arguments, principal(call, sender));
     } catch (RuntimeException e) {
-      reject(call, sender, e);
+      reject(call, e);
     }
   }
 
-  /** Fails a request that has not become a call, and counts it for `top`. */
-  private void reject(ApiExchange call, Sender sender, RuntimeException failure) {
-    if (!call.isAudited()) {
-      Principal principal =
-          call.principal() == null ? identify(call, sender, failure) : call.principal();
-      sources
-          .calls()
-          .admission()
-          .countRefusal(
-              call.caller(principal), principal, REJECTED, "", ErrorCode.INVALID_ARGUMENT);
-    }
+  /** Fails a request that has not become a call. */
+  private static void reject(ApiExchange call, RuntimeException failure) {
+    call.countFailure(REJECTED, failure);
     call.fail(failure);
   }
 
+  private void count(ApiExchange call, Sender sender, String operation, ErrorCode code) {
+    Principal principal =
+        call.principal() == null ? identify(call, sender, code) : call.principal();
+    sources
+        .calls()
+        .admission()
+        .countRefusal(call.caller(principal), principal, operation, "", code);
+  }
+
   /** The sender of a request that failed early. Invalid credentials are not verified twice. */
-  private Principal identify(ApiExchange call, Sender sender, RuntimeException failure) {
-    if (failure instanceof MetadataException error && error.code() == ErrorCode.UNAUTHENTICATED) {
+  private Principal identify(ApiExchange call, Sender sender, ErrorCode code) {
+    if (code == ErrorCode.UNAUTHENTICATED) {
       return Principal.unproven(sender.address());
     }
     try {

@@ -286,6 +286,8 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     String outcome = change.getWaitsFor().isEmpty() ? result : MemberChangeAudit.WAITING;
     if (changeAudit.isWritten(caller.user(), caller.address(), subject, outcome)) {
       audit.write(caller, what, subject, outcome, nanos);
+    } else {
+      audit.count(caller, what, subject, outcome, nanos);
     }
   }
 
@@ -301,6 +303,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
       Work<T> work,
       Function<MetadataException, T> failed) {
     Caller caller = AuditLog.somebody(AuthInterceptor.current());
+    CountedCall.recorded().set(true);
     long start = System.nanoTime();
     try {
       slow.execute(

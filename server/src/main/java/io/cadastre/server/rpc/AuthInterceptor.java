@@ -123,6 +123,21 @@ final class AuthInterceptor extends ServerTransportFilter implements ServerInter
       UnreadResponses.chargeTo(principal.proof().user());
     }
     Context context = Context.current().withValue(CURRENT, principal);
+    if (right == Right.MASTER) {
+      // The masters' own traffic fails routinely, for example in each election.
+      return start(call, headers, next, context, right, principal);
+    }
+    CountedCall<Q, R> counted = new CountedCall<>(call, audit, principal);
+    return start(counted, headers, next, counted.attachTo(context), right, principal);
+  }
+
+  private <Q, R> ServerCall.Listener<Q> start(
+      ServerCall<Q, R> call,
+      Metadata headers,
+      ServerCallHandler<Q, R> next,
+      Context context,
+      Right right,
+      Principal principal) {
     MethodType type = call.getMethodDescriptor().getType();
     if (right == Right.ANYBODY
         || (principal.proof() == null && type != MethodType.SERVER_STREAMING)) {

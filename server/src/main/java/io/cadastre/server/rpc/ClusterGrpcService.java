@@ -22,6 +22,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -75,6 +76,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
   public void manage(ManageRequest request, StreamObserver<ClusterReport> observer) {
     Caller caller = AuditLog.somebody(AuthInterceptor.current());
     long start = System.nanoTime();
+    AtomicBoolean recorded = CountedCall.recorded();
     answer(
         observer,
         slow,
@@ -92,6 +94,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                                 .emittingSingleLine(true)
                                 .printToString(request)
                                 .trim();
+                        recorded.set(true);
                         audit.write(
                             caller, "cross_cluster", text, result, System.nanoTime() - start);
                       }

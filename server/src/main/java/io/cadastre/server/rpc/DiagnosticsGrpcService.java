@@ -25,6 +25,7 @@ import io.cadastre.server.transaction.MetadataExceptions;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -118,7 +119,11 @@ public final class DiagnosticsGrpcService
   private Consumer<String> audited(String operation, String subject) {
     Caller caller = AuditLog.somebody(AuthInterceptor.current());
     long start = System.nanoTime();
-    return result -> audit.write(caller, operation, subject, result, System.nanoTime() - start);
+    AtomicBoolean recorded = CountedCall.recorded();
+    return result -> {
+      recorded.set(true);
+      audit.write(caller, operation, subject, result, System.nanoTime() - start);
+    };
   }
 
   private <T> void respond(
@@ -153,8 +158,8 @@ public final class DiagnosticsGrpcService
   private static void fail(
       StreamObserver<?> observer, RuntimeException failure, Consumer<String> audited) {
     MetadataException error = MetadataExceptions.unwrap(failure);
-    observer.onError(StatusMapper.toStatus(error));
     audited.accept(error.code().name());
+    observer.onError(StatusMapper.toStatus(error));
     if (error.code() == ErrorCode.INTERNAL) {
       LOG.error("A diagnostic request failed", failure);
     }

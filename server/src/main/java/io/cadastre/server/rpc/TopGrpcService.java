@@ -28,6 +28,7 @@ public final class TopGrpcService extends TopServiceGrpc.TopServiceImplBase {
 
   @Override
   public void cancelCall(CancelCallRequest request, StreamObserver<CancelCallResult> observer) {
+    CountedCall.recorded().set(true);
     AdminGrpcService.tell(() -> top.cancel(request, AuthInterceptor.current()), observer);
   }
 

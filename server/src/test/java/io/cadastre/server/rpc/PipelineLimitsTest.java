@@ -14,11 +14,11 @@ import io.cadastre.core.config.ConfigKeys;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.testing.ManualTimeSource;
-import io.cadastre.server.activity.CallActivity;
 import io.cadastre.server.admission.Admission;
 import io.cadastre.server.admission.Limit;
 import io.cadastre.server.admission.Permit;
 import io.cadastre.server.admission.User;
+import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.CallAdmission;
 import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.call.Principal;
@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** How much of its clients' calls and answers a master takes into its memory. */
@@ -35,9 +36,14 @@ class PipelineLimitsTest {
 
   private final ManualTimeSource time = new ManualTimeSource();
   private final List<Runnable> planned = new ArrayList<>();
-  private final CallActivity activity = new CallActivity("m1", CallActivity.Settings.DEFAULT);
+  private final AuditLog audit = new AuditLog("m1", null);
   private Admission admission;
   private CallAdmission calls;
+
+  @AfterEach
+  void close() {
+    audit.close();
+  }
 
   private void limit(int slots, Duration wait, Authentication authentication) {
     admission =
@@ -53,7 +59,7 @@ class PipelineLimitsTest {
                 authentication.name(),
                 ConfigKeys.SECURITY_IMPERSONATORS,
                 "gateway"));
-    calls = new CallAdmission(admission, callers, activity, 30_000);
+    calls = new CallAdmission(admission, callers, audit, 30_000);
   }
 
   /** No admitted call is answered: the planner keeps what it is given. */
@@ -109,7 +115,7 @@ class PipelineLimitsTest {
         .hasSize(FRAME)
         .allMatch(answer -> answer.getError().getCode().equals("BUSY"));
     assertThat(held("alice")).isEqualTo(FRAME);
-    assertThat(activity.report(0).getUsersList())
+    assertThat(audit.activity().report(0).getUsersList())
         .singleElement()
         .matches(row -> row.getUser().equals("alice") && row.getRefusedPerSecond() > 0);
   }

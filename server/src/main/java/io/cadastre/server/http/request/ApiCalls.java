@@ -207,6 +207,7 @@ public final class ApiCalls {
         exchange.workers().after(Attempts.PAUSE, () -> exchange.onEventLoop(this::attempt));
       } else {
         finish();
+        exchange.markCounted();
         otherwise.accept(attempts.failure());
       }
     }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -39,7 +40,9 @@ public final class ApiExchange {
   private Arguments arguments;
   private Principal principal;
   private Caller assigned;
-  private boolean audited;
+  private String operation = "http_request";
+  private boolean counted;
+  private BiConsumer<String, ErrorCode> counter = (name, code) -> {};
   private Runnable rightCheck = () -> {};
 
   public ApiExchange(Exchange exchange, Workers workers, String groupId) {
@@ -110,15 +113,36 @@ public final class ApiExchange {
    *
    * @throws MetadataException as {@link Calls#caller} does, which has then written an audit line
    */
-  public io.cadastre.server.access.Caller resolveCaller(
-      Calls calls, String operation, String path) {
-    audited = true;
-    return calls.caller("", caller(), principal, operation, path);
+  public io.cadastre.server.access.Caller resolveCaller(Calls calls, String name, String path) {
+    operation = name;
+    try {
+      return calls.caller("", caller(), principal, name, path);
+    } catch (MetadataException e) {
+      markCounted();
+      throw e;
+    }
   }
 
-  /** Whether the request has an audit line, or will get one. */
-  public boolean isAudited() {
-    return audited;
+  /** Sets what counts a failure that no call has counted, by its operation and code. */
+  public void countWith(BiConsumer<String, ErrorCode> failures) {
+    counter = failures;
+  }
+
+  /** Notes that a call has counted the failure with which this request is about to end. */
+  public void markCounted() {
+    counted = true;
+  }
+
+  /** Counts the failure of this request, unless it is counted already. */
+  public void countFailure(String name, Throwable failure) {
+    if (!counted) {
+      counted = true;
+      counter.accept(
+          name,
+          failure instanceof Refusal refusal
+              ? refusal.code()
+              : MetadataExceptions.unwrap(failure).code());
+    }
   }
 
   /** A header that holds names: percent-encoded as in RFC 8187, in UTF-8, or else in Latin-1. */
@@ -191,6 +215,7 @@ public final class ApiExchange {
 
   /** Responds with an error, or disconnects if the response has begun. */
   public void fail(Throwable failure) {
+    countFailure(operation, failure);
     if (failure instanceof Refusal refusal) {
       answer(
           refusal.status(),

@@ -48,6 +48,7 @@ final class DiffResource implements Route.Resource {
         if (!http.hasBegun()) {
           throw e;
         }
+        exchange.countFailure("diff", e);
         out.add(ErrorJson.of(e));
         out.end(true);
       } catch (IOException unwanted) {
@@ -79,6 +80,8 @@ final class DiffResource implements Route.Resource {
     public void take(DiffPage page) throws IOException {
       caller.checkAgain();
       if (page.hasError()) {
+        // The leader has counted it.
+        exchange.markCounted();
         throw ErrorInfos.toException(page.getError());
       }
       if (exchange.http().request().isHead()) {

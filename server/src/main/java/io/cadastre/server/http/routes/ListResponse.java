@@ -292,6 +292,7 @@ final class ListResponse implements RunningCalls.Cancellable {
 
   private void finish(String result) {
     running.end();
+    api.markCounted();
     release(parked.getAndSet(null));
     long nanos = System.nanoTime() - startNanos;
     calls.audit().write(caller, AUDIT_NAME, request.getPath(), result, nanos);

@@ -111,6 +111,7 @@ record TopRoutes(ClusterTop top, ApiCalls calls) {
     } else {
       CancelCallRequest request =
           CancelCallRequest.newBuilder().setId(id).setCaller(exchange.caller()).build();
+      exchange.markCounted();
       respond(
           exchange,
           top.cancel(request, exchange.principal()),

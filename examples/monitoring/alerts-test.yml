@@ -200,6 +200,30 @@ tests:
           - {value: 1, labels: '{alertname="CadastreCertificateExpiring",instance="c",severity="critical"}'}
           - {value: 1, labels: '{alertname="CadastreHealthWarning",code="CERTIFICATE_REJECTED",severity="warning"}'}
 
+  - name: the callers of two masters use a token that expires soon, until it is revoked
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'cadastre_token_expiry_seconds{job="cadastre",instance="a"}', values: 864000x20 0x9}
+      - {series: 'cadastre_token_expiry_seconds{job="cadastre",instance="b"}', values: 864000x20 0x9}
+      - {series: 'cadastre_token_expiry_seconds{job="cadastre",instance="c"}', values: 0x30}
+      - {series: 'cadastre_health_warnings{job="cadastre",instance="a",code="TOKEN_EXPIRING"}', values: 1x20 0x9}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 20m, exp_samples: [{value: 1, labels: '{alertname="CadastreTokenExpiring",job="cadastre"}'}]}
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
+
+  - name: an audit log drops lines once
+    interval: 1m
+    input_series:
+      - *up
+      - *leader
+      - {series: 'cadastre_audit_lines_dropped_total{job="cadastre",instance="a"}', values: 0x9 500x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{value: 1, labels: '{alertname="CadastreAuditLinesDropped",job="cadastre",instance="a"}'}]}
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
+
   - name: no backup was ever made, across a change of leader; another cluster has no repository
     interval: 1m
     input_series:

@@ -154,6 +154,13 @@ groups:
           summary: "{{ $labels.job }}: {{ $value | humanize }} calls per second fail with {{ $labels.code }}."
           runbook: docs/operating/alerts.md#cadastrecallsrefused
 
+      - alert: CadastreAuditLinesDropped
+        expr: increase(cadastre_audit_lines_dropped_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.instance }} serves calls that are missing from its audit log."
+          runbook: docs/operating/alerts.md#cadastreauditlinesdropped
+
       # The metric is 0 without TLS. The warning starts after cert-manager's usual renewal, which is 30 days before the expiry.
       - alert: CadastreCertificateExpiring
         expr: cadastre_tls_expiry_seconds < 21 * 86400 >= 3 * 86400
@@ -167,12 +174,20 @@ groups:
         labels: {severity: critical}
         annotations: *certificate
 
+      # The metric is 0 unless a token in use expires soon.
+      - alert: CadastreTokenExpiring
+        expr: min by (job) (cadastre_token_expiry_seconds != 0)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: an access token in use expires in {{ $value | humanizeDuration }}."
+          runbook: docs/operating/alerts.md#cadastretokenexpiring
+
       # Every warning of /health that has no rule of its own, except those about settings.
       - alert: CadastreHealthWarning
         expr: |
           max by (job, code) (cadastre_health_warnings{
-            code!~"MEMBER_UNREACHABLE|MEMBER_STALLED|EPOCH_CONFLICT|DISK_LOW|CERTIFICATE_EXPIRING",
             code!~"MASTER_UNFIT|STORE_UNUSABLE|SLOW_COMMITS",
+            code!~"MEMBER_UNREACHABLE|MEMBER_STALLED|EPOCH_CONFLICT|DISK_LOW|CERTIFICATE_EXPIRING|TOKEN_EXPIRING",
             code!~"BACKUP_OVERDUE|BACKUP_FAILING|LOG_ARCHIVE_INCOMPLETE|STORE_EVENTS_FAILING|DOUBTFUL_SETTING|UNSAFE_SETTING"
           }) > 0
         for: 15m

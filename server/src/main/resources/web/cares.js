@@ -18,6 +18,7 @@ const WARNING_COMMANDS = {
   SNAPSHOT_TRANSFER_FAILED: 'cadastre quorum info',
   CERTIFICATE_EXPIRING: 'cadastre security check',
   CERTIFICATE_REJECTED: 'cadastre security check',
+  TOKEN_EXPIRING: 'cadastre security token list',
   BACKUP_OVERDUE: 'cadastre journal backup',
   BACKUP_FAILING: 'cadastre journal backup',
   BACKUP_REPOSITORY_IN_USE: 'cadastre journal backups',

@@ -1,6 +1,6 @@
 package io.cadastre.core.metrics;
 
-/** The metrics of certificates and token issuers. */
+/** The metrics of certificates, tokens and token issuers. */
 public interface SecurityMetricNames {
   MetricGroup SECURITY = new MetricGroup("Security");
   MetricName TLS_EXPIRY_SECONDS =
@@ -18,6 +18,14 @@ public interface SecurityMetricNames {
           .help(
               "Changed certificate files that could not be loaded. The previous ones stay in"
                   + " use.");
+  MetricName TOKEN_EXPIRY_SECONDS =
+      SECURITY
+          .gauge("cadastre.token.expiry.seconds")
+          .unit("seconds")
+          .advice("If it is not 0, [replace the token](../operating/security.md#tokens).")
+          .help(
+              "Time left for the first access token that is in use and expires soon; negative"
+                  + " after its expiry, and 0 if there is none.");
   MetricName ISSUER_KEYS_AGE_SECONDS =
       SECURITY
           .gauge("cadastre.issuer.keys.age.seconds")

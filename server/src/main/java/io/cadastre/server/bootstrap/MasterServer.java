@@ -15,6 +15,7 @@ import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.time.TimeSource;
 import io.cadastre.core.tls.ReloadingTls;
 import io.cadastre.core.tls.TlsFiles;
+import io.cadastre.core.token.TokenTable;
 import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.raft.FatalHandler;
@@ -28,6 +29,7 @@ import io.cadastre.server.call.AuditLog;
 import io.cadastre.server.call.Authenticator;
 import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.call.CredentialExpiryMonitor;
+import io.cadastre.server.call.ExpiringTokens;
 import io.cadastre.server.call.GroupMapping;
 import io.cadastre.server.call.IssuedTokens;
 import io.cadastre.server.fitness.Fitness;
@@ -94,6 +96,7 @@ public final class MasterServer implements AutoCloseable {
   private final BackPressure backPressure = new BackPressure(TimeSource.system(), metrics);
   private final Optional<ReloadingTls> tls;
   private final Optional<IssuedTokens> issued;
+  private final ExpiringTokens expiring = new ExpiringTokens(this::tokens, TimeSource.system());
   private final GroupMapping groups;
   private final Dialer dialer;
   private final StorageParts storage;
@@ -402,7 +405,7 @@ public final class MasterServer implements AutoCloseable {
         fitness,
         checkpoints.fetch(),
         SettingWarnings.of(configuration),
-        new CredentialExpiryMonitor(tls, issued, metrics),
+        new CredentialExpiryMonitor(tls, issued, expiring, metrics),
         groups,
         backups,
         epochs,
@@ -450,6 +453,10 @@ public final class MasterServer implements AutoCloseable {
             });
   }
 
+  private TokenTable tokens() {
+    return journal.engine().image(TokenRows.TABLE);
+  }
+
   private RpcServer rpc(Configuration configuration, ClusterMember self, NamespaceParts namespace) {
     String name = self.name();
     MasterHosts hosts = new MasterHosts(journal::memberHosts);
@@ -458,7 +465,8 @@ public final class MasterServer implements AutoCloseable {
             configuration.get(ConfigKeys.SECURITY_AUTHENTICATION),
             issued,
             hosts::all,
-            () -> journal.engine().image(TokenRows.TABLE));
+            this::tokens,
+            expiring::used);
     CallerResolver callers = new CallerResolver(configuration, groups, authenticator::check);
     top = new ClusterTop(name, audit, namespace.service(), callers, peers, executors.scans);
     clusterWarnings =

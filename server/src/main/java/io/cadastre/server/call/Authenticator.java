@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -34,17 +35,21 @@ public final class Authenticator {
   private final Supplier<? extends Collection<String>> masterHosts;
   private final Supplier<TokenTable> tokens;
   private final IssuedTokens issued;
+  private final Consumer<KnownToken> used;
 
   /**
    * @param issued checks tokens of an issuer; empty if none are taken
    * @param masterHosts hosts of the masters of this cluster, by which their certificates are known
    * @param tokens those that the cluster knows now
+   * @param used receives a token each time it is found valid
    */
   public Authenticator(
       Set<Authentication> authentication,
       Optional<IssuedTokens> issued,
       Supplier<? extends Collection<String>> masterHosts,
-      Supplier<TokenTable> tokens) {
+      Supplier<TokenTable> tokens,
+      Consumer<KnownToken> used) {
+    this.used = used;
     this.authentication = authentication;
     this.issued = issued.orElse(null);
     this.masterHosts = masterHosts;
@@ -92,7 +97,7 @@ public final class Authenticator {
           && !token.equals(tokens.get().byId(token.id()).orElse(null))) {
         throw refused("Token " + token.id() + " was revoked");
       }
-      checkLife(token);
+      accept(token);
     }
   }
 
@@ -121,15 +126,16 @@ public final class Authenticator {
                 () ->
                     refused("Token " + shown.id() + " is unknown or was revoked")
                         .with(ErrorInfos.UNKNOWN_TOKEN, shown.id()));
-    checkLife(token);
+    accept(token);
     return token;
   }
 
-  private static void checkLife(KnownToken token) {
+  private void accept(KnownToken token) {
     if (token.expiresMillis() <= System.currentTimeMillis()) {
       throw refused(
           "Token " + token.id() + " expired at " + Instant.ofEpochMilli(token.expiresMillis()));
     }
+    used.accept(token);
   }
 
   private static MetadataException refused(String why) {

@@ -12,20 +12,29 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Warns before authentication starts to fail. Two problems would otherwise go unnoticed. Open
- * connections outlive this master's certificate, so its expiry shows only at the next restart. And
- * the cached keys of an unreachable token issuer stay valid for a while.
+ * Warns before authentication starts to fail. Three problems would otherwise go unnoticed. Open
+ * connections outlive this master's certificate, so its expiry shows only at the next restart. The
+ * cached keys of an unreachable token issuer stay valid for a while. And no client learns when its
+ * access token expires.
  */
 public final class CredentialExpiryMonitor {
   private static final Duration EARLY = Duration.ofDays(30);
 
   private final Optional<ReloadingTls> tls;
   private final Optional<IssuedTokens> issued;
+  private final ExpiringTokens expiring;
 
   public CredentialExpiryMonitor(
-      Optional<ReloadingTls> tls, Optional<IssuedTokens> issued, Metrics metrics) {
+      Optional<ReloadingTls> tls,
+      Optional<IssuedTokens> issued,
+      ExpiringTokens expiring,
+      Metrics metrics) {
     this.tls = tls;
     this.issued = issued;
+    this.expiring = expiring;
+    metrics.gauge(
+        MetricNames.TOKEN_EXPIRY_SECONDS,
+        () -> expiring.timeLeft().map(Duration::toSeconds).orElse(0L));
     metrics.gauge(MetricNames.TLS_EXPIRY_SECONDS, () -> left().map(Duration::toSeconds).orElse(0L));
     metrics.count(MetricNames.TLS_RELOAD_FAILURES, () -> tls.map(ReloadingTls::failures).orElse(0));
     metrics.gauge(
@@ -42,9 +51,19 @@ public final class CredentialExpiryMonitor {
     return Stream.of(
             rejection().map(WarningCode.CERTIFICATE_REJECTED::warning),
             expiry().map(WarningCode.CERTIFICATE_EXPIRING::warning),
+            expiring.timeLeft().map(CredentialExpiryMonitor::tokenExpiry),
             issued.flatMap(IssuedTokens::warning).map(WarningCode.ISSUER_UNREACHABLE::warning))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** Names neither the token nor its user, because /health needs no authentication. */
+  private static HealthWarning tokenExpiry(Duration left) {
+    String when = left.toDays() > 1 ? left.toDays() + " days" : left.toMinutes() + " minutes";
+    return WarningCode.TOKEN_EXPIRING.warning(
+        "An access token in use "
+            + (left.isNegative() ? "has expired" : "expires in " + when)
+            + ". This master's log names it. Replace the token, and then revoke it");
   }
 
   private Optional<String> rejection() {

@@ -38,6 +38,8 @@ public enum WarningCode {
   CERTIFICATE_EXPIRING,
   /** The certificate files have changed and cannot be loaded. */
   CERTIFICATE_REJECTED,
+  /** An access token that callers still use has expired, or expires soon. */
+  TOKEN_EXPIRING,
   /** The signing keys of the OpenID Connect issuer cannot be fetched. */
   ISSUER_UNREACHABLE,
   /** The group file has changed and cannot be loaded. */

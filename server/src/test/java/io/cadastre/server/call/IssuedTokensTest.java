@@ -86,7 +86,8 @@ class IssuedTokensTest {
     IssuerKeys.Pace pace = new IssuerKeys.Pace(refresh, SHORT, SHORT, outage);
     issued = new IssuedTokens(configuration, new IssuerKeys(issuer.url(), pace, tls, "issuer"));
     authenticator =
-        new Authenticator(Set.of(), Optional.of(issued), Set::of, () -> TokenTable.EMPTY);
+        new Authenticator(
+            Set.of(), Optional.of(issued), Set::of, () -> TokenTable.EMPTY, token -> {});
   }
 
   private Principal principal(String token) {

@@ -87,7 +87,11 @@ class AuditedRequestsTest {
                 new ReplicaGrpcService(null, this::run),
                 List.of()),
             new Authenticator(
-                Set.of(Authentication.SIMPLE), Optional.empty(), Set::of, () -> TokenTable.EMPTY),
+                Set.of(Authentication.SIMPLE),
+                Optional.empty(),
+                Set::of,
+                () -> TokenTable.EMPTY,
+                token -> {}),
             TestingCallers.simple(),
             new MetadataGrpcService.Executors(this::run, this::run, this::run, null),
             audit,

@@ -17,9 +17,8 @@ import java.util.List;
  * compiler waits four times as long as by default, which saves a third of a start's CPU time. A
  * master that is out of memory exits.
  *
- * <p>The JVM writes its own log and its performance counters while all threads are paused, so a
- * blocked volume would stop the master. Therefore the log is asynchronous, and the counters are not
- * mapped to a file.
+ * <p>The JVM writes its own log while all threads are paused, so a blocked volume would stop the
+ * master. Therefore that log is asynchronous.
  */
 public final class MasterJvm {
   private static final long MAX_PARALLEL_MB = 2_048;
@@ -65,7 +64,6 @@ public final class MasterJvm {
         parallel ? "-XX:NewRatio=1" : "-XX:MaxGCPauseMillis=100",
         "-XX:+AlwaysPreTouch",
         "-XX:+ExitOnOutOfMemoryError",
-        "-XX:+PerfDisableSharedMem",
         "-Xlog:async");
   }
 

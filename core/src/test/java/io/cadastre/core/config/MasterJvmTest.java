@@ -13,7 +13,7 @@ class MasterJvmTest {
     assertThat(String.join(" ", MasterJvm.DEFAULT_OPTIONS))
         .isEqualTo(
             "-Xms512m -Xmx512m -XX:+UseParallelGC -XX:NewRatio=1 -XX:+AlwaysPreTouch"
-                + " -XX:+ExitOnOutOfMemoryError -XX:+PerfDisableSharedMem -Xlog:async"
+                + " -XX:+ExitOnOutOfMemoryError -Xlog:async"
                 + " -XX:CompileThresholdScaling=4 -Dcadastre.memory=1536MB");
   }
 

@@ -72,6 +72,7 @@ public final class SoakCheck extends Proof {
   private ProcessCluster cluster;
   private AdminClient admin;
   private int kills;
+  private double handovers;
 
   private SoakCheck() {
     super("soak");
@@ -120,9 +121,6 @@ public final class SoakCheck extends Proof {
       throw new UncheckedIOException(e);
     }
     return Map.ofEntries(
-        // On a busy host, the full collection of a sample outlasts the default election timeout.
-        Map.entry("cadastre.master.raft.election.timeout.min", "3s"),
-        Map.entry("cadastre.master.raft.election.timeout.max", "5s"),
         Map.entry("cadastre.master.ufs.plugins.dir", installation.resolve("lib/ufs").toString()),
         Map.entry("cadastre.master.operations.ttl", "2m"),
         Map.entry("cadastre.master.ufs.changes.ttl", "5m"),
@@ -219,6 +217,7 @@ public final class SoakCheck extends Proof {
     String victim = cluster.names().get(1 + kills++ % 2);
     lead(victim);
     Calls.sleep(roundTime().toNanos() / 4);
+    countHandovers(victim);
     cluster.restart(victim);
     calls.get(
         () -> {
@@ -227,6 +226,11 @@ public final class SoakCheck extends Proof {
           return null;
         });
     lead(SURVIVOR);
+  }
+
+  /** A master's counter ends with its process. */
+  private void countHandovers(String master) {
+    handovers += calls.get(() -> cluster.metric(master, "cadastre_fitness_handovers_total"));
   }
 
   /** Waits until all masters serve and this one leads, and returns its term. */
@@ -274,6 +278,8 @@ public final class SoakCheck extends Proof {
           differences.size());
       differences.stream().limit(10).forEach(difference -> verdict.note("%s", difference));
     }
+    cluster.names().forEach(this::countHandovers);
+    verdict.claim(handovers == 0, "a leader found itself unfit %.0f times", handovers);
     // A busy host causes elections, and each one hides what had grown within the term.
     verdict.target(
         termsWithoutKills.size() == 1,

@@ -33,6 +33,7 @@ final class OwnChecks implements AutoCloseable {
   private final List<Canary> workers;
   private final List<ScratchFile> volumes = new CopyOnWriteArrayList<>();
   private final Optional<ScratchFile> auditVolume;
+  private volatile boolean auditVolumeWorked;
 
   OwnChecks(Fitness.Parts parts) {
     journal = parts.journal();
@@ -86,8 +87,13 @@ final class OwnChecks implements AutoCloseable {
     return mean < FAST_NANOS ? Outcome.PASSED : Outcome.UNKNOWN;
   }
 
+  /** The voters' disks fill together, so one that is just above the minimum is no better. */
   private Outcome diskSpace() {
-    return disk.isLow() ? Outcome.failed(disk.free() + " bytes free") : Outcome.PASSED;
+    long free = disk.freeNow();
+    if (disk.isLow() || free < disk.min()) {
+      return Outcome.failed(free + " bytes free");
+    }
+    return free - disk.min() < disk.min() / 10 ? Outcome.UNKNOWN : Outcome.PASSED;
   }
 
   /**
@@ -138,7 +144,18 @@ final class OwnChecks implements AutoCloseable {
   /** An idle master writes no audit lines, so the volume gets a write of its own. */
   private Outcome audit() throws IOException, InterruptedException {
     if (auditVolume.isPresent()) {
-      auditVolume.get().write();
+      try {
+        auditVolume.get().write();
+        auditVolumeWorked = true;
+      } catch (IOException e) {
+        // The directory need not allow new files, as with /dev/stdout.
+        if (auditVolumeWorked) {
+          throw e;
+        }
+      }
+      if (auditVolumeWorked && audit.directory().get().toFile().getUsableSpace() == 0) {
+        return Outcome.failed("its volume is full");
+      }
     }
     Canary.awaitProgress(audit.isWaiting(), audit.progress());
     return audit.failure().get().map(Outcome::failed).orElse(Outcome.PASSED);

@@ -50,7 +50,7 @@ final class Prober implements AutoCloseable {
             .filter(probe -> !disabled.contains(probe.check()))
             .toList();
     this.ports = new PortProbes(rules, pauses, reports);
-    this.stores = new StoreProbes(parts.stores(), rules, pauses);
+    this.stores = new StoreProbes(parts.stores(), parts.journal(), rules, pauses);
   }
 
   void follow(List<MountPoint> current) {

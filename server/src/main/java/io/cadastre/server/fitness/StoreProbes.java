@@ -3,6 +3,8 @@ package io.cadastre.server.fitness;
 import io.cadastre.core.config.FitnessCheck;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.mount.MountPoint;
+import io.cadastre.journal.apply.AppliedView;
+import io.cadastre.journal.raft.Journal;
 import io.cadastre.server.fitness.Probe.Outcome;
 import io.cadastre.server.mount.MountedFileSystems;
 import io.cadastre.ufs.decorate.RootGuardUnderFileSystem;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -38,12 +41,14 @@ final class StoreProbes {
   private record Watched(MountPoint mount, StoreSchedule schedule) {}
 
   private final MountedFileSystems stores;
+  private final Journal journal;
   private final Rules rules;
   private final Pauses pauses;
   private final Map<Long, Watched> byMountId = new ConcurrentHashMap<>();
 
-  StoreProbes(MountedFileSystems stores, Rules rules, Pauses pauses) {
+  StoreProbes(MountedFileSystems stores, Journal journal, Rules rules, Pauses pauses) {
     this.stores = stores;
+    this.journal = journal;
     this.rules = rules;
     this.pauses = pauses;
   }
@@ -98,6 +103,15 @@ final class StoreProbes {
 
   /** The cause of a failure begins with its error code. */
   private Outcome attempt(MountPoint mount) {
+    try (AppliedView view = journal.view()) {
+      // Opening the store with outdated settings would close the one that calls are using.
+      Optional<MountPoint> current = view.mounts().byId(mount.mountId());
+      if (current.isEmpty()
+          || current.get().inactive()
+          || !MountedFileSystems.isSameStore(current.get(), mount)) {
+        return Outcome.UNKNOWN;
+      }
+    }
     try {
       UnderFileSystem store = stores.of(mount).unguarded();
       read(

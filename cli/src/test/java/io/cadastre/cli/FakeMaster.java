@@ -22,6 +22,8 @@ import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.api.proto.QuorumRequest;
+import io.cadastre.core.api.proto.RepairTimeRequest;
+import io.cadastre.core.api.proto.RepairTimeResult;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
 import io.cadastre.core.api.proto.ReportRequest;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** A master that leads alone and answers what a test tells it to; notes what it was asked. */
@@ -56,6 +59,9 @@ public final class FakeMaster implements AutoCloseable {
   final List<DiffPage> differences = new ArrayList<>();
   Function<CallRequest, CallResponse.Builder> answer = call -> done();
   String staleReason = "";
+
+  /** The error of cluster time. */
+  final AtomicLong aheadMillis = new AtomicLong();
 
   /** Replaces the two default members. */
   volatile QuorumInfo quorum;
@@ -215,6 +221,20 @@ public final class FakeMaster implements AutoCloseable {
                   .addMembers(member("m1", "LEADER", 0))
                   .addMembers(member("m2", "FOLLOWER", 1_500))
                   .build());
+    }
+
+    @Override
+    public void repairTime(RepairTimeRequest request, StreamObserver<RepairTimeResult> observer) {
+      long now = request.getCallerMillis();
+      long ahead = request.getPreview() ? aheadMillis.get() : aheadMillis.getAndSet(0);
+      FakeMaster.answer(
+          observer,
+          RepairTimeResult.newBuilder()
+              .setClusterMillis(now + ahead)
+              .setLeaderMillis(now)
+              .setCallerMillis(now)
+              .setWrong(ahead != 0)
+              .build());
     }
 
     @Override

@@ -18,6 +18,8 @@ import io.cadastre.core.api.proto.GetBackupRequest;
 import io.cadastre.core.api.proto.ManageRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumRequest;
+import io.cadastre.core.api.proto.RepairTimeRequest;
+import io.cadastre.core.api.proto.RepairTimeResult;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportRequest;
 import io.cadastre.core.api.proto.StartBackupRequest;
@@ -28,10 +30,13 @@ import io.cadastre.core.api.proto.TopRequest;
 import io.cadastre.core.api.proto.TopServiceGrpc;
 import io.cadastre.core.api.proto.TransferRequest;
 import io.cadastre.core.api.proto.TransferResult;
+import io.cadastre.core.error.ErrorCode;
+import io.cadastre.core.error.MetadataException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The administrative calls of a cluster, as returned by {@link MetadataClient#admin}. Thread-safe.
@@ -42,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AdminClient {
   private static final int SPARE_MILLIS = 5_000;
+  private static final long REPAIR_POLL_NANOS = Duration.ofMillis(250).toNanos();
 
   private final CallEngine engine;
   private final CallSettings call;
@@ -207,6 +213,49 @@ public final class AdminClient {
     return calls.atLeader(
         AdminServiceGrpc.getTransferLeadershipMethod(),
         request,
+        result -> throwIf(result.hasError(), result.getError()));
+  }
+
+  /**
+   * Compares cluster time with the clocks of the leader and of this machine, and changes nothing.
+   *
+   * @throws MetadataException as {@link #repairTime} would
+   */
+  public RepairTimeResult previewTimeRepair() {
+    return requestTimeRepair(true);
+  }
+
+  /**
+   * Sets cluster time to the leader's clock if it is wrong, which takes an election. Returns when a
+   * leader serves with the right time.
+   *
+   * @return the clocks before the repair
+   * @throws MetadataException INVALID_ARGUMENT if the clocks of the leader and of this machine
+   *     disagree; UNSUPPORTED if the masters are too old; OUTCOME_UNKNOWN if the time is still
+   *     wrong after the call's timeout
+   */
+  public RepairTimeResult repairTime() {
+    long end = System.nanoTime() + call.timeout().toNanos();
+    RepairTimeResult before = requestTimeRepair(false);
+    while (before.getWrong() && previewTimeRepair().getWrong()) {
+      if (System.nanoTime() - end >= 0) {
+        throw new MetadataException(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "The repair was accepted, but cluster time is still wrong. Check the clocks of all"
+                + " masters, and repeat it");
+      }
+      LockSupport.parkNanos(REPAIR_POLL_NANOS);
+    }
+    return before;
+  }
+
+  private RepairTimeResult requestTimeRepair(boolean preview) {
+    return calls.atLeader(
+        AdminServiceGrpc.getRepairTimeMethod(),
+        RepairTimeRequest.newBuilder()
+            .setCallerMillis(System.currentTimeMillis())
+            .setPreview(preview)
+            .build(),
         result -> throwIf(result.hasError(), result.getError()));
   }
 

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
   QuorumReplaceCommand.class,
   QuorumPromoteCommand.class,
   QuorumDemoteCommand.class,
+  QuorumRepairTimeCommand.class,
   QuorumRecoverCommand.class
 })
 @Command(name = "quorum", description = "Inspect and change the members of the cluster.")

@@ -167,6 +167,16 @@ public final class InodeRow {
     raise(row, CHANGE_INDEX, stateIndex);
   }
 
+  /** Sets the mtime and the ctime to 0 where they are later than this. Changes the array. */
+  public static void clearTimesAfter(byte[] row, long millis) {
+    if (get(row, MTIME) > millis) {
+      set(row, MTIME, 0);
+    }
+    if (get(row, CTIME) > millis) {
+      set(row, CTIME, 0);
+    }
+  }
+
   /** Sets the row's own sync mark if it is newer than the one there. Changes the array. */
   public static void applySyncMark(byte[] row, long millis, long stateIndex) {
     if (stateIndex > get(row, SYNCED_INDEX)

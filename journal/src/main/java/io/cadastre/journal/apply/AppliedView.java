@@ -22,6 +22,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
   private final long raftIndex;
   private final long term;
   private final long clusterMillis;
+  private final TimeRepairs timeRepairs;
   private final StoredMounts mounts;
   private final PolicyTable policies;
   private final ReplicatedTables.Images images;
@@ -56,6 +57,7 @@ public final class AppliedView implements RowReader, AutoCloseable {
     this.raftIndex = state.appliedIndex;
     this.term = state.appliedTerm;
     this.clusterMillis = state.clusterMillis;
+    this.timeRepairs = state.timeRepairs;
     this.mounts = mounts;
     this.policies = policies;
     this.images = images;
@@ -116,6 +118,19 @@ public final class AppliedView implements RowReader, AutoCloseable {
   /** Cluster time of the last applied entry, UTC milliseconds. */
   public long clusterMillis() {
     return clusterMillis;
+  }
+
+  public TimeRepairs timeRepairs() {
+    return timeRepairs;
+  }
+
+  /**
+   * A stored cluster time, for measuring an age. One that lies in the future was stored before the
+   * time was set back, and counts as the time of that repair. So nothing expires early, and nothing
+   * is kept for more than twice its TTL after the repair.
+   */
+  public long pastMillis(long storedMillis) {
+    return timeRepairs.pastMillis(storedMillis, clusterMillis);
   }
 
   /** The newest state index at which a directory was invalidated; 0 if none ever was. */

@@ -258,6 +258,11 @@ public final class ApplyEngine implements AutoCloseable {
     return current.formatLevel();
   }
 
+  /** The repairs of cluster time in the newest published view. */
+  public TimeRepairs timeRepairs() {
+    return current.timeRepairs();
+  }
+
   /** The image of a table in the newest published view. */
   public <T> T image(ReplicatedTable<T> table) {
     return current.image(table);
@@ -346,7 +351,12 @@ public final class ApplyEngine implements AutoCloseable {
     int operations = 0;
     int taken = 0;
     while (taken < items.size() && batch.bytes() < BATCH_ROW_BYTES) {
-      Item item = items.get(taken++);
+      Item item = items.get(taken);
+      if (taken > 0 && state.timeRepairs.isDue(term(item))) {
+        // A repair of cluster time reads committed rows, so it begins a batch.
+        break;
+      }
+      taken++;
       if (item instanceof Entry entry) {
         boolean stale = fence.isStale(entry.entry().getPlannedTerm(), entry.term());
         moveTo(entry.term(), entry.index());
@@ -399,6 +409,10 @@ public final class ApplyEngine implements AutoCloseable {
     return taken;
   }
 
+  private static long term(Item item) {
+    return item instanceof Entry entry ? entry.term() : ((Marker) item).term();
+  }
+
   private void moveTo(long term, long index) {
     if (index <= state.appliedIndex || term < state.appliedTerm) {
       throw new ApplyException(
@@ -413,6 +427,9 @@ public final class ApplyEngine implements AutoCloseable {
     }
     state.appliedTerm = term;
     state.appliedIndex = index;
+    if (state.timeRepairs.isDue(term)) {
+      applier.setTimeBack();
+    }
   }
 
   private int applyEntry(JournalEntry entry) {

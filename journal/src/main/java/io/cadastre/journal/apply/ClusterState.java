@@ -38,6 +38,9 @@ final class ClusterState {
   long aclsFrom;
   long firstAclInodeId;
 
+  /** Stores itself when it changes. */
+  TimeRepairs timeRepairs;
+
   /** Stored by {@link RowCount} when it changes. */
   UncountedRows uncounted;
 
@@ -77,6 +80,7 @@ final class ClusterState {
     state.aclsFrom = number(store, StateKeys.ACLS_FROM);
     state.firstAclInodeId = number(store, StateKeys.FIRST_ACL_INODE_ID);
     state.uncounted = UncountedRows.of(store);
+    state.timeRepairs = TimeRepairs.load(store);
     return state;
   }
 
@@ -127,6 +131,11 @@ final class ClusterState {
     if (!Arrays.equals(saved.put(key, value), value)) {
       batch.put(Family.STATE, key, value);
     }
+  }
+
+  /** See {@link AppliedView#pastMillis}. */
+  long pastMillis(long storedMillis) {
+    return timeRepairs.pastMillis(storedMillis, clusterMillis);
   }
 
   long stateIndex() {

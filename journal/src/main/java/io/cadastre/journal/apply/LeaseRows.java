@@ -58,7 +58,9 @@ public final class LeaseRows {
               case BEGIN -> old.withWriters(old.writers() + 1, state.clusterMillis);
               case END -> old.withWriters(old.writers() - 1, old.begunMillis());
               case EXPIRE ->
-                  old.begunMillis() > lease.getExpiredMillis() ? old : old.withWriters(0, 0);
+                  state.pastMillis(old.begunMillis()) > lease.getExpiredMillis()
+                      ? old
+                      : old.withWriters(0, 0);
               default -> throw new ApplyException("A write lease has an unknown step");
             });
   }
@@ -74,7 +76,9 @@ public final class LeaseRows {
 
   static void apply(StoreBatch batch, ClusterState state, RemoveKeyLease remove) {
     Optional<PutKeyLease> lease = stored(batch, state, remove.getId());
-    if (lease.isPresent() && lease.get().getRenewedMillis() <= remove.getRenewedMillis()) {
+    if (lease.isPresent()
+        && state.pastMillis(lease.get().getRenewedMillis())
+            <= state.pastMillis(remove.getRenewedMillis())) {
       paths(lease.get())
           .forEach(path -> update(batch, state, path, row -> row.plusKeyLeases(-1, "")));
       batch.delete(Family.KEY_LEASES, KeyLayout.id(remove.getId()));

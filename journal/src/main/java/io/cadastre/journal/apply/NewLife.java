@@ -56,6 +56,7 @@ final class NewLife {
     state.formatLevel = Math.max(state.formatLevel, FormatVersion.INACTIVE_MOUNTS);
     batch.deleteRange(Family.INTENTS, FIRST, END);
     batch.delete(Family.STATE, StateKeys.VERDICT);
+    state.timeRepairs = state.timeRepairs.cancel(batch);
     state.changesFrom = state.stateIndex();
     endTasks();
     forgetEvents();

@@ -100,6 +100,14 @@ final class RecordApplier {
     }
   }
 
+  /** Lets the pending repair of cluster time take effect. The batch must be empty. */
+  void setTimeBack() {
+    state.timeRepairs = state.timeRepairs.complete(state.stateIndex(), batch);
+    state.clusterMillis = state.timeRepairs.millis();
+    TokenRows.redate(batch, state.clusterMillis);
+    tables.reload(TokenRows.TABLE);
+  }
+
   /** The mount table with everything applied so far. */
   MountTable mounts() {
     return mounts;
@@ -179,6 +187,11 @@ final class RecordApplier {
       case TRIM_FEED -> feeds.trim(record.getTrimFeed());
       case PUT_SKIPPED -> skipped.put(record.getPutSkipped());
       case PUT_HIDDEN -> hidden.put(record.getPutHidden());
+      case SET_TIME_BACK -> {
+        require(state.formatLevel >= FormatVersion.TIME_REPAIRS, "SetTimeBack is too new");
+        state.timeRepairs =
+            state.timeRepairs.request(record.getSetTimeBack(), state.appliedTerm, batch);
+      }
       case KIND_NOT_SET ->
           throw new ApplyException(
               "The journal contains a record type that this release does not know. Start this"
@@ -320,7 +333,10 @@ final class RecordApplier {
     for (ExpireOperations.Client client : expire.getClientsList()) {
       deleteAnswers(client.getClient(), client.getFrom(), client.getBelow());
       byte[] watermark =
-          ByteBuffer.allocate(16).putLong(client.getBelow()).putLong(state.clusterMillis).array();
+          ByteBuffer.allocate(16)
+              .putLong(client.getBelow())
+              .putLong(watermarkMillis(client))
+              .array();
       batch.put(
           Family.OPERATIONS,
           KeyLayout.operation(client.getClient(), KeyLayout.WATERMARK),
@@ -331,6 +347,17 @@ final class RecordApplier {
     for (long client : expire.getForgottenList()) {
       batch.delete(Family.OPERATIONS, KeyLayout.operation(client, KeyLayout.WATERMARK));
     }
+  }
+
+  /** A watermark must outlast its ids, also those that were minted by a clock that was ahead. */
+  private long watermarkMillis(ExpireOperations.Client client) {
+    if (state.timeRepairs.index() == 0) {
+      return state.clusterMillis;
+    }
+    byte[] old =
+        batch.get(Family.OPERATIONS, KeyLayout.operation(client.getClient(), KeyLayout.WATERMARK));
+    long oldMillis = old == null ? 0 : ByteBuffer.wrap(old).getLong(Long.BYTES);
+    return Math.max(state.clusterMillis, Math.max(oldMillis, client.getMintedMillis()));
   }
 
   /** Thousands of range deletes, one for each client, would slow down every read of the family. */

@@ -57,6 +57,25 @@ public final class TokenRows extends ReplicatedTable<TokenTable> {
     batch.put(Family.TOKENS, key(token.getId()), token.toByteArray());
   }
 
+  /** Moves the validity of each token that was created after this time back, to begin at it. */
+  static void redate(StoreBatch batch, long nowMillis) {
+    try (RowCursor rows = batch.stored(Family.TOKENS)) {
+      for (; rows.valid(); rows.next()) {
+        PutToken token = PutToken.parseFrom(rows.value());
+        long ahead = token.getCreatedMillis() - nowMillis;
+        if (ahead > 0) {
+          PutToken.Builder moved = token.toBuilder().setCreatedMillis(nowMillis);
+          if (token.getExpiresMillis() != Long.MAX_VALUE) {
+            moved.setExpiresMillis(token.getExpiresMillis() - ahead);
+          }
+          batch.put(Family.TOKENS, rows.key(), moved.build().toByteArray());
+        }
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw new ApplyException("A stored token cannot be parsed: " + e.getMessage());
+    }
+  }
+
   @Override
   TokenTable load(RowReader store) {
     List<KnownToken> tokens = new ArrayList<>();

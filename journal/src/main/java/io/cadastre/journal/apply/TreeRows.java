@@ -62,6 +62,10 @@ final class TreeRows {
     final DirectoryRow directory;
     long childCount;
     long millis;
+
+    /** After a repair of cluster time: the directory's times are wrong if they are later. */
+    long latestMillis = Long.MAX_VALUE;
+
     long stateIndex;
     long removalIndex;
 
@@ -295,8 +299,14 @@ final class TreeRows {
     changes.get().directory(id);
   }
 
-  private void addToDirectory(long id, long children, long millis) {
+  private void addToDirectory(long id, long children, long plannedMillis) {
     DirectoryDelta delta = deltas.computeIfAbsent(id, key -> new DirectoryDelta(directory(key)));
+    long millis = plannedMillis;
+    if (millis > 0 && state.timeRepairs.index() > 0) {
+      // An intent may have been planned before the repair.
+      millis = Math.min(millis, state.clusterMillis);
+      delta.latestMillis = Math.min(delta.latestMillis, state.clusterMillis);
+    }
     delta.childCount += children;
     delta.millis = Math.max(delta.millis, millis);
     delta.stateIndex = state.stateIndex();
@@ -336,6 +346,7 @@ final class TreeRows {
     byte[] row =
         existing(key, batch.getOften(Family.CHILDREN, key), id, "a change below a directory")
             .clone();
+    InodeRow.clearTimesAfter(row, delta.latestMillis);
     InodeRow.applyDirectoryDelta(row, delta.childCount, delta.millis, delta.stateIndex);
     require(InodeRow.childCount(row) >= 0, "a directory has a negative entry count");
     batch.put(Family.CHILDREN, key, row);

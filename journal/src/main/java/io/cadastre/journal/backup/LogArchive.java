@@ -6,8 +6,10 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.IoErrors;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.core.repository.RepositoryFiles;
+import io.cadastre.journal.apply.TermFence;
 import io.cadastre.journal.record.EntryCodec;
 import io.cadastre.journal.record.proto.ArchivedEntry;
+import io.cadastre.journal.record.proto.JournalEntry;
 import io.cadastre.journal.snapshot.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,8 +27,10 @@ import java.util.function.Predicate;
  * CLUSTER-ID/log/HOUR/FIRST-END-MILLIS-SHA256    applied entries, behind each other
  * </pre>
  *
- * With a backup they lead to any moment behind it. What is applied never changes, so whoever writes
- * an entry writes the same. Thread-safe; looks at the files anew each time.
+ * After a repair of cluster time, HOUR has its {@link Era} as a prefix, so that the directories
+ * still sort in the order of the log. With a backup they lead to any moment behind it. What is
+ * applied never changes, so whoever writes an entry writes the same. Thread-safe; looks at the
+ * files anew each time.
  */
 public final class LogArchive {
   /** Files that a leader writes concurrently. */
@@ -65,6 +69,11 @@ public final class LogArchive {
     return found;
   }
 
+  /** The eras that have files, in order. */
+  public List<Era> eras() throws IOException {
+    return hours().stream().map(LogFile::era).distinct().toList();
+  }
+
   private List<String> hours() throws IOException {
     return files.list(folder + Repository.LOG).stream()
         .filter(entry -> entry.isDirectory() && LogFile.isHour(entry.name()))
@@ -74,7 +83,7 @@ public final class LogArchive {
 
   private List<LogFile> hour(String name) throws IOException {
     return files.list(folder + Repository.LOG + "/" + name).stream()
-        .map(entry -> LogFile.of(entry.name()))
+        .map(entry -> LogFile.of(entry.name(), LogFile.era(name)))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -138,8 +147,10 @@ public final class LogArchive {
    *
    * @param first index of the first one, or of the next one to come
    * @param millis cluster time of the last one
+   * @param era of all of them
    */
-  public LogFile write(List<ArchivedEntry> entries, long first, long millis) throws IOException {
+  public LogFile write(List<ArchivedEntry> entries, long first, long millis, Era era)
+      throws IOException {
     ByteArrayOutputStream plain =
         new ByteArrayOutputStream(
             entries.stream().mapToInt(entry -> entry.getSerializedSize() + Integer.BYTES).sum());
@@ -147,7 +158,7 @@ public final class LogArchive {
       entry.writeDelimitedTo(plain);
     }
     byte[] packed = ChunkCodec.packLog(plain.toByteArray(), plain.size());
-    LogFile file = new LogFile(first, first + entries.size() - 1, millis, Sha256.of(packed));
+    LogFile file = new LogFile(first, first + entries.size() - 1, millis, Sha256.of(packed), era);
     files.create(folder + file.path(), packed);
     return file;
   }
@@ -205,10 +216,11 @@ public final class LogArchive {
     }
   }
 
-  /** Cluster time of an entry, as far as it has one of its own; else 0. */
+  /** Cluster time of an entry, or 0 if it has none or was fenced. */
   public static long millis(ArchivedEntry entry) throws InvalidProtocolBufferException {
-    return entry.getRecords().isEmpty()
+    JournalEntry decoded = EntryCodec.decode(entry.getRecords().asReadOnlyByteBuffer());
+    return new TermFence().isStale(decoded.getPlannedTerm(), entry.getTerm())
         ? 0
-        : EntryCodec.decode(entry.getRecords().asReadOnlyByteBuffer()).getClusterMillis();
+        : decoded.getClusterMillis();
   }
 }

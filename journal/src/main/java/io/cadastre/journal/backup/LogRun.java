@@ -12,8 +12,9 @@ import java.util.List;
  * @param files in order; each has an entry that those before it lack
  * @param end the last entry; `after` if there is none
  * @param millis cluster time until which no other entry came; 0 if there is no file
+ * @param era of that time
  */
-public record LogRun(long after, List<LogFile> files, long end, long millis) {
+public record LogRun(long after, List<LogFile> files, long end, long millis, Era era) {
   /**
    * @param all files in any order
    */
@@ -23,6 +24,7 @@ public record LogRun(long after, List<LogFile> files, long end, long millis) {
     List<LogFile> files = new ArrayList<>();
     long end = after;
     long millis = 0;
+    Era era = Era.FIRST;
     for (LogFile file : sorted) {
       if (file.first() > end + 1) {
         break;
@@ -30,11 +32,17 @@ public record LogRun(long after, List<LogFile> files, long end, long millis) {
       if (file.last() > end) {
         files.add(file);
         end = file.last();
-        millis = Math.max(millis, file.millis());
-      } else if (file.last() == end) {
-        millis = Math.max(millis, file.millis());
+      }
+      if (file.last() == end) {
+        millis = file.era().isAfter(era) ? file.millis() : Math.max(millis, file.millis());
+        era = file.era();
       }
     }
-    return new LogRun(after, List.copyOf(files), end, millis);
+    return new LogRun(after, List.copyOf(files), end, millis, era);
+  }
+
+  /** The cluster time that is reached from the backup at which this run begins. */
+  long reachedMillis(Manifest.Source backup) {
+    return era.first() > after ? millis : Math.max(millis, backup.clusterMillis());
   }
 }

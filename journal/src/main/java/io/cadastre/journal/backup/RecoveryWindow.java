@@ -53,11 +53,18 @@ public record RecoveryWindow(
                         && one.fromIndex() <= source.stateIndex()
                         && one.toIndex() >= source.stateIndex());
     LogRun run = LogRun.of(files, source.raftIndex());
-    if (!within && run.millis() > source.clusterMillis()) {
+    // A backup from before a repair of cluster time leads to every time after that repair.
+    long fromMillis =
+        run.files().stream()
+            .map(LogFile::era)
+            .filter(era -> era.first() > source.raftIndex())
+            .mapToLong(Era::millis)
+            .reduce(source.clusterMillis(), Math::min);
+    if (!within && run.millis() > fromMillis) {
       windows.add(
           new RecoveryWindow(
               source.groupId(),
-              source.clusterMillis(),
+              fromMillis,
               run.millis(),
               source.stateIndex(),
               source.stateIndex() + run.end() - run.after()));

@@ -8,7 +8,10 @@ import io.cadastre.core.json.Json;
 import io.cadastre.journal.record.proto.ArchivedEntry;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,10 +57,24 @@ public record RestorePlan(
       all.forEach(Backup::requireReadable);
       return to(repository.find(id));
     }
+    try {
+      return find(repository, all, point);
+    } catch (IOException e) {
+      throw new MetadataException(
+          ErrorCode.UNAVAILABLE, "The archived log cannot be read: " + IoErrors.text(e), e);
+    }
+  }
+
+  private static RestorePlan find(Repository repository, List<Backup> all, RestorePoint point)
+      throws IOException {
+    Map<String, List<Era>> eras = new HashMap<>();
     Backup backup = null;
     Backup next = null;
     for (Backup one : all) {
-      if (one.isWhole() && !point.isBefore(one.manifest().source())) {
+      if (!eras.containsKey(one.folder())) {
+        eras.put(one.folder(), repository.archive(one).eras());
+      }
+      if (one.isWhole() && !point.isBefore(one.manifest().source(), eras.get(one.folder()))) {
         // After an undone recovery, a newer backup may have a lower index.
         boolean hasLowerIndex =
             point.kind() == RestorePoint.Kind.INDEX
@@ -79,28 +96,24 @@ public record RestorePlan(
       all.subList(all.indexOf(backup), all.size()).forEach(Backup::requireReadable);
     }
     backup = repository.load(backup);
-    try {
-      LogRun run = repository.run(backup);
-      Optional<RestorePlan> restorePlan = along(repository.archive(backup), backup, run, point);
-      if (restorePlan.isPresent()) {
-        return restorePlan.get();
-      }
-      all.forEach(Backup::requireReadable);
-      throw unreachable(
-          point,
-          "From backup "
-              + text(backup)
-              + ", the archived log reaches index "
-              + (backup.manifest().source().stateIndex() + run.end() - run.after())
-              + " at "
-              + Json.utc(Math.max(run.millis(), backup.manifest().source().clusterMillis()))
-              + (next == null
-                  ? "; use --to-end to restore up to there"
-                  : "; the next backup is " + text(next)));
-    } catch (IOException e) {
-      throw new MetadataException(
-          ErrorCode.UNAVAILABLE, "The archived log cannot be read: " + IoErrors.text(e), e);
+    LogRun run = repository.run(backup);
+    Optional<RestorePlan> restorePlan =
+        along(repository.archive(backup), backup, run, point, eras.get(backup.folder()));
+    if (restorePlan.isPresent()) {
+      return restorePlan.get();
     }
+    all.forEach(Backup::requireReadable);
+    throw unreachable(
+        point,
+        "From backup "
+            + text(backup)
+            + ", the archived log reaches index "
+            + (backup.manifest().source().stateIndex() + run.end() - run.after())
+            + " at "
+            + Json.utc(run.reachedMillis(backup.manifest().source()))
+            + (next == null
+                ? "; use --to-end to restore up to there"
+                : "; the next backup is " + text(next)));
   }
 
   private static String text(Backup backup) {
@@ -119,17 +132,20 @@ public record RestorePlan(
 
   /** Follows the log from the backup to the point. Empty if the log ends before the point. */
   private static Optional<RestorePlan> along(
-      LogArchive archive, Backup backup, LogRun run, RestorePoint point) {
+      LogArchive archive, Backup backup, LogRun run, RestorePoint point, List<Era> eras) {
     Manifest.Source source = backup.manifest().source();
     long last =
         point.kind() == RestorePoint.Kind.INDEX
             ? source.raftIndex() + point.value() - source.stateIndex()
             : Long.MAX_VALUE;
     long until = point.kind() == RestorePoint.Kind.TIME ? point.value() : Long.MAX_VALUE;
+    Era era = point.era(eras);
+    Era reached = Era.ofIndex(eras, run.end());
     boolean isThere =
         switch (point.kind()) {
           case INDEX -> run.end() >= last;
-          case TIME -> Math.max(run.millis(), source.clusterMillis()) >= until;
+          case TIME ->
+              reached.isAfter(era) || (reached.equals(era) && run.reachedMillis(source) >= until);
           default -> true;
         };
     if (!isThere) {
@@ -142,15 +158,45 @@ public record RestorePlan(
         break;
       }
       files.add(file);
-      if (file.last() <= last && file.millis() <= until) {
+      if (file.era().first() > position.index) {
+        if (file.era().first() > last || (file.era().isAfter(era) && until < Long.MAX_VALUE)) {
+          position.nextMillis = file.era().millis();
+          break;
+        }
+        position.millis = file.era().millis();
+      }
+      // All entries of earlier eras come before the point, whatever their times.
+      if (file.last() <= last && (file.millis() <= until || era.isAfter(file.era()))) {
         position.reach(file.last(), file.millis());
       } else {
         archive.read(file, entry -> position.look(entry, last, until));
       }
     }
-    return Optional.of(
+    RestorePlan plan =
         new RestorePlan(
-            backup, List.copyOf(files), position.index, position.millis, position.nextMillis));
+            backup, List.copyOf(files), position.index, position.millis, position.nextMillis);
+    if (point.kind() == RestorePoint.Kind.TIME) {
+      eras.stream()
+          .filter(later -> later.isAfter(era))
+          .min(Comparator.comparingLong(Era::millis))
+          .ifPresent(repair -> plan.requireRightDate(point, repair));
+    }
+    return Optional.of(plan);
+  }
+
+  /** An entry that is dated after the repair that followed it may be older than the point. */
+  private void requireRightDate(RestorePoint point, Era repair) {
+    if (nextMillis > repair.millis()) {
+      throw unreachable(
+          point,
+          "The changes after index "
+              + stateIndex()
+              + " were dated by a wrong clock, until cluster time was repaired at "
+              + Json.utc(repair.millis())
+              + " (index "
+              + (stateIndex() + repair.first() - end)
+              + "). Use --to-index, or a time after the repair");
+    }
   }
 
   /** The last entry to replay that has been found so far. */

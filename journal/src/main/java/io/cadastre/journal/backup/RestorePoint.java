@@ -1,6 +1,7 @@
 package io.cadastre.journal.backup;
 
 import io.cadastre.core.json.Json;
+import java.util.List;
 
 /**
  * Which moment of a cluster is wanted.
@@ -24,10 +25,18 @@ public record RestorePoint(Kind kind, long value) {
     END
   }
 
-  boolean isBefore(Manifest.Source backup) {
+  /** The era of a log in which this point lies, if it is a time. */
+  Era era(List<Era> eras) {
+    return kind == Kind.TIME ? Era.ofTime(eras, value) : Era.FIRST;
+  }
+
+  /**
+   * @param eras of the backup's log
+   */
+  boolean isBefore(Manifest.Source backup, List<Era> eras) {
     return switch (kind) {
       case INDEX -> value < backup.stateIndex();
-      case TIME -> value < backup.clusterMillis();
+      case TIME -> value < backup.clusterMillis() && backup.raftIndex() >= era(eras).first();
       default -> false;
     };
   }

@@ -25,4 +25,9 @@ public final class ClusterClock {
   public long millis() {
     return startMillis + (time.nanoTime() - startNanos) / 1_000_000;
   }
+
+  /** What cluster time should be: the wall clock of its source. */
+  public long wallMillis() {
+    return time.wallMillis();
+  }
 }

@@ -58,7 +58,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   private volatile RaftServer.Division division;
   // The three below are used by the log's updater thread.
   private long purgeLimit;
-  private long configurationTerm;
+  private boolean becomesLeader;
   private RaftProtos.LogEntryProto configuration;
   private volatile boolean closing;
 
@@ -183,6 +183,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     } else {
       engine.configure(term, index, members.toByteArray());
     }
+    if (becomesLeader) {
+      becomesLeader = false;
+      engine.afterAll(() -> roles.leaderReady(term));
+    }
   }
 
   /**
@@ -247,16 +251,14 @@ final class MetadataStateMachine extends BaseStateMachine {
             .setIndex(index)
             .setConfigurationEntry(members)
             .build();
-    configurationTerm = term;
   }
 
   @Override
   public void notifyLeaderReady() {
-    // Ratis calls this when the configuration entry that starts this leader's term is applied, just
-    // after notifyConfigurationChanged. Use that entry's term, because the node's may have
-    // advanced.
-    long term = configurationTerm;
-    engine.afterAll(() -> roles.leaderReady(term));
+    // Ratis calls this for the configuration entry that starts this leader's term, between
+    // notifyConfigurationChanged and notifyTermIndexUpdated. The leader must see that entry
+    // applied, because a repair of cluster time takes effect with it.
+    becomesLeader = true;
   }
 
   private RaftServer.Division division() {

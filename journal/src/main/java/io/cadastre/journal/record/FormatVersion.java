@@ -15,7 +15,7 @@ public final class FormatVersion {
   public static final int PACKED_ENTRY = 2;
 
   /** The newest format level that this version supports. */
-  public static final int LEVEL = 13;
+  public static final int LEVEL = 14;
 
   /** From this level on, one record can create many inodes of a directory. */
   public static final int CREATE_INODES = 2;
@@ -130,6 +130,9 @@ public final class FormatVersion {
 
   /** From this level on, a mount can be of an object store other than S3. */
   public static final int OBJECT_STORES = 13;
+
+  /** From this level on, cluster time can be set back. */
+  public static final int TIME_REPAIRS = 14;
 
   private FormatVersion() {}
 }

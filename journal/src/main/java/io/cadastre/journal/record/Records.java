@@ -30,6 +30,7 @@ import io.cadastre.journal.record.proto.RemoveMount;
 import io.cadastre.journal.record.proto.RemovePolicy;
 import io.cadastre.journal.record.proto.RemoveTask;
 import io.cadastre.journal.record.proto.RenameInode;
+import io.cadastre.journal.record.proto.SetTimeBack;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.TrimChanges;
 import io.cadastre.journal.record.proto.UpdateInode;
@@ -44,6 +45,13 @@ import java.util.List;
  */
 public final class Records {
   private Records() {}
+
+  /** Sets cluster time back to this time when the next term begins. */
+  public static JournalRecord setTimeBack(long millis) {
+    return JournalRecord.newBuilder()
+        .setSetTimeBack(SetTimeBack.newBuilder().setMillis(millis))
+        .build();
+  }
 
   private static ByteString wrap(byte[] bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes);

@@ -64,6 +64,9 @@ public final class StateKeys {
   /** A serialised ReadOnlySwitch: the last one. Missing if there was none. */
   public static final byte[] READ_ONLY = key("read-only");
 
+  /** A serialised TimeRepairRow. Missing if cluster time was never set back. */
+  public static final byte[] TIME_REPAIRS = key("time-repairs");
+
   /** A serialised StateVerdict: the last one. */
   public static final byte[] VERDICT = key("verdict");
 

@@ -5,6 +5,7 @@ import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
 import io.cadastre.journal.apply.TermFence;
 import io.cadastre.journal.backup.Backup;
+import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
 import io.cadastre.journal.backup.Manifest;
@@ -41,6 +42,8 @@ final class HistoryStretch {
   private final PathHistory.Query query;
   private final long endMillis;
   private final LogRun run;
+  private final List<Era> eras;
+  private final Era endEra;
   private Consumer<PathEvent> events;
   private long reported;
 
@@ -68,6 +71,8 @@ final class HistoryStretch {
     this.query = query;
     this.endMillis = endMillis;
     this.run = repository.run(backup);
+    this.eras = repository.archive(backup).eras();
+    this.endEra = Era.ofTime(eras, endMillis);
     rewind();
   }
 
@@ -100,11 +105,16 @@ final class HistoryStretch {
     for (LogFile file : run.files()) {
       files.add(file);
       last = file.last();
-      if (file.millis() > endMillis) {
+      if (isAfterEnd(file.last(), file.millis())) {
         break;
       }
     }
     return new RestorePlan(backup, files, last, 0, 0);
+  }
+
+  /** The eras before that of the end are included, whatever their times. */
+  private boolean isAfterEnd(long raftIndex, long millis) {
+    return raftIndex >= endEra.first() && millis > endMillis;
   }
 
   private void pass(RestorePlan plan, Progress progress) {
@@ -133,8 +143,10 @@ final class HistoryStretch {
     if (fence.isStale(entry.getPlannedTerm(), archived.getTerm())) {
       entry = JournalEntry.getDefaultInstance();
     }
-    long millis = Math.max(end.millis(), entry.getClusterMillis());
-    if (millis > endMillis) {
+    Era era = Era.ofIndex(eras, archived.getIndex());
+    long before = era.first() == archived.getIndex() ? era.millis() : end.millis();
+    long millis = Math.max(before, entry.getClusterMillis());
+    if (isAfterEnd(archived.getIndex(), millis)) {
       isCut = true;
       return;
     }

@@ -375,6 +375,6 @@ public final class JournalRestore {
             .setFromClusterId(manifest.source().clusterId())
             .setFromEpoch(manifest.source().epoch())
             .build();
-    return FirstEntry.of(life, Math.max(manifest.source().clusterMillis(), state.clusterMillis()));
+    return FirstEntry.of(life, state.clusterMillis());
   }
 }

@@ -205,8 +205,9 @@ public final class PathHistory {
     Manifest.Source source = newest.manifest().source();
     Optional<LogFile> file = repository.archive(newest).newest();
     long entries = file.map(LogFile::last).orElse(0L) - source.raftIndex();
+    long millis = file.map(LogFile::millis).orElse(0L);
     return new Position(
         source.stateIndex() + Math.max(0, entries),
-        Math.max(source.clusterMillis(), file.map(LogFile::millis).orElse(0L)));
+        entries > 0 ? millis : Math.max(source.clusterMillis(), millis));
   }
 }

@@ -150,7 +150,7 @@ public final class QuorumRecovery {
           last[0] = entry.term();
           last[1] = entry.index();
           if (entry.kind() == LogSegments.Kind.RECORDS) {
-            last[2] = Math.max(last[2], EntryCodec.decode(entry.data()).getClusterMillis());
+            last[2] = EntryCodec.decode(entry.data()).getClusterMillis();
           }
           if (entry.index() == skip) {
             skipped[0] = JournalDump.render(entry);

@@ -27,10 +27,14 @@ class GroupingTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9})
   void everyGroupingGivesTheSameState(long seed) throws Exception {
     List<LogEntry> log =
-        seed % 2 == 0 ? RandomJournal.log(seed, ENTRIES) : RandomJournal.upgradedLog(seed, ENTRIES);
+        seed > 6
+            ? RandomJournal.logWithTimeRepairs(seed, ENTRIES)
+            : seed % 2 == 0
+                ? RandomJournal.log(seed, ENTRIES)
+                : RandomJournal.upgradedLog(seed, ENTRIES);
     List<String> oneByOne = apply("one", log, 1, 1, seed);
     assertThat(apply("all", log, 60, 60, seed)).isEqualTo(oneByOne);
     assertThat(apply("cuts-a", log, 1, 60, seed)).isEqualTo(oneByOne);

@@ -17,6 +17,7 @@ import io.cadastre.journal.apply.ApplyMetrics;
 import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.apply.KeyRows;
 import io.cadastre.journal.apply.SkippedRows;
+import io.cadastre.journal.apply.TokenRows;
 import io.cadastre.journal.raft.storage.LogSegments;
 import io.cadastre.journal.raft.storage.NodeIdentity;
 import io.cadastre.journal.record.EntryCodec;
@@ -35,6 +36,7 @@ import io.cadastre.journal.record.proto.PutMount;
 import io.cadastre.journal.record.proto.PutSkipped;
 import io.cadastre.journal.record.proto.PutSyncMark;
 import io.cadastre.journal.record.proto.PutTask;
+import io.cadastre.journal.record.proto.PutToken;
 import io.cadastre.journal.record.proto.SkippedRow;
 import io.cadastre.journal.record.proto.StoreChanged;
 import io.cadastre.journal.record.proto.UpdateIntent;
@@ -126,7 +128,8 @@ class GoldenFormatTest {
         "12",
         "12-kept",
         "13",
-        "13-hidden");
+        "13-hidden",
+        "14");
   }
 
   private static int level(String format) {
@@ -288,6 +291,10 @@ class GoldenFormatTest {
       for (PlannedOperation operation : upgradedHistory(group)) {
         assertThat(cluster.write(operation).get()).isEqualTo("applied");
       }
+      assertThat(cluster.write(timeRepair()).get()).isEqualTo("applied");
+      cluster.stop("m1");
+      node = cluster.start("m1");
+      await().until(node::leads);
       cluster.nextId(100_000);
       assertThat(cluster.write(many(300)).get()).isEqualTo("applied");
       node.store.checkpoint(directory.resolve("checkpoint"));
@@ -365,6 +372,28 @@ class GoldenFormatTest {
     history.add(deleteOfFiles());
     history.add(hidden());
     return history;
+  }
+
+  /** A token that a clock in the year 2100 has dated, and the repair. */
+  private static PlannedOperation timeRepair() {
+    long wrong = 4_102_444_800_000L;
+    PutToken.Builder token = PutToken.newBuilder().setId("ahead").setDigest("ab").setUser("alice");
+    return PlannedOperation.newBuilder()
+        .addRecords(
+            TokenRows.put(token.setCreatedMillis(wrong).setExpiresMillis(wrong + 7).build()))
+        .addRecords(Records.setTimeBack(1_760_000_000_000L))
+        .build();
+  }
+
+  @Test
+  void aStoredTimeRepairKeepsItsMeaning() throws Exception {
+    copy("14");
+    try (RocksInodeStore store = RocksInodeStore.open(storage.resolve("store"), SETTINGS);
+        ApplyEngine engine = new ApplyEngine(store, "golden", ApplyMetrics.NONE, failure -> {})) {
+      assertThat(engine.timeRepairs().millis()).isEqualTo(1_760_000_000_000L);
+      assertThat(engine.image(TokenRows.TABLE).byId("ahead").orElseThrow().expiresMillis())
+          .isEqualTo(1_760_000_000_007L);
+    }
   }
 
   private static PlannedOperation hidden() {

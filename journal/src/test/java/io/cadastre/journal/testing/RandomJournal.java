@@ -100,6 +100,8 @@ public final class RandomJournal {
   private final Random attributes;
   private final Random feedDice;
   private final Random skipDice = new Random(11);
+  private boolean repairsTime;
+  private long repairMillis;
   private long feedId;
   private int formatLevel;
   private boolean counts;
@@ -158,6 +160,13 @@ public final class RandomJournal {
   /** As above, of a cluster that is upgraded from format level 4 after a third of the entries. */
   public static List<LogEntry> upgradedLog(long seed, int entries) {
     return new RandomJournal(seed, FormatVersion.TOTALS - 1).entries(entries);
+  }
+
+  /** As {@link #log}, of a cluster whose time is set back now and then. */
+  public static List<LogEntry> logWithTimeRepairs(long seed, int entries) {
+    RandomJournal journal = new RandomJournal(seed);
+    journal.repairsTime = true;
+    return journal.entries(entries);
   }
 
   private List<LogEntry> entries(int count) {
@@ -233,6 +242,8 @@ public final class RandomJournal {
     int dice = random.nextInt(100);
     if (dice < 3) {
       term += random.nextInt(1, 4);
+      millis = repairMillis > 0 ? repairMillis : millis;
+      repairMillis = 0;
       return new LogEntry(term, index++, null);
     }
     millis += random.nextInt(50);
@@ -261,6 +272,11 @@ public final class RandomJournal {
       return new LogEntry(term, index++, entry(List.of(check), true));
     }
     List<PlannedOperation> operations = new ArrayList<>();
+    if (repairsTime && dice < 10) {
+      repairMillis = millis - random.nextInt(1, 5_000);
+      operations.add(
+          PlannedOperation.newBuilder().addRecords(Records.setTimeBack(repairMillis)).build());
+    }
     int count = random.nextInt(1, 7);
     for (int i = 0; i < count; i++) {
       operations.add(nextOperation());

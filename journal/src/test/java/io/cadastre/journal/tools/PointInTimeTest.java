@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.Progress;
@@ -126,7 +127,8 @@ class PointInTimeTest {
     List<LogFile> files = archive.files(0);
     archive.read(files.get(2), both::add);
     archive.read(files.get(3), both::add);
-    archive.write(both.subList(5, both.size()), files.get(2).first() + 5, files.get(3).millis());
+    archive.write(
+        both.subList(5, both.size()), files.get(2).first() + 5, files.get(3).millis(), Era.FIRST);
     everyRecordedMomentComesBack();
   }
 
@@ -136,7 +138,10 @@ class PointInTimeTest {
     ArchivedEntry last = archive.lastEntry().orElseThrow();
     ArchivedEntry.Builder next = last.toBuilder().setIndex(END + 1).setTerm(last.getTerm() + 2);
     archive.write(
-        List.of(change.apply(next).build()), END + 1, archive.newest().orElseThrow().millis());
+        List.of(change.apply(next).build()),
+        END + 1,
+        archive.newest().orElseThrow().millis(),
+        Era.FIRST);
   }
 
   private void assertOnlyTheFirstHistoryIsRestored() throws Exception {

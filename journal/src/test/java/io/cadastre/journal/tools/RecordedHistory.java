@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.core.path.NamespacePath;
 import io.cadastre.journal.backup.BackupWriter;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.Manifest;
 import io.cadastre.journal.backup.Progress;
@@ -92,7 +93,7 @@ final class RecordedHistory {
       }
       entries.add(entry.build());
     }
-    new LogArchive(files, CLUSTER + "/").write(entries, first, millis(last));
+    new LogArchive(files, CLUSTER + "/").write(entries, first, millis(last), Era.FIRST);
   }
 
   /** The directory of the log files, if they are all of one hour. */

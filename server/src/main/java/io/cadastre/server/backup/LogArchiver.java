@@ -6,6 +6,7 @@ import io.cadastre.core.json.Json;
 import io.cadastre.core.repository.RepositoryFiles;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.journal.apply.ApplyEngine;
+import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
@@ -54,7 +55,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
   private static final long MAX_PAUSE_MILLIS = 5_000;
 
   /** The entries of one file, and the cluster time of the last one. */
-  private record Batch(List<ArchivedEntry> entries, long first, long millis) {}
+  private record Batch(List<ArchivedEntry> entries, long first, long millis, Era era) {}
 
   private final Repositories repositories;
   private final RepositoryClaim claim;
@@ -205,7 +206,8 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       if (settled - lastMillis >= QUIET_MILLIS - SETTLED_MILLIS
           && journal.appliedRaftIndex() == next - 1
           && leadership.mayServe()) {
-        repositories.use(files -> archive(files).write(List.of(), next, settled));
+        repositories.use(
+            files -> archive(files).write(List.of(), next, settled, Era.ofIndex(eras(), next - 1)));
         lastMillis = settled;
       }
       completeMillis = roundMillis;
@@ -317,7 +319,7 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
           "archive",
           batches.size(),
           batches,
-          batch -> archive.write(batch.entries(), batch.first(), batch.millis()));
+          batch -> archive.write(batch.entries(), batch.first(), batch.millis(), batch.era()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while archiving the log");
@@ -336,17 +338,29 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
     long end = journal.appliedRaftIndex();
     long first = next;
     long millis = lastMillis;
+    List<Era> eras = eras();
     while (batches.size() < maxFiles && first <= end) {
       List<ArchivedEntry> entries = journal.applied(first, FILE_BYTES);
       if (entries.isEmpty()) {
         break;
       }
-      // Cluster time never decreases.
-      millis = Math.max(millis, newestMillis(entries));
-      batches.add(new Batch(entries, first, millis));
+      Era era = Era.ofIndex(eras, first);
+      entries =
+          entries.stream().takeWhile(e -> Era.ofIndex(eras, e.getIndex()).equals(era)).toList();
+      // Within an era, cluster time never decreases.
+      millis = Math.max(era.first() == first ? era.millis() : millis, newestMillis(entries));
+      batches.add(new Batch(entries, first, millis, era));
       first += entries.size();
     }
     return batches;
+  }
+
+  /** The eras after the first. Repairs in an earlier epoch are not part of this log. */
+  private List<Era> eras() {
+    return journal.engine().timeRepairs().all().stream()
+        .map(repair -> new Era(raftIndex(repair.getStateIndex()), repair.getMillis()))
+        .filter(era -> era.isAfter(Era.FIRST))
+        .toList();
   }
 
   /** 0 if none of the entries has a cluster time. */
@@ -373,6 +387,10 @@ public final class LogArchiver implements LeaderTask, AutoCloseable {
       LOG.warn("{}. Starting a backup now", gapText);
     }
     gap.set(start);
+    Era era = Era.ofIndex(eras(), start);
+    if (era.first() >= next) {
+      lastMillis = era.millis();
+    }
     next = start;
   }
 

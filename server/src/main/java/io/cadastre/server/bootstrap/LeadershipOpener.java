@@ -129,11 +129,13 @@ final class LeadershipOpener {
   Leadership open(long term) {
     long nextInodeId;
     long clusterMillis;
+    long repairMillis;
     boolean initialised;
     try (AppliedView view = journal.view()) {
       initialised = !view.clusterId().isEmpty();
       nextInodeId = Math.max(view.nextInodeId(), InodeRow.ROOT_ID + 1);
       clusterMillis = view.clusterMillis();
+      repairMillis = view.timeRepairs().millis();
       if (initialised && !view.clusterId().equals(clusterId)) {
         throw new MetadataException(
                 ErrorCode.CORRUPT,
@@ -176,7 +178,8 @@ final class LeadershipOpener {
             writer,
             clock,
             new InodeIdAllocator(nextInodeId),
-            new OperationTable(configuration.get(ConfigKeys.OPERATIONS_LIFE).toMillis(), admission),
+            new OperationTable(
+                configuration.get(ConfigKeys.OPERATIONS_LIFE).toMillis(), repairMillis, admission),
             backPressure,
             new KeyHistory(KeyHistory.MAX_BYTES, TimeSource.system(), metrics));
     if (!initialised) {

@@ -50,6 +50,7 @@ import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.MemberMetrics;
 import io.cadastre.server.quorum.RaftQuorum;
 import io.cadastre.server.quorum.StateCheckService;
+import io.cadastre.server.quorum.TimeRepair;
 import io.cadastre.server.replica.ReplicaReads;
 import io.cadastre.server.rpc.AdminGrpcService;
 import io.cadastre.server.rpc.EpochGrpcService;
@@ -244,7 +245,8 @@ public final class MasterServer implements AutoCloseable {
   }
 
   private AuditLog audit(Configuration configuration, String name) {
-    return new AuditLog(name, new CallActivity(name, CallActivity.Settings.of(configuration)), metrics);
+    return new AuditLog(
+        name, new CallActivity(name, CallActivity.Settings.of(configuration)), metrics);
   }
 
   private Fitness fitness(Configuration configuration, JournalParts following, MasterParts parts) {
@@ -490,6 +492,7 @@ public final class MasterServer implements AutoCloseable {
                 journal,
                 checks,
                 new MemberChanges(role, journal, others, hosts, storage.groupId(), dialer),
+                new TimeRepair(role, journal),
                 backups.backup(),
                 executors.admin,
                 callers,

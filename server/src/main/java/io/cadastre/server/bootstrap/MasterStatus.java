@@ -28,6 +28,7 @@ import io.cadastre.server.quorum.MasterRole;
 import io.cadastre.server.quorum.MemberInfos;
 import io.cadastre.server.quorum.NodeStatus;
 import io.cadastre.server.quorum.QuorumStatus;
+import io.cadastre.server.quorum.TimeRepair;
 import io.cadastre.server.quorum.WarningCode;
 import io.cadastre.server.sync.event.EventStanding;
 import io.cadastre.server.transaction.Leadership;
@@ -124,6 +125,7 @@ final class MasterStatus implements NodeStatus, HealthSource {
       all.add(WarningCode.SNAPSHOT_TRANSFER_FAILED.warning(fetch.problem()));
     }
     all.addAll(quorum.warnings());
+    all.addAll(TimeRepair.warnings(role.current()));
     all.addAll(credentials.warnings());
     all.addAll(groups.warnings());
     all.addAll(backups.warnings());

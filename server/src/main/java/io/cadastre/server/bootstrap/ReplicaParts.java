@@ -97,8 +97,9 @@ record ReplicaParts(
     long now = System.nanoTime();
     if (leadership != null && leadership.mayServe()) {
       barriers.leads(now, leadership.clock().millis());
-    } else if (readIndex.takeTurnToReport()) {
-      // Local reads need no barrier, so none may come that carries their paths. A failure needs no
+    } else if (readIndex.takeTurnToReport() || barriers.isTimeOutdated()) {
+      // Local reads need no barrier, so none may come that carries their paths or the time. A
+      // failure needs no
       // handling.
       var unused = barriers.since(now, now + TimeUnit.SECONDS.toNanos(1));
     }

@@ -90,7 +90,7 @@ public final class WriteLeases {
 
   /** The cluster time at which the last upload to a file began; 0 if it has no lease. */
   public static long begunMillis(AppliedView view, NamespacePath file) {
-    return row(view, file).begunMillis();
+    return view.pastMillis(row(view, file).begunMillis());
   }
 
   /** The leases of a path other than the root. */

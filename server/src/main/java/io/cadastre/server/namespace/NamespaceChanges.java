@@ -94,7 +94,7 @@ final class NamespaceChanges {
   private void admit(
       Leadership leadership, CallContext call, CallRequest request, List<NamespacePath> paths) {
     try {
-      leadership.operations().admit(call.operationId(), leadership.clock().millis());
+      leadership.operations().admit(call.operationId(), leadership.clock());
     } catch (MetadataException e) {
       if (e.code() != ErrorCode.OPERATION_ID_EXPIRED
           || !CallSpecs.of(request).has(CallSpec.Trait.STEPPED)

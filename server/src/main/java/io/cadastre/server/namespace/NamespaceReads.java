@@ -392,7 +392,8 @@ public final class NamespaceReads {
     status
         .setMountPoint(state.read().mount().isMountPoint())
         .setStoreUri(state.read().mount().storeUri())
-        .setSyncedMillis(Math.max(status.getSyncedMillis(), state.comparedMillis()))
+        .setSyncedMillis(
+            Math.max(view.pastMillis(status.getSyncedMillis()), state.comparedMillis()))
         .setDue(due);
     if (state.target().isDirectory()) {
       status.setChildrenSyncedMillis(

@@ -14,6 +14,8 @@ public enum WarningCode {
   /** The read-only switch of the cluster is on. */
   READ_ONLY,
 
+  /** Cluster time differs from the clocks of the masters. */
+  CLUSTER_TIME_WRONG,
   /** The storage disk of this master is nearly full. */
   DISK_LOW,
   /** A fitness check fails on this master, other than that of a store or of free disk space. */

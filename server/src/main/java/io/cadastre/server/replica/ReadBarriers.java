@@ -33,7 +33,7 @@ public final class ReadBarriers {
   private static final int MAX_AHEAD = 4;
 
   /** This master has applied everything that any master returned before this time. */
-  private record Covered(long sentNanos, long clusterMillis) {}
+  private record Covered(long sentNanos, long clusterMillis, long stateIndex) {}
 
   private record Waiter(long sinceNanos, long untilNanos, CompletableFuture<Void> done) {}
 
@@ -97,6 +97,12 @@ public final class ReadBarriers {
     return known != null && known.sentNanos() - nanos >= 0;
   }
 
+  /** Whether cluster time was set back after this master last learned it from the leader. */
+  public boolean isTimeOutdated() {
+    Covered known = covered;
+    return known != null && known.stateIndex() < engine.timeRepairs().index();
+  }
+
   private void ask() {
     synchronized (this) {
       if (asking || waiting.isEmpty() || ahead >= MAX_AHEAD) {
@@ -128,7 +134,8 @@ public final class ReadBarriers {
     }
     engine
         .await(answer.getStateIndex())
-        .thenRun(() -> shown(new Covered(sentNanos, answer.getClusterMillis())));
+        .thenRun(
+            () -> shown(new Covered(sentNanos, answer.getClusterMillis(), answer.getStateIndex())));
     // Reads that arrived meanwhile need not wait until this response's index is applied.
     if (isAnybodyLater(sentNanos)) {
       ask();
@@ -142,7 +149,7 @@ public final class ReadBarriers {
    * @param nanos a time before the lease was checked
    */
   public void leads(long nanos, long clusterMillis) {
-    cover(new Covered(nanos, clusterMillis));
+    cover(new Covered(nanos, clusterMillis, engine.published().stateIndex()));
   }
 
   private synchronized void cover(Covered now) {

@@ -15,6 +15,8 @@ import io.cadastre.core.api.proto.NodeInfo;
 import io.cadastre.core.api.proto.NodeInfoRequest;
 import io.cadastre.core.api.proto.QuorumInfo;
 import io.cadastre.core.api.proto.QuorumRequest;
+import io.cadastre.core.api.proto.RepairTimeRequest;
+import io.cadastre.core.api.proto.RepairTimeResult;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportRequest;
 import io.cadastre.core.api.proto.StartBackupRequest;
@@ -34,6 +36,7 @@ import io.cadastre.server.call.CallerResolver;
 import io.cadastre.server.quorum.MemberChanges;
 import io.cadastre.server.quorum.NodeStatus;
 import io.cadastre.server.quorum.StateChecks;
+import io.cadastre.server.quorum.TimeRepair;
 import io.cadastre.server.transaction.MetadataExceptions;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +61,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
   private final JournalMember journal;
   private final StateChecks checks;
   private final MemberChanges changes;
+  private final TimeRepair time;
   private final MemberBackup backup;
   private final Executor slow;
   private final CallerResolver callers;
@@ -73,6 +77,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
       JournalMember journal,
       StateChecks checks,
       MemberChanges changes,
+      TimeRepair time,
       MemberBackup backup,
       Executor slow,
       CallerResolver callers,
@@ -82,6 +87,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     this.journal = journal;
     this.checks = checks;
     this.changes = changes;
+    this.time = time;
     this.backup = backup;
     this.slow = slow;
     this.callers = callers;
@@ -270,6 +276,16 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
               .build();
         },
         error -> TransferResult.newBuilder().setError(ErrorInfos.toProto(error)).build());
+  }
+
+  @Override
+  public void repairTime(RepairTimeRequest request, StreamObserver<RepairTimeResult> observer) {
+    run(
+        observer,
+        "repair_time",
+        "preview=" + request.getPreview(),
+        () -> time.run(request),
+        error -> RepairTimeResult.newBuilder().setError(ErrorInfos.toProto(error)).build());
   }
 
   /** Less than the time that the caller waits, so that it hears the answer. */

@@ -40,6 +40,7 @@ final class Rights {
         AdminServiceGrpc.getCheckStateMethod(),
         AdminServiceGrpc.getGetStateHashMethod(),
         AdminServiceGrpc.getTransferLeadershipMethod(),
+        AdminServiceGrpc.getRepairTimeMethod(),
         AdminServiceGrpc.getGetBackupMethod(),
         ClusterServiceGrpc.getManageMethod());
     put(

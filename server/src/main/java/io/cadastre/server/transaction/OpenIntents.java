@@ -100,7 +100,9 @@ public final class OpenIntents {
     List<OpenIntent> intents = new ArrayList<>();
     try (RowCursor rows = view.scan(Family.INTENTS, new byte[0], null)) {
       for (; rows.valid(); rows.next()) {
-        intents.add(parse(rows.value()));
+        OpenIntent intent = parse(rows.value());
+        intents.add(
+            intent.toBuilder().setOpenedMillis(view.pastMillis(intent.getOpenedMillis())).build());
       }
     }
     return intents;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.cadastre.client.AttributeChanges;
 import io.cadastre.client.MetadataClient;
 import io.cadastre.journal.backup.DirectoryFiles;
+import io.cadastre.journal.backup.Era;
 import io.cadastre.journal.backup.LogArchive;
 import io.cadastre.journal.backup.LogFile;
 import io.cadastre.journal.backup.LogRun;
@@ -179,8 +180,8 @@ class LogArchiverTest {
     UUID group = UUID.randomUUID();
     LogArchive archive = new LogArchive(new DirectoryFiles(root), group + "/");
     ArchivedEntry lost = ArchivedEntry.newBuilder().setTerm(77).setIndex(last).build();
-    archive.write(List.of(lost), last, 1_000);
-    archive.write(List.of(), last + 1, 2_000);
+    archive.write(List.of(lost), last, 1_000, Era.FIRST);
+    archive.write(List.of(), last + 1, 2_000, Era.FIRST);
     Repositories.Place place = new Repositories.Place(root.toString(), Map.of());
     try (TestMaster master = TestMaster.in(directory.resolve("master")).start();
         Repositories repositories =

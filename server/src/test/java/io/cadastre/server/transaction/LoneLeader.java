@@ -95,7 +95,7 @@ final class LoneLeader implements AutoCloseable {
                 LoneLeader::halt),
             clock,
             new InodeIdAllocator(InodeRow.ROOT_ID + 1),
-            new OperationTable(TimeUnit.HOURS.toMillis(1), () -> {}),
+            new OperationTable(TimeUnit.HOURS.toMillis(1), 0, () -> {}),
             new BackPressure(TimeSource.system(), new Metrics()),
             new KeyHistory(KeyHistory.MAX_BYTES, TimeSource.system(), new Metrics()));
     JournalRecord init =

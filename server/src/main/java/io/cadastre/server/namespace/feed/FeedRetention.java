@@ -1,10 +1,10 @@
 package io.cadastre.server.namespace.feed;
 
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.apply.FeedRows;
 import io.cadastre.journal.record.proto.FeedOffset;
 import io.cadastre.journal.record.proto.FeedRow;
 import io.cadastre.journal.record.proto.JournalRecord;
-import io.cadastre.journal.store.RowReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -22,7 +22,7 @@ public final class FeedRetention {
 
   private FeedRetention() {}
 
-  public static List<JournalRecord> trims(RowReader view, long nowMillis) {
+  public static List<JournalRecord> trims(AppliedView view, long nowMillis) {
     List<JournalRecord> trims = new ArrayList<>();
     for (FeedRow feed : FeedRows.all(view)) {
       long age = feed.getSettings().getMaxAgeMillis();
@@ -42,15 +42,18 @@ public final class FeedRetention {
   }
 
   private static LongPredicate exceeding(
-      RowReader view, FeedRow feed, long oldestMillis, long maxBytes) {
+      AppliedView view, FeedRow feed, long oldestMillis, long maxBytes) {
     return sequence -> {
       FeedOffset offset = FeedRows.offset(view, feed, sequence);
-      return offset.getMillis() < oldestMillis
+      return view.pastMillis(offset.getMillis()) < oldestMillis
           || feed.getLast().getBytes() - offset.getBytes() >= maxBytes;
     };
   }
 
-  /** A binary search in a range that begins with all of its matches. */
+  /**
+   * A binary search in a range that begins with its matches. After a repair of cluster time, others
+   * may lie between them; those are older than the match that follows them.
+   */
   private static long lastMatch(long first, long last, LongPredicate matches) {
     long low = first;
     long high = last;

@@ -58,7 +58,7 @@ public final class ChangeTrimmer implements LeaderTask {
         if (index > below) {
           below = index;
           count = passed;
-          kept = passed >= tooMany && millis(rows.value()) >= oldest;
+          kept = passed >= tooMany && view.pastMillis(millis(rows.value())) >= oldest;
         }
         passed++;
       }

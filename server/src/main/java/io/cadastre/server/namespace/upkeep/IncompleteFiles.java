@@ -114,7 +114,7 @@ public final class IncompleteFiles implements LeaderTask {
         InodeBody body = InodeRow.body(row);
         if (body.getKind() == InodeKind.FILE
             && body.getIncomplete()
-            && body.getCreatedMillis() <= oldest) {
+            && view.pastMillis(body.getCreatedMillis()) <= oldest) {
           NamespacePath path = path(view, cursor.key());
           if (path != null) {
             expired.add(new Expired(path, body.getId()));

@@ -41,7 +41,7 @@ public final class KeyLeaseExpirer implements LeaderTask {
         RowCursor rows = view.scan(Family.KEY_LEASES, new byte[0], null)) {
       for (; rows.valid() && ends.size() < MAX_LEASES; rows.next()) {
         PutKeyLease lease = LeaseRows.parse(rows.value());
-        if (lease.getRenewedMillis() <= oldest) {
+        if (view.pastMillis(lease.getRenewedMillis()) <= oldest) {
           ends.add(leadership.append(KeyLeases.end(view, lease)));
         }
       }

@@ -58,7 +58,7 @@ public final class LeaseExpirer implements LeaderTask {
       try (RowCursor rows = view.scan(Family.LEASES, new byte[0], null)) {
         for (; rows.valid() && records.size() < MAX_RECORDS; rows.next()) {
           WriteLeaseRow lease = WriteLeaseRow.decode(rows.value());
-          if (lease.writers() > 0 && lease.begunMillis() <= oldest) {
+          if (lease.writers() > 0 && view.pastMillis(lease.begunMillis()) <= oldest) {
             records.addAll(WriteLeases.expire(view, WriteLeaseRow.path(rows.key()), oldest));
           }
         }

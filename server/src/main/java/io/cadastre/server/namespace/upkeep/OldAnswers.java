@@ -9,19 +9,27 @@ import io.cadastre.journal.store.RowCursor;
 import io.cadastre.server.transaction.StoredAnswers;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
 /**
  * Finds what can be removed from the table of stored answers: each client's leading run of old
- * answers, and the watermarks of clients that have been silent for a whole TTL. A watermark never
- * sinks. Rows are ordered by client and sequence, with a client's watermark last.
+ * answers, and the watermarks of silent clients. A watermark never sinks. Rows are ordered by
+ * client and sequence, with a client's watermark last.
  *
  * @param oldestMillis an answer whose id was minted before this cluster time is old
+ * @param latestMillis one whose id was minted after this is old too: a wrong clock has dated it
+ * @param forgottenMillis a watermark from before this cluster time can go
  * @param evictedUpTo an answer stored at or before this state index is old too, if its client is
  *     evicted
  * @param evicted the users whose clients are evicted
  */
-record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted) {
+record OldAnswers(
+    long oldestMillis,
+    long latestMillis,
+    long forgottenMillis,
+    long evictedUpTo,
+    Predicate<String> evicted) {
   /** Clients in one record; about 150 KB. */
   static final int MAX_CLIENTS = 5_000;
 
@@ -45,7 +53,7 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
     long client = KeyLayout.clientOf(rows.key());
     long first = KeyLayout.sequenceOf(rows.key());
     if (first == KeyLayout.WATERMARK) {
-      if (ByteBuffer.wrap(rows.value()).getLong(Long.BYTES) < oldestMillis) {
+      if (watermarkMillis(rows.value()) < forgottenMillis) {
         expire.addForgotten(client);
       }
       rows.next();
@@ -54,6 +62,7 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
     long watermark = watermark(view, client);
     long below = watermark;
     long count = 0;
+    long mintedMillis = 0;
     long upTo =
         evictedUpTo > 0 && evicted.test(StoredAnswers.parse(rows.value()).getUser())
             ? evictedUpTo
@@ -61,9 +70,16 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
     for (; rows.valid() && isOld(rows, client, upTo); rows.next()) {
       below = Math.max(below, KeyLayout.sequenceOf(rows.key()) + 1);
       count++;
+      mintedMillis = Math.max(mintedMillis, mintedMillis(view, rows));
     }
     if (count > 0) {
-      expire.addClientsBuilder().setClient(client).setFrom(first).setBelow(below).setCount(count);
+      expire
+          .addClientsBuilder()
+          .setClient(client)
+          .setFrom(first)
+          .setBelow(below)
+          .setCount(count)
+          .setMintedMillis(mintedMillis);
     }
     rows.seek(KeyLayout.operation(client, KeyLayout.WATERMARK));
     if (rows.valid() && KeyLayout.clientOf(rows.key()) == client) {
@@ -79,7 +95,44 @@ record OldAnswers(long oldestMillis, long evictedUpTo, Predicate<String> evicted
     OperationAnswer answer = StoredAnswers.parse(rows.value());
     // A row below the watermark is that of a change which has outlasted the client's later calls.
     // Its caller may not have the answer yet.
-    return answer.getMintedMillis() < oldestMillis || answer.getStateIndex() <= upTo;
+    return answer.getMintedMillis() < oldestMillis
+        || answer.getMintedMillis() > latestMillis
+        || answer.getStateIndex() <= upTo;
+  }
+
+  /** When an answer's id was minted. 0 if time was never set back, which makes that irrelevant. */
+  static long mintedMillis(AppliedView view, RowCursor answer) {
+    return view.timeRepairs().index() == 0
+        ? 0
+        : StoredAnswers.parse(answer.value()).getMintedMillis();
+  }
+
+  /**
+   * The time before which watermarks can go: they are older than the TTL, and not among the newest
+   * of those.
+   *
+   * @param kept how many stay although they are older than the TTL
+   */
+  static long forgottenMillis(AppliedView view, long oldestMillis, int kept) {
+    PriorityQueue<Long> newest = new PriorityQueue<>();
+    try (RowCursor rows = view.scan(Family.OPERATIONS, new byte[0], null)) {
+      while (rows.valid()) {
+        if (KeyLayout.sequenceOf(rows.key()) != KeyLayout.WATERMARK) {
+          rows.seek(KeyLayout.operation(KeyLayout.clientOf(rows.key()), KeyLayout.WATERMARK));
+          continue;
+        }
+        long millis = watermarkMillis(rows.value());
+        if (millis < oldestMillis && newest.add(millis) && newest.size() > kept) {
+          newest.remove();
+        }
+        rows.next();
+      }
+    }
+    return newest.isEmpty() ? oldestMillis : newest.element();
+  }
+
+  private static long watermarkMillis(byte[] row) {
+    return ByteBuffer.wrap(row).getLong(Long.BYTES);
   }
 
   /** The sequence below which a client's ids are refused; 0 if there is none. */

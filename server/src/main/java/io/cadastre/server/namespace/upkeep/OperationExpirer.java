@@ -29,6 +29,13 @@ public final class OperationExpirer implements LeaderTask {
    */
   private static final long MIN_RETENTION_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
+  /**
+   * Watermarks that stay beyond their TTL. If cluster time is set back, their ids become young
+   * enough again, and only the watermarks refuse them.
+   */
+  private static final int SILENT_CLIENTS = 10_000;
+
+  private final int silentClients;
   private final long lifeMillis;
   private final long maxAnswers;
 
@@ -39,6 +46,11 @@ public final class OperationExpirer implements LeaderTask {
    * @param maxAnswers above this many, answers are removed before their TTL ends
    */
   public OperationExpirer(long lifeMillis, long maxAnswers) {
+    this(lifeMillis, maxAnswers, SILENT_CLIENTS);
+  }
+
+  OperationExpirer(long lifeMillis, long maxAnswers, int silentClients) {
+    this.silentClients = silentClients;
     this.lifeMillis = lifeMillis;
     this.maxAnswers = maxAnswers;
   }
@@ -54,6 +66,10 @@ public final class OperationExpirer implements LeaderTask {
     // Use separate records, planned after those above. A client that was in both would be counted
     // twice, and its watermark might decrease again.
     long now = leadership.clock().millis();
+    if (!scans.isEmpty() && now < scans.lastKey()) {
+      // Cluster time was set back.
+      scans.clear();
+    }
     if (scans.isEmpty() || now - scans.lastKey() >= SCAN_PERIOD_MILLIS) {
       removeOld(leadership, now);
     }
@@ -70,12 +86,7 @@ public final class OperationExpirer implements LeaderTask {
         // refusal must not be reused either.
         long from = OldAnswers.watermark(view, client.getKey());
         if (from < client.getValue()) {
-          expire
-              .addClientsBuilder()
-              .setClient(client.getKey())
-              .setFrom(from)
-              .setBelow(client.getValue())
-              .setCount(count(view, client.getKey(), from, client.getValue()));
+          expire.addClients(removal(view, client.getKey(), from, client.getValue()));
         }
       }
       if (expire.getClientsCount() == OldAnswers.MAX_CLIENTS) {
@@ -106,10 +117,13 @@ public final class OperationExpirer implements LeaderTask {
       if (oldEnough != null) {
         scans.headMap(oldEnough.getKey()).clear();
       }
-      return oldEnough == null || view.operationCount() <= maxAnswers
-          ? new OldAnswers(oldestMillis, 0, user -> false)
-          : new OldAnswers(
-              oldestMillis, oldEnough.getValue(), AnswerShares.usersOverShare(view, maxAnswers));
+      boolean evicts = oldEnough != null && view.operationCount() > maxAnswers;
+      return new OldAnswers(
+          oldestMillis,
+          view.timeRepairs().index() == 0 ? Long.MAX_VALUE : nowMillis + lifeMillis,
+          OldAnswers.forgottenMillis(view, oldestMillis, silentClients),
+          evicts ? oldEnough.getValue() : 0,
+          evicts ? AnswerShares.usersOverShare(view, maxAnswers) : user -> false);
     }
   }
 
@@ -120,8 +134,10 @@ public final class OperationExpirer implements LeaderTask {
     }
   }
 
-  private static long count(AppliedView view, long client, long from, long below) {
+  private static ExpireOperations.Client removal(
+      AppliedView view, long client, long from, long below) {
     long count = 0;
+    long mintedMillis = 0;
     try (RowCursor rows =
         view.scan(
             Family.OPERATIONS,
@@ -129,8 +145,15 @@ public final class OperationExpirer implements LeaderTask {
             KeyLayout.operation(client, below))) {
       for (; rows.valid(); rows.next()) {
         count++;
+        mintedMillis = Math.max(mintedMillis, OldAnswers.mintedMillis(view, rows));
       }
     }
-    return count;
+    return ExpireOperations.Client.newBuilder()
+        .setClient(client)
+        .setFrom(from)
+        .setBelow(below)
+        .setCount(count)
+        .setMintedMillis(mintedMillis)
+        .build();
   }
 }

@@ -157,8 +157,17 @@ final class EventReader implements LeaderTask, AutoCloseable {
   /** The position up to which earlier leaders have read the events. */
   private PutEventSource stored(Leadership leadership) {
     try (AppliedView view = leadership.view()) {
-      return EventRows.find(view, source)
-          .orElse(PutEventSource.newBuilder().setName(source).build());
+      PutEventSource row =
+          EventRows.find(view, source).orElse(PutEventSource.newBuilder().setName(source).build());
+      return row.toBuilder()
+          .setClusterMillis(view.pastMillis(row.getClusterMillis()))
+          .setGapMillis(view.pastMillis(row.getGapMillis()))
+          .setProblemMillis(view.pastMillis(row.getProblemMillis()))
+          .setComparedMillis(view.pastMillis(row.getComparedMillis()))
+          .setDeliveredMillis(view.pastMillis(row.getDeliveredMillis()))
+          .setEvidenceMillis(view.pastMillis(row.getEvidenceMillis()))
+          .setSuspectMillis(view.pastMillis(row.getSuspectMillis()))
+          .build();
     }
   }
 

@@ -73,7 +73,7 @@ public final class DueAncestors {
         }
         above = above.and(Overrides.ofSubtree(state));
         parent = state;
-        if (isCompared(directory, since, way.interval(), nowMillis)) {
+        if (isCompared(view, directory, since, way.interval(), nowMillis)) {
           continue;
         }
         if (!mayHaveOwners.test(mount)) {
@@ -109,7 +109,8 @@ public final class DueAncestors {
         : Overrides.ofEntries(parent);
   }
 
-  private boolean isCompared(DirectoryEntry directory, long since, long interval, long nowMillis) {
+  private boolean isCompared(
+      AppliedView view, DirectoryEntry directory, long since, long interval, long nowMillis) {
     if (interval < 0 && since == 0) {
       return true;
     }
@@ -117,6 +118,7 @@ public final class DueAncestors {
     return last != null
         && last.index() >= since
         && interval != 0
+        && (interval < 0 || last.index() >= view.timeRepairs().index())
         && (interval < 0 || nowMillis - last.millis() < interval)
         && directory.access().equals(last.access());
   }

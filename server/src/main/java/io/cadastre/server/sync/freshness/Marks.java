@@ -156,6 +156,13 @@ public final class Marks {
           : this;
     }
 
+    /** The age of a comparison from before cluster time was set back is unknown. */
+    private Covering withoutTimeBefore(long repairIndex) {
+      return index < repairIndex && millis > OLDEST_MILLIS
+          ? new Covering(OLDEST_MILLIS, index, completeIndex, depth, level)
+          : this;
+    }
+
     private Covering withInvalid(Invalid what, long from) {
       return new Covering(millis, index, completeIndex, depth, level, what, outdated, from);
     }
@@ -669,7 +676,7 @@ public final class Marks {
     MarkBuffer.Mark waiting = marks == null ? null : marks.find(view, id, depth);
 
     return waiting == null || waiting.index() < journaled.index()
-        ? journaled
+        ? journaled.withoutTimeBefore(view.timeRepairs().index())
         : new Covering(
             waiting.millis(),
             waiting.index(),

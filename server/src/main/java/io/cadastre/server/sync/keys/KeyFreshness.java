@@ -71,6 +71,7 @@ public record KeyFreshness(
     }
     if (verdict.isFresh()
         && mark.getStateIndex() >= Math.max(row.getChangedIndex(), outdatedIndex(read))
+        && mark.getStateIndex() >= view.timeRepairs().index()
         && mark.getMillis() >= verdict.state().comparedMillis()
         && matchesRows(mark, directory)) {
       return new State(

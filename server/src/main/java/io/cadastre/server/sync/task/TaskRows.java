@@ -6,13 +6,13 @@ import io.cadastre.core.api.proto.RestoreState;
 import io.cadastre.core.api.proto.SyncFailure;
 import io.cadastre.core.error.ErrorCode;
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.record.proto.PutTask;
 import io.cadastre.journal.record.proto.TaskCounts;
 import io.cadastre.journal.record.proto.TaskFailure;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.KeyLayout;
 import io.cadastre.journal.store.RowCursor;
-import io.cadastre.journal.store.RowReader;
 import io.cadastre.server.sync.run.SyncProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,11 +33,11 @@ public final class TaskRows {
   private TaskRows() {}
 
   /** All rows, by id. */
-  public static List<PutTask> all(RowReader store) {
+  public static List<PutTask> all(AppliedView view) {
     List<PutTask> tasks = new ArrayList<>();
-    try (RowCursor rows = store.scan(Family.TASKS, new byte[0], null)) {
+    try (RowCursor rows = view.scan(Family.TASKS, new byte[0], null)) {
       for (; rows.valid(); rows.next()) {
-        tasks.add(parse(rows.value()));
+        tasks.add(dated(view, parse(rows.value())));
       }
     }
     return tasks;
@@ -48,8 +48,8 @@ public final class TaskRows {
    *
    * @throws MetadataException BUSY if too many have not ended
    */
-  public static long nextId(RowReader store) {
-    List<PutTask> tasks = all(store);
+  public static long nextId(AppliedView view) {
+    List<PutTask> tasks = all(view);
     if (tasks.stream().filter(TaskRows::isOpen).count() >= MAX_OPEN) {
       throw new MetadataException(
           ErrorCode.BUSY, "Too many background tasks are queued; try again later");
@@ -62,16 +62,24 @@ public final class TaskRows {
    *
    * @throws MetadataException NOT_FOUND
    */
-  public static PutTask require(RowReader store, long taskId) {
-    return find(store, taskId)
+  public static PutTask require(AppliedView view, long taskId) {
+    return find(view, taskId)
         .orElseThrow(
             () ->
                 new MetadataException(
                     ErrorCode.NOT_FOUND, "There is no background load with the id " + taskId));
   }
 
-  static Optional<PutTask> find(RowReader store, long taskId) {
-    return Optional.ofNullable(store.get(Family.TASKS, KeyLayout.id(taskId))).map(TaskRows::parse);
+  static Optional<PutTask> find(AppliedView view, long taskId) {
+    return Optional.ofNullable(view.get(Family.TASKS, KeyLayout.id(taskId)))
+        .map(row -> dated(view, parse(row)));
+  }
+
+  private static PutTask dated(AppliedView view, PutTask task) {
+    return task.toBuilder()
+        .setStartMillis(view.pastMillis(task.getStartMillis()))
+        .setEndedMillis(view.pastMillis(task.getEndedMillis()))
+        .build();
   }
 
   /** Whether it has not ended. */

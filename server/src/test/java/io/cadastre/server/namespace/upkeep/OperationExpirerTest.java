@@ -89,6 +89,26 @@ class OperationExpirerTest {
     }
   }
 
+  @Test
+  void onlyTheNewestWatermarksOutlastTheirTtl(@TempDir Path directory) throws Exception {
+    ManualTimeSource time = new ManualTimeSource();
+    try (LeadershipOfOne leader = new LeadershipOfOne(directory, time)) {
+      Leadership leadership = leader.leadership();
+      OperationExpirer expirer = new OperationExpirer(LIFE_MILLIS, 100, 2);
+      for (int client = 5; client >= 1; client--) {
+        store(leadership, client, 1, leadership.clock().millis()).join();
+        time.advance(Duration.ofMillis(2 * LIFE_MILLIS));
+        expirer.runOnce(leadership);
+      }
+
+      try (AppliedView view = leadership.view()) {
+        assertThat(List.of(1, 2, 3, 4, 5))
+            .filteredOn(client -> OldAnswers.watermark(view, client) > 0)
+            .containsExactly(1, 2, 3);
+      }
+    }
+  }
+
   private static CompletableFuture<Void> store(
       Leadership leadership, long client, long sequence, long mintedMillis) {
     return store(leadership, "", client, sequence, mintedMillis);

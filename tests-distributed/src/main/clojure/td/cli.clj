@@ -12,6 +12,7 @@
             [td.members :as members]
             [td.nemesis :as nemesis]
             [td.outside-writer :as outside-writer]
+            [td.partial-failures :as partial-failures]
             [td.proof :as proof]
             [td.reads :as reads]
             [td.rolling-restart :as rolling-restart]
@@ -25,10 +26,11 @@
 scripts/jepsen proof NAME [--small]     leader-kills, power-cut, leader-pauses, linearizable-reads, members, rolling-restart,
                                         feed, late-delivery or outside-writer with --runs N and --seconds N, or upgrade
                                         with --release DIR, the installation of an earlier release
+scripts/jepsen --own-network proof partial-failures     see `scripts/check --help partial-failures`
 
   --workload W     mixed, register, set, http, or anywhere: reads at random masters, with --concurrency 40 (mixed)
-  --fault F        none, kill-leader, kill-all, pause-leader, pause-follower, power-cut, late-delivery, cut-off or
-                   cut-off-clients (kill-leader); the last two by `scripts/jepsen --own-network run ...`, as root.
+  --fault F        none, kill-leader, kill-all, pause-leader, pause-follower, power-cut, transfer, late-delivery,
+                   cut-off or cut-off-clients (kill-leader); the last two by `scripts/jepsen --own-network run ...`, as root.
                    Several, separated by commas, take turns; late-delivery lasts throughout and needs --workload http
   --times N        faults (5)
   --rate N         operations per second, about (400)
@@ -43,7 +45,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 (def ^:private defaults
   {:workload "mixed" :fault "kill-leader" :times 5 :rate 400 :concurrency 16 :base-port 23000})
 
-(def ^:private numbers #{:times :rate :concurrency :seed :base-port :runs :seconds})
+(def ^:private numbers #{:times :rate :concurrency :seed :base-port :runs :seconds :masters :release-masters :patience})
 
 (def ^:private faults
   "One turn of each fault."
@@ -52,6 +54,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
    "kill-leader" [{:f :kill-leader} (gen/sleep 1) {:f :restart} (gen/sleep 2)]
    "kill-all" [{:f :kill-all} {:f :restart} (gen/sleep 3)]
    "power-cut" [{:f :power-cut} {:f :restart} (gen/sleep 3)]
+   "transfer" [{:f :transfer} (gen/sleep 2)]
    "pause-leader" [{:f :pause-leader :value 4} (gen/sleep 3)]
    "pause-follower" [{:f :pause-follower :value 4} (gen/sleep 3)]
    "cut-off" (mapcat (fn [lost] [{:f :cut-off :value {:lost lost :seconds 6}} (gen/sleep 3)]) [:both :sent :received])
@@ -63,10 +66,12 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 
 (defn- checked [{:keys [workload] :as options}]
   (let [unknown (first (remove faults (fault-names options)))
-        too-small (first (filter #(< (get options % 1) 1) [:runs :seconds]))]
+        too-small (first (filter #(< (get options % 1) 1) [:runs :seconds :release-masters :patience]))
+        problem (when (= "partial-failures" (:name options)) (partial-failures/usage-error options))]
     (cond
       unknown {:error (str "unknown fault '" unknown "'")}
       too-small {:error (str "--" (name too-small) " must be at least 1")}
+      problem {:error problem}
       (and (fault? options "late-delivery") (not= "http" workload)) {:error "--fault late-delivery needs --workload http"}
       :else options)))
 
@@ -81,7 +86,7 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
       (let [k (keyword (subs argument 2))
             value (first more)]
         (cond
-          (not (contains? (into #{:workload :fault :dir :release} numbers) k)) {:error (str "unknown option " argument)}
+          (not (contains? (into #{:workload :fault :faults :targets :dir :release} numbers) k)) {:error (str "unknown option " argument)}
           (nil? value) {:error (str argument " needs a value")}
           (numbers k) (if-let [n (parse-long value)]
                         (recur (rest more) (assoc options k n))
@@ -94,7 +99,8 @@ Exit codes: 0 as it must be, 1 not so, 2 usage, 77 skipped for want of what the 
 (def ^:private proofs (assoc proof/proofs "linearizable-reads" reads/linearizable-reads "members" members/members
                               "rolling-restart" rolling-restart/rolling-restart
                               "upgrade" rolling-restart/upgrade "late-delivery" late-delivery/late-delivery
-                              "outside-writer" outside-writer/outside-writer "feed" feed/feed))
+                              "outside-writer" outside-writer/outside-writer "feed" feed/feed
+                              "partial-failures" partial-failures/partial-failures))
 
 (defn- completed [options]
   (merge {:seed (mod (System/nanoTime) 1000000)

@@ -40,6 +40,7 @@
      :host host
      :dir home
      :disk disk-dir
+     :logs (io/file home "logs")
      :storage (io/file disk-dir "storage")
      :conf (io/file home "master.properties")
      :armed (io/file home "armed")
@@ -64,23 +65,28 @@
   the others are to join it later), :base-port, :properties (of every master),
   :class-path, :first-class-path (of their first start: an earlier release),
   :java-options, :environment (of the processes), :disk (:dir, or :loop for a file system of its own per node,
-  which needs root), :networks? (one for each node, see td.net), :failpoints (names of those that `arm!` may be called with)."
-  [{:keys [dir masters beginners base-port properties class-path first-class-path java-options disk networks? environment failpoints]
-    :or {masters 3 base-port 23000 disk :dir}}]
+  which needs root), :log-disk? (another one for its logs), :networks? (one for each node, see td.net),
+  :failpoints (names of those that `arm!` may be called with), :customize (a function of a node that may add :wrapper, the words
+  before its command, further :java-options and :environment, and the :installation that it runs)."
+  [{:keys [dir masters beginners base-port properties class-path first-class-path java-options disk log-disk? networks? environment
+           failpoints customize]
+    :or {masters 3 base-port 23000 disk :dir customize identity}}]
   (let [dir (.getAbsoluteFile (io/file dir))
         nodes (into (sorted-map)
                     (for [place (range 1 (inc masters))
                           :let [n (node dir networks? place (+ base-port (* 10 (dec place))))]]
-                      [(:name n) n]))
+                      [(:name n) (customize n)]))
         first-ones (take (or beginners masters) (vals nodes))
         cluster-id (UUID/randomUUID)]
     (doseq [{:keys [name ^File storage conf ^File armed] :as n} (vals nodes)
             :let [begins? (some #{n} first-ones)]]
-      (.mkdirs (io/file (:dir n) "logs"))
+      (.mkdirs ^File (:logs n))
       (.mkdirs armed)
       (.mkdirs ^File (:disk n))
       (when (= :loop disk)
         (disk/make! (io/file (:dir n) "disk.img") (:disk n)))
+      (when log-disk?
+        (disk/make! (io/file (:dir n) "logs.img") (:logs n)))
       (format! {:id cluster-id} n (not begins?))
       (properties! conf (merge {"cadastre.master.name" name
                                 "cadastre.master.storage.dir" (.getPath storage)
@@ -111,18 +117,20 @@
 (defn- wipe! [^File dir]
   (doseq [^File file (reverse (file-seq dir))] (.delete file)))
 
-(defn- command [{:keys [class-path java-options]} {:keys [name conf dir] :as n}]
+(defn- command [{:keys [class-path java-options]} {:keys [name conf dir wrapper installation] :as n}]
   (concat (net/entering n)
+          wrapper
           [(str (System/getProperty "java.home") "/bin/java")]
           java-options
-          (when (= class-path installation/class-path) @installation/archive-options)
+          (:java-options n)
+          (when (and (not installation) (= class-path installation/class-path)) @installation/archive-options)
           ["-Dfile.encoding=UTF-8"
            "-Dsun.jnu.encoding=UTF-8"
            (str "-Djava.io.tmpdir=" (io/file dir "tmp"))
            (str "-Dcadastre.logs.dir=" (io/file dir "logs"))
            (str "-Dcadastre.node=" name)
-           (installation/log-option)
-           "-cp" class-path
+           (if installation (installation/log-option (io/file installation "conf" "log4j2.xml")) (installation/log-option))
+           "-cp" (if installation (str installation "/lib/*:" installation "/lib/ufs/local/*") class-path)
            "io.cadastre.server.bootstrap.ServerMain" "--conf" (str conf)]))
 
 (defn started
@@ -144,7 +152,7 @@
                   (.directory dir)
                   (.redirectErrorStream true)
                   (.redirectOutput (java.lang.ProcessBuilder$Redirect/appendTo out)))]
-    (.putAll (.environment builder) (merge {"LC_ALL" "C.UTF-8"} (:environment cluster)))
+    (.putAll (.environment builder) (merge {"LC_ALL" "C.UTF-8"} (:environment cluster) (:environment n)))
     (reset! process (.start builder))
     (spit (io/file dir "pid") (.pid ^Process @process))
     (log/info "started" name "pid" (.pid ^Process @process))))
@@ -302,11 +310,13 @@
   (run! #(start! (update cluster :class-path (fn [own] (or first-class-path own))) (nodes %)) beginners))
 
 (defn dispose!
-  "Kills what runs, unmounts what is mounted, and removes the networks."
+  "Thaws what is frozen, kills what runs, unmounts what is mounted, and removes the networks."
   [cluster]
+  ;; A process that waits for a frozen volume cannot be killed.
+  (run! disk/thaw! (mapcat (juxt :disk :logs) (vals (:nodes cluster))))
   (doseq [n (vals (:nodes cluster))]
     (try (kill! n) (catch Exception e (log/warn "cannot kill" (:name n) e))))
-  (when (= :loop (:disk cluster))
-    (doseq [n (vals (:nodes cluster))]
-      (try (disk/unmount! (:disk n)) (catch Exception e (log/warn "cannot unmount" (:disk n) e)))))
+  (doseq [n (vals (:nodes cluster))
+          [unmount! dir] [[disk/unmount! (:disk n)] [disk/unmount-keeping! (:logs n)]]]
+    (try (unmount! dir) (catch Exception e (log/warn "cannot unmount" dir e))))
   (when (:networks? cluster) (net/remove! (vals (:nodes cluster)))))

@@ -18,8 +18,9 @@
     (entries #(str/starts-with? % (str libraries "/")))
     own-class-path))
 
-(defn log-option []
-  (str "-Dlog4j2.configurationFile=" (System/getProperty "td.log4j2" "conf/log4j2.xml")))
+(defn log-option
+  ([] (log-option (System/getProperty "td.log4j2" "conf/log4j2.xml")))
+  ([file] (str "-Dlog4j2.configurationFile=" file)))
 
 (def archive-options
   "A delay of the JVM options for the archive that `cadastre local start` uses too. It halves the CPU time of a start."

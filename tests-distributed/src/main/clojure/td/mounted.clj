@@ -20,7 +20,9 @@
 
 (def mount-point "/data")
 
-(defn- directory ^File [test] (io/file (:dir test) "store"))
+(defn filer "The directory that contains the store, and nothing else." ^File [test] (.getAbsoluteFile (io/file (:dir test) "filer")))
+
+(defn- directory ^File [test] (io/file (filer test) "store"))
 
 (defn in-store
   "The store's file for a path below the mount point."

@@ -18,6 +18,7 @@
     :wipe           a master loses its disk and comes back with an empty one
     :change         members come, go, or get or lose their vote; see td.membership
     :roll           all masters are restarted one after the other by scripts/roll
+    :transfer       the leader hands over to the master in :value, or else to the next one
     :await-writes   waits until the cluster has applied some more entries, or with a :value, until it has reached that index
     :stop-load      ends td.generator/until-stopped"
   (:require [td.cluster :as cluster]
@@ -26,7 +27,9 @@
             [td.membership :as membership]
             [td.net :as net]
             [td.proxy :as proxy]
-            [td.roll :as roll]))
+            [td.roll :as roll])
+  (:import (io.cadastre.client MetadataClient)
+           (io.cadastre.core.error MetadataException)))
 
 (defn- nodes [test] (vals (cluster/started (:cluster test))))
 
@@ -47,6 +50,18 @@
   (let [target (or index (+ (newest-index test) some-entries))]
     (cluster/await-true "writes" cluster/hang-s #(newest-index test) #(>= (newest-index test) target))
     {:index target}))
+
+(defn transfer! [test to]
+  (let [from (:name (leading test))
+        to (or to (second (drop-while #(not= from %) (cycle (map :name (nodes test))))))]
+    ;; A transfer is abandoned after an election timeout, which a busy host may exceed.
+    (cluster/await-true (str "the transfer to " to) cluster/hang-s
+                        #(try (.transferLeadership (.admin ^MetadataClient (:admin test)) to)
+                              true
+                              (catch MetadataException e
+                                (when-not (.retryable (.code e)) (throw e))
+                                (log/warn "The transfer is repeated:" (.getMessage e)))))
+    {:from from :to to}))
 
 (def ^:private failpoint-exit-code 71)
 
@@ -137,6 +152,7 @@
                               :wipe (membership/wipe! test value)
                               :change (membership/change! test cluster/hang-s value)
                               :roll (roll/roll! test)
+                              :transfer (transfer! test value)
                               :await-writes (await-writes test value)
                               :stop-load value))
     (catch Exception e

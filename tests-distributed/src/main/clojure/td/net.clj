@@ -9,6 +9,7 @@
   Proxies between the masters would not do. All masters know each other by the same addresses, those in the Raft configuration,
   so a proxy could not tell who sends; and it would take from a sender, and acknowledge, what never arrives."
   (:require [clojure.java.io :as io]
+            [clojure.string :as str]
             [td.shell :refer [sh sh!]])
   (:import (java.io File)))
 
@@ -47,6 +48,15 @@
 
 (defn heal! [pairs]
   (doseq [[from to] pairs] (direct! from to (hardware (:place to)))))
+
+(defn block-ports!
+  "Drops the packets that arrive for these TCP ports of a master, on open connections too. Returns a function that ends that."
+  [where ports]
+  (assert (:network where) "nftables may change only a network of this run")
+  (let [nft! #(apply sh! (concat (entering where) ["nft" %]))]
+    (nft! (str "add table inet td; add chain inet td in { type filter hook input priority 0; }; "
+               "add rule inet td in tcp dport { " (str/join ", " ports) " } drop"))
+    #(nft! "delete table inet td")))
 
 (defn remove! "Ends these networks, or what there is of them: the next test of the run makes its own." [places]
   (doseq [{:keys [place network]} places]

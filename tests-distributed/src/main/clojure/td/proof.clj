@@ -131,7 +131,7 @@
   (mapcat (fn [i] (if (= 3 (mod i 4)) ["store-change-done" (nth other-points (mod (quot i 4) 3))] ["store-change-done"]))
           (range kills)))
 
-(defn- await-settled
+(defn await-settled
   "Waits until no master knows a store change that a killed leader left open."
   [test]
   (cluster/await-true "open store changes to be settled" cluster/hang-s

@@ -1,7 +1,9 @@
 (ns td.shell
   "Commands of this machine."
-  (:require [clojure.string :as str])
-  (:import (java.util.concurrent TimeUnit)))
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str])
+  (:import (java.io File)
+           (java.util.concurrent TimeUnit)))
 
 (defn sh "[exit-code output] of a command that takes at most a minute." [& words]
   (let [process (.start (doto (ProcessBuilder. ^java.util.List (mapv str words)) (.redirectErrorStream true)))
@@ -16,3 +18,13 @@
     (when-not (zero? code)
       (throw (IllegalStateException. (str (str/join " " words) ": exit code " code ": " out))))
     out))
+
+(defn library!
+  "Compiles C source to a library for LD_PRELOAD in this directory. Returns its path."
+  [^File dir name text]
+  (.mkdirs dir)
+  (let [source (io/file dir (str name ".c"))
+        library (io/file dir (str name ".so"))]
+    (spit source text)
+    (sh! "cc" "-shared" "-fPIC" "-O" "-o" library source "-ldl")
+    (.getAbsolutePath library)))

@@ -52,6 +52,13 @@
     :list (assoc event :answer (into {} (for [[k inode] answer] [k (change event (if recursive? k (str path "/" k)) inode)])))
     event))
 
+(defn allow-anywhere
+  "The history in which all directories of a mount are marked :maybe-synced?, for runs in which its store fails."
+  [mount-point history]
+  (let [mark (fn [_ path inode]
+               (cond-> inode (and (= :dir (:kind inode)) (region-of [mount-point] path)) (assoc :maybe-synced? true)))]
+    (mapv #(update-inodes mark %) history)))
+
 (defn allow
   "The history in which the directories that a sync may have updated are marked :maybe-synced?; see td.replay.
   regions: the paths of disjoint subtrees that were loaded before the run."

@@ -128,6 +128,29 @@
               :errors checker/errors
               :stats checker/stats}})
 
+;; ---- both: `mixed`, while other threads make and delete directories on a writable mount
+
+(defn- directory-on-mount [_ ctx]
+  (let [random (gen/rand-at ctx)
+        contended (str tree "/e" (gen/rand-in random 6))]
+    (case (gen/rand-in random 4)
+      (0 1) {:f :mkdir :value {:path (str unique "/u" (:n ctx))}}
+      2 {:f :mkdir :value {:path contended}}
+      3 {:f :delete :value {:path contended}})))
+
+(defn both
+  "The first `mount-writers` threads make 15 calls a second on the mount, and the others 50 outside it."
+  [mount-writers]
+  (let [mount-writer? #(and (number? %) (< % mount-writers))]
+    (-> (mixed)
+        (assoc :before #(mounted/mount! % [tree unique])
+               :load (gen/any (gen/on-threads mount-writer? (gen/stagger 1/15 directory-on-mount))
+                              (gen/on-threads (complement mount-writer?) (gen/stagger 1/50 mixed-load)))
+               :paced? true)
+        (update :checkers assoc
+                :replay (fn [test history] (checker/replayed test (syncs/allow-anywhere mounted/mount-point history)))
+                :store checker/store-agrees))))
+
 ;; ---- register: one attempt per operation, compare and set, a few keys at a time
 ;;
 ;; Few clients at one key and more reads than writes: what overlaps with everything is linearizable however wrong it is.

@@ -1,0 +1,151 @@
+(ns td.partial-faults
+  "Faults that break a part of a master while its process keeps running. td.partial-nemesis applies them, and td.partial-checker
+  judges them. A fault is a map:
+
+    :prepare!   optional: a function of (test, node), called while all masters are intact
+    :break!     a function of (test, node) that injects the fault, and returns a function that ends it
+    :slow?      masters need long to notice it, so writes may pause for a minute
+    :store?     it affects the mount, so only writes on the mount count
+    :throttles? some writes succeed meanwhile, so only fast ones count
+    :halts?     a master may halt by design
+    :corrupts?  the master must be rebuilt afterwards
+    :lead?      it does harm once the master is elected, so the nemesis tries to bring that about
+    :flood?     it does harm once the queue of the audit log is full, so the nemesis fills that queue
+    :optional?  it runs only if it is named"
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str]
+            [td.clock :as clock]
+            [td.cluster :as cluster]
+            [td.debugger :as debugger]
+            [td.disk :as disk]
+            [td.log :as log]
+            [td.mounted :as mounted]
+            [td.net :as net]
+            [td.shell :refer [sh sh!]])
+  (:import (io.cadastre.client MetadataClient)
+           (java.io File)))
+
+;; ---- what the masters and the machine need
+
+(def ^:private wrapper
+  "A master gets its own mounts, and obeys file modes although it runs as root."
+  ["unshare" "--mount" "--propagation" "slave" "setpriv" "--bounding-set" "-dac_override,-dac_read_search"])
+
+(defn equip!
+  "Returns the :customize function of td.cluster/create! for masters that can have all these faults."
+  [dir]
+  (assert (Boolean/getBoolean "td.own.network") "the run needs its own mount namespace")
+  ;; When the harness unmounts a volume, the masters' namespaces must release it too.
+  (sh! "mount" "--make-rshared" "/")
+  (let [library (clock/build! (io/file dir))]
+    #(assoc % :wrapper wrapper :java-options [(debugger/java-option %)] :environment (clock/environment! library %))))
+
+(defn unavailable
+  "Why these faults cannot be injected here, or nil if they can."
+  []
+  (or (net/unavailable)
+      (disk/unavailable)
+      (try
+        (run! #(sh! % "--version") ["fsfreeze" "fallocate" "prlimit" "setsid"])
+        (sh! "unshare" "--net" "nft" "add table inet td")
+        (apply sh! (concat wrapper ["cat" (.getAbsolutePath (io/file "pom.xml"))]))
+        nil
+        (catch Exception e (.getMessage e)))))
+
+;; ---- disks
+
+(defn- freeze [volumes & [seconds]]
+  (fn [_ node]
+    (run! #(disk/freeze! (node %) seconds) volumes)
+    #(run! (comp disk/thaw! node) volumes)))
+
+(defn- io-errors [_ node]
+  (disk/cut-off! [(:disk node)])
+  (fn []
+    (cluster/kill! node)
+    (disk/remount! (:disk node))))
+
+(defn- corrupt
+  "A master reads its files again when it starts, so it is killed. `choose` selects one of the files in the subdirectory."
+  [node subdirectory pattern choose]
+  (cluster/kill! node)
+  (let [file (choose (filter #(re-matches pattern (.getName ^File %)) (file-seq (io/file (:storage node) subdirectory))))
+        restore! (disk/corrupt! (:disk node) file)]
+    (log/info "corrupted" (str file))
+    (fn []
+      (cluster/kill! node)
+      (restore!))))
+
+(defn- corrupt-log [_ node]
+  (let [first-index #(parse-long (re-find #"\d+" (.getName ^File %)))]
+    ;; The newest segment that has entries. The rest of a segment is zeros.
+    (corrupt node "raft" #"log_(inprogress_\d+|\d+-\d+)"
+             (fn [files]
+               (->> (sort-by first-index > files)
+                    (filter #(with-open [in (io/input-stream %)] (some (complement zero?) (drop 200 (.readNBytes in 300)))))
+                    first)))))
+
+(defn- flush-store
+  "A snapshot makes the inode store write its SST files."
+  [{:keys [^MetadataClient admin]} node]
+  (.checkpoint (.admin admin) (:rpc node)))
+
+(defn- corrupt-sst [_ node]
+  (corrupt node "store" #"\d+\.sst" #(apply max-key (fn [^File file] (.length file)) %)))
+
+;; ---- processes
+
+(defn- pid [node] (.pid ^Process @(:process node)))
+
+(defn- change-process!
+  "Runs a command that changes a master's process. Returns a function that runs `undo`, unless that process has ended."
+  [node command undo]
+  (let [^Process process @(:process node)]
+    (apply sh! command)
+    #(let [[code out] (when (.isAlive process) (apply sh undo))]
+       (when (and code (not (zero? code)) (.isAlive process))
+         (throw (IllegalStateException. (str (str/join " " undo) ": " out)))))))
+
+(defn- cover-store
+  "Mounts an empty file system with this mode over the store's parent, for one master."
+  [mode]
+  (fn [test node]
+    (let [enter ["nsenter" "--mount" "--target" (pid node)]]
+      (change-process! node
+                       (conj enter "mount" "-t" "tmpfs" "-o" (str "mode=" mode) "none" (mounted/filer test))
+                       (conj enter "umount" "--lazy" (mounted/filer test))))))
+
+(defn- no-descriptors [_ node]
+  (let [prlimit ["prlimit" "--pid" (pid node)]
+        limit (str/trim (apply sh! (conj prlimit "--nofile" "--output" "SOFT" "--noheadings")))]
+    (change-process! node (conj prlimit "--nofile=3:") (conj prlimit (str "--nofile=" limit ":")))))
+
+(defn- block [& ports] (fn [_ node] (net/block-ports! node (map node ports))))
+
+(defn- jump [hours]
+  (fn [_ node]
+    (clock/set-offset! node (* 3600 hours))
+    #(clock/set-offset! node 0)))
+
+(defn- hang [suffix] (fn [_ node] (debugger/suspend! node (re-pattern (str (:name node) suffix)))))
+
+(def faults
+  "By name, in the order in which they run."
+  (array-map
+   :frozen-volume {:break! (freeze [:disk :logs])}
+   :frozen-logs {:break! (freeze [:logs]) :flood? true}
+   :slow-disk {:break! (freeze [:disk] 3) :slow? true :throttles? true}
+   :blocked-ports {:break! (block :rpc-port :http-port)}
+   :blocked-grpc {:break! (block :rpc-port) :optional? true}
+   :blocked-http {:break! (block :http-port) :optional? true}
+   :hung-workers {:break! (hang "-plan-.*")}
+   :hung-applier {:break! (hang "-apply")}
+   :missing-store {:break! (cover-store "755") :slow? true :store? true}
+   :refusing-store {:break! (cover-store "000") :slow? true :store? true}
+   :no-descriptors {:break! no-descriptors :halts? true}
+   :full-disk {:break! (fn [_ node] (disk/fill! (:disk node))) :halts? true}
+   :io-errors {:break! io-errors :halts? true}
+   :corrupt-log {:break! corrupt-log :halts? true :corrupts? true :lead? true}
+   :corrupt-sst {:prepare! flush-store :break! corrupt-sst :halts? true :corrupts? true :lead? true}
+   :clock-behind {:break! (jump -2) :lead? true}
+   :clock-ahead {:break! (jump 2) :lead? true}))

@@ -46,14 +46,20 @@
 
 (defn- customize
   "The last masters run the release, if there is one."
-  [{:keys [dir masters release release-masters] :or {release-masters 1}}]
+  [{:keys [dir masters release release-masters] :or {release-masters 1}} episodes]
   (comp #(cond-> % (and release (< (- masters release-masters) (:place %))) (assoc :installation (.getAbsolutePath (io/file release))))
-        (partial-faults/equip! dir)))
+        (partial-faults/equip! dir (map first episodes))))
 
 (defn- examine [test]
   (when @(get-in test [:partial :abandoned?]) (throw (IllegalStateException. "the cluster has not recovered")))
   (proof/await-settled test)
   {:mounted (mounted/check test)})
+
+(def ^:private properties
+  {;; After a failover, a path stays locked for this long if the old leader was changing it in the store.
+   "cadastre.master.ufs.deadline" "5s"
+   ;; The inode store writes SST files about once a minute.
+   "cadastre.master.store.max.wal" "1MB"})
 
 (defn- test-map [options name episodes]
   (-> (proof/test-map options name (update (workload/both 3) :client partial-nemesis/watched)
@@ -62,14 +68,13 @@
                        :disk :loop
                        :networks? true
                        :java-options cluster/restarted-java-options
-                       ;; After a failover, a path stays locked for this long if the old leader was changing it in the store.
-                       :properties {"cadastre.master.ufs.deadline" "5s"}
+                       :properties properties
                        :faults (concat (proof/load-for 5)
                                        (for [[what target] episodes]
                                          [(fault :break {:fault what :target target}) (fault :endure) (fault :heal)])
                                        [proof/stop-load])
                        :checkers {:episodes verdict/verdicts :errors verdict/errors}})
-      (update :cluster assoc :log-disk? true :customize (customize options))
+      (update :cluster assoc :log-disk? true :customize (customize options episodes))
       (assoc :nemesis partial-nemesis/nemesis :partial (partial-nemesis/state (:patience options)) :after examine)
       proof/replicas-too))
 

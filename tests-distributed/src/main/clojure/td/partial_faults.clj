@@ -2,7 +2,7 @@
   "Faults that break a part of a master while its process keeps running. td.partial-nemesis applies them, and td.partial-checker
   judges them. A fault is a map:
 
-    :prepare!   optional: a function of (test, node), called while all masters are intact
+    :prepare!   optional: a function of the node, called while all masters are intact
     :break!     a function of (test, node) that injects the fault, and returns a function that ends it
     :slow?      masters need long to notice it, so writes may pause for a minute
     :store?     it affects the mount, so only writes on the mount count
@@ -22,8 +22,7 @@
             [td.mounted :as mounted]
             [td.net :as net]
             [td.shell :refer [sh sh!]])
-  (:import (io.cadastre.client MetadataClient)
-           (java.io File)))
+  (:import (java.io File)))
 
 ;; ---- what the masters and the machine need
 
@@ -32,13 +31,14 @@
   ["unshare" "--mount" "--propagation" "slave" "setpriv" "--bounding-set" "-dac_override,-dac_read_search"])
 
 (defn equip!
-  "Returns the :customize function of td.cluster/create! for masters that can have all these faults."
-  [dir]
+  "Returns the :customize function of td.cluster/create! for masters that can have the faults of these names."
+  [dir names]
   (assert (Boolean/getBoolean "td.own.network") "the run needs its own mount namespace")
   ;; When the harness unmounts a volume, the masters' namespaces must release it too.
   (sh! "mount" "--make-rshared" "/")
   (let [library (clock/build! (io/file dir))]
-    #(assoc % :wrapper wrapper :java-options [(debugger/java-option %)] :environment (clock/environment! library %))))
+    #(cond-> (assoc % :wrapper wrapper :environment (clock/environment! library %))
+       (some #{:hung-workers :hung-applier} names) (assoc :java-options [(debugger/java-option %)]))))
 
 (defn unavailable
   "Why these faults cannot be injected here, or nil if they can."
@@ -65,33 +65,32 @@
     (cluster/kill! node)
     (disk/remount! (:disk node))))
 
+(defn- files [node subdirectory pattern]
+  (filter #(re-matches pattern (.getName ^File %)) (file-seq (io/file (:storage node) subdirectory))))
+
+(defn- newest-segment
+  "The newest one that has entries. The unused part of a segment is zeros."
+  [node]
+  (->> (files node "raft" #"log_(inprogress_\d+|\d+-\d+)")
+       (sort-by #(parse-long (re-find #"\d+" (.getName ^File %))) >)
+       (filter #(with-open [in (io/input-stream %)] (not-every? zero? (drop 200 (.readNBytes in 300)))))
+       first))
+
+(defn- largest-sst [node] (last (sort-by #(.length ^File %) (files node "store" #"\d+\.sst"))))
+
+(defn- await-sst [node] (cluster/await-true "an SST file" cluster/hang-s #(some-> ^File (largest-sst node) .length (> 10000))))
+
 (defn- corrupt
-  "A master reads its files again when it starts, so it is killed. `choose` selects one of the files in the subdirectory."
-  [node subdirectory pattern choose]
-  (cluster/kill! node)
-  (let [file (choose (filter #(re-matches pattern (.getName ^File %)) (file-seq (io/file (:storage node) subdirectory))))
-        restore! (disk/corrupt! (:disk node) file)]
-    (log/info "corrupted" (str file))
-    (fn []
-      (cluster/kill! node)
-      (restore!))))
-
-(defn- corrupt-log [_ node]
-  (let [first-index #(parse-long (re-find #"\d+" (.getName ^File %)))]
-    ;; The newest segment that has entries. The rest of a segment is zeros.
-    (corrupt node "raft" #"log_(inprogress_\d+|\d+-\d+)"
-             (fn [files]
-               (->> (sort-by first-index > files)
-                    (filter #(with-open [in (io/input-stream %)] (some (complement zero?) (drop 200 (.readNBytes in 300)))))
-                    first)))))
-
-(defn- flush-store
-  "A snapshot makes the inode store write its SST files."
-  [{:keys [^MetadataClient admin]} node]
-  (.checkpoint (.admin admin) (:rpc node)))
-
-(defn- corrupt-sst [_ node]
-  (corrupt node "store" #"\d+\.sst" #(apply max-key (fn [^File file] (.length file)) %)))
+  "Also kills the master, so that it has to read the file again."
+  [file-of]
+  (fn [_ node]
+    (cluster/kill! node)
+    (let [file (file-of node)
+          restore! (disk/corrupt! (:disk node) file)]
+      (log/info "corrupted" (str file))
+      (fn []
+        (cluster/kill! node)
+        (restore!)))))
 
 ;; ---- processes
 
@@ -145,7 +144,7 @@
    :no-descriptors {:break! no-descriptors :halts? true}
    :full-disk {:break! (fn [_ node] (disk/fill! (:disk node))) :halts? true}
    :io-errors {:break! io-errors :halts? true}
-   :corrupt-log {:break! corrupt-log :halts? true :corrupts? true :lead? true}
-   :corrupt-sst {:prepare! flush-store :break! corrupt-sst :halts? true :corrupts? true :lead? true}
+   :corrupt-log {:break! (corrupt newest-segment) :halts? true :corrupts? true :lead? true}
+   :corrupt-sst {:prepare! await-sst :break! (corrupt largest-sst) :halts? true :corrupts? true :lead? true}
    :clock-behind {:break! (jump -2) :lead? true}
    :clock-ahead {:break! (jump 2) :lead? true}))

@@ -109,7 +109,7 @@
   (reset! (episode test) {:fault fault :target target :seen [] :restarts 0 :repairs []})
   (let [{:keys [prepare! break!]} (faults fault)
         victims (victims test target)]
-    (when prepare! (run! #(prepare! test %) victims))
+    (when prepare! (run! prepare! victims))
     (observe! test)
     (log/info fault "on" target (mapv :name victims))
     (swap! (episode test) assoc :victims victims)
@@ -122,17 +122,25 @@
 
 (defn- impatient ^MetadataClient [test] (.withTimeout ^MetadataClient (:admin test) (Duration/ofSeconds 5)))
 
-(defn- try-transfer! [test name]
-  (try
-    (.transferLeadership (.admin (.withRetries (impatient test) false)) name)
-    (catch MetadataException e (log/info "no transfer to" name ":" (.getMessage e)))))
+(defn- try-transfer!
+  "Returns whether the master has become the leader. A busy host may need several attempts."
+  [test name]
+  (loop [attempts 3]
+    (let [^MetadataException error (try (.transferLeadership (.admin (impatient test)) name)
+                                        nil
+                                        (catch MetadataException e e))]
+      (log/info "transfer to" (str name ":") (if error (.getMessage error) "done"))
+      (observe! test)
+      (if (and error (< 1 attempts) (.retryable (.code error)))
+        (recur (dec attempts))
+        (nil? error)))))
 
 (defn- offer-leadership!
   "Tries to have the victim elected. If the leader refuses to hand over, it is paused until another master leads."
   [{:keys [admin] :as test} {:keys [name]}]
   (watch! test 3 (constantly false))
   ;; A master that was killed either answers again or refuses to start.
-  (watch! test 30 #(or ((cluster/infos admin) name) (< 1 (:restarts @(episode test)))))
+  (watch! test cluster/hang-s #(or ((cluster/infos admin) name) (< 1 (:restarts @(episode test)))))
   (when ((cluster/infos admin) name)
     (when (= name (cluster/leader admin))
       (try-transfer! test (first (remove #{name} (map :name (nodes test))))))
@@ -146,16 +154,14 @@
 (def ^:private flood-reads "More than the 65,536 lines that the audit log queues." 70000)
 
 (defn- flood!
-  "Reads until the audit queue is full, a master without the fault answers, or the atom `left` is set to 0. The history does
-  not record these reads."
-  [test victims left]
-  (dotimes [_ 8]
-    (future
-      (while (pos? @left)
-        (try
-          (let [node (.node (.served (.getStatus (impatient test) "/")))]
-            (swap! left #(if (some (comp #{node} :name) victims) (dec %) 0)))
-          (catch MetadataException _))))))
+  "Reads until the audit queue is full, a master without the fault answers, or reads time out. The history does not record
+  these reads."
+  [test victims]
+  (let [left (atom flood-reads)
+        read! #(try (.node (.served (.getStatus (impatient test) "/"))) (catch MetadataException _))
+        readers (doall (repeatedly 16 #(future (while (and ((set (map :name victims)) (read!)) (pos? (swap! left dec)))))))]
+    (watch! test cluster/hang-s #(every? realized? readers))
+    (log/info "flooded with" (- flood-reads (first (reset-vals! left 0))) "reads")))
 
 (defn- minimum-s
   "A fault lasts long enough for a hand-over, and on all masters for several."
@@ -166,16 +172,12 @@
   (let [{:keys [fault target victims]} @(episode test)
         {:keys [lead? flood? store?]} (faults fault)
         all? (= :all target)
-        patience (or (get-in test [:partial :patience]) (+ 10 (verdict/limit-s fault)))
-        reads-left (atom (if flood? flood-reads 0))]
+        patience (or (get-in test [:partial :patience]) (+ 10 (verdict/limit-s fault)))]
     (when (and lead? (not all?)) (offer-leadership! test (first victims)))
-    (when flood? (flood! test victims reads-left))
-    (try
-      (watch! test (minimum-s fault target) (constantly false))
-      (watch! test (- patience (minimum-s fault target))
-              #(and (<= @reads-left 0) (or all? (writes-flow? test (if store? :mount? any?)))))
-      {:flood-left @reads-left}
-      (finally (reset! reads-left 0)))))
+    (when flood? (flood! test victims))
+    (watch! test (minimum-s fault target) (constantly false))
+    (when-not all?
+      (watch! test (- patience (minimum-s fault target)) #(writes-flow? test (if store? :mount? any?))))))
 
 ;; ---- :heal
 
@@ -184,9 +186,10 @@
 (def ^:private fault-warnings #"MASTER_UNFIT|CLOCK_OFFSET|STORE_UNUSABLE|SLOW_COMMITS|DISK_LOW|SNAPSHOT_TRANSFER_FAILED|MEMBER_.*")
 
 (defn- complaint [{:keys [name host http-port]}]
-  (let [health (some-> (http/send! (str host ":" http-port) {:target "/health"} 2000) ^String (:body) JsonReader/read)
+  (let [health (some-> (http/send! (str host ":" http-port) {:target "/health"} 5000) ^String (:body) JsonReader/read)
         warnings (filter #(re-matches fault-warnings %) (get health "warningCodes"))]
-    (cond (not (get health "ready")) (str name " is not ready")
+    (cond (nil? health) (str name " does not answer")
+          (not (get health "ready")) (str name " is not ready")
           (seq warnings) (str name " warns of " (str/join ", " warnings)))))
 
 (defn- unrecovered
@@ -201,7 +204,7 @@
   "Follows the manual's procedure for a lost disk."
   [test {:keys [name]}]
   (membership/wipe! test name)
-  (membership/change! test recovery-s [:replace name]))
+  (membership/change! test cluster/hang-s [:replace name]))
 
 (defn- heal! [test]
   (let [{:keys [fault target victims repairs]} @(episode test)]

@@ -154,14 +154,22 @@
 (def ^:private flood-reads "More than the 65,536 lines that the audit log queues." 70000)
 
 (defn- flood!
-  "Reads until the audit queue is full, a master without the fault answers, or reads time out. The history does not record
-  these reads."
+  "Reads until the audit queue is full, a master without the fault answers, or no master has answered for 20 s. The history does
+  not record these reads."
   [test victims]
-  (let [left (atom flood-reads)
-        read! #(try (.node (.served (.getStatus (impatient test) "/"))) (catch MetadataException _))
-        readers (doall (repeatedly 16 #(future (while (and ((set (map :name victims)) (read!)) (pos? (swap! left dec)))))))]
-    (watch! test cluster/hang-s #(every? realized? readers))
-    (log/info "flooded with" (- flood-reads (first (reset-vals! left 0))) "reads")))
+  (let [reads (atom 0)
+        answered (atom (System/nanoTime))
+        done? (atom false)
+        read! (fn []
+                (let [node (.node (.served (.getStatus (impatient test) "/")))]
+                  (reset! answered (System/nanoTime))
+                  (when (or (<= flood-reads (swap! reads inc)) (not-any? #(= node (:name %)) victims))
+                    (reset! done? true))))]
+    (dotimes [_ 16] (future (while (not @done?) (try (read!) (catch MetadataException _)))))
+    (try
+      (watch! test cluster/hang-s #(or @done? (< 20 (seconds-since @answered))))
+      (finally (reset! done? true)))
+    (log/info "flooded with" @reads "reads")))
 
 (defn- minimum-s
   "A fault lasts long enough for a hand-over, and on all masters for several."

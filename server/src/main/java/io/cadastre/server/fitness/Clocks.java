@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -31,12 +32,19 @@ final class Clocks implements TimeSource {
   private final TimeSource own;
   private final String self;
   private final Supplier<List<Membership.Member>> voters;
+  private final LongSupplier journaledMillis;
   private final Map<String, Sample> samples = new ConcurrentHashMap<>();
 
   /**
    * @param self this master's Raft id
+   * @param journaledMillis the cluster time of the newest applied entry
    */
-  Clocks(TimeSource own, String self, Supplier<List<Membership.Member>> voters) {
+  Clocks(
+      TimeSource own,
+      String self,
+      Supplier<List<Membership.Member>> voters,
+      LongSupplier journaledMillis) {
+    this.journaledMillis = journaledMillis;
     this.own = own;
     this.self = self;
     this.voters = voters;
@@ -73,7 +81,6 @@ final class Clocks implements TimeSource {
     return all;
   }
 
-  /** Of two middle values, the earlier one, because cluster time never goes back by itself. */
   private static long median(List<Long> sorted) {
     return sorted.get((sorted.size() - 1) / 2);
   }
@@ -99,10 +106,19 @@ final class Clocks implements TimeSource {
         + (offsetMillis > 0 ? " s behind" : " s ahead");
   }
 
+  /**
+   * Of two middle clocks, this takes the earlier one, because cluster time never goes back by
+   * itself. It takes the later one if the journal shows that the earlier one is behind.
+   */
   @Override
   public long wallMillis() {
-    long median = median(sortedOffsets());
-    return own.wallMillis() + (Math.abs(median) > WARN_MILLIS ? median : 0);
+    List<Long> offsets = sortedOffsets();
+    long wall = own.wallMillis();
+    long offset = median(offsets);
+    if (offsets.size() % 2 == 0 && wall + offset < journaledMillis.getAsLong() - UNFIT_MILLIS) {
+      offset = offsets.get(offsets.size() / 2);
+    }
+    return Math.abs(offset) > WARN_MILLIS ? wall + offset : wall;
   }
 
   @Override

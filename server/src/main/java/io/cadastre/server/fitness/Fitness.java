@@ -10,6 +10,7 @@ import io.cadastre.core.metrics.Metrics;
 import io.cadastre.core.mount.MountTable;
 import io.cadastre.core.thread.Threads;
 import io.cadastre.core.time.TimeSource;
+import io.cadastre.journal.apply.AppliedView;
 import io.cadastre.journal.raft.FitnessLink;
 import io.cadastre.journal.raft.JournalMember;
 import io.cadastre.journal.raft.MemberCondition;
@@ -123,7 +124,8 @@ public final class Fitness implements FitnessLink, AutoCloseable {
     context = new Watchdog.Context(journal.membership().voters(), false, false);
     rules = new Rules(settings.timeout());
     reports = new Reports(journal.raftId(), rules);
-    clocks = new Clocks(parts.clock(), journal.raftId(), () -> context.voters());
+    clocks =
+        new Clocks(parts.clock(), journal.raftId(), () -> context.voters(), this::journaledMillis);
     pool = Executors.newCachedThreadPool(Threads.numbered(name + "-fitness"));
     pacer = Threads.scheduler(1, Threads.named(name + "-fitness-pacer"));
     prober = new Prober(settings, parts, reports, clocks, pauses, pool);
@@ -144,6 +146,12 @@ public final class Fitness implements FitnessLink, AutoCloseable {
           MetricNames.FITNESS_PROBLEMS,
           () -> ownProblems().stream().filter(problem -> problem.check() == check).count(),
           check.toString());
+    }
+  }
+
+  private long journaledMillis() {
+    try (AppliedView view = journal.view()) {
+      return view.clusterMillis();
     }
   }
 

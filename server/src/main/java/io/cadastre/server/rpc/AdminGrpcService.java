@@ -124,6 +124,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         .clearPid()
         .clearFetchProblem()
         .clearProblems()
+        .clearWallMillis()
         .clearFormatLevel()
         .clearLeaderPreference()
         .clearRaftId()

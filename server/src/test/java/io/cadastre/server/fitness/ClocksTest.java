@@ -20,8 +20,9 @@ class ClocksTest implements TimeSource {
                   .toList())
           .voters();
 
-  private final Clocks clocks = new Clocks(this, "m1", () -> VOTERS);
   private long right = 1_800_000_000_000L;
+  private final long journaled = right - 600_000;
+  private final Clocks clocks = new Clocks(this, "m1", () -> VOTERS, () -> journaled);
   private long offset;
 
   @Override
@@ -65,6 +66,12 @@ class ClocksTest implements TimeSource {
     offset = TWO_HOURS;
     hear("m2", 0);
     assertThat(clocks.check()).isEqualTo(Outcome.UNKNOWN);
+    assertThat(clocks.wallMillis()).isEqualTo(right);
+  }
+
+  @Test
+  void ofTwoClocksOneThatIsBehindTheJournalIsNotUsed() {
+    hear("m2", -TWO_HOURS);
     assertThat(clocks.wallMillis()).isEqualTo(right);
   }
 

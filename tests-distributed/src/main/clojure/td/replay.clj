@@ -6,6 +6,8 @@
     so their order does not matter, and any that agrees will do.
   - A read sees the state at its index, whole: ids, modes, attributes, child counts and change indexes. A change index
     betrays an operation that was applied twice even where its second effect looks like the first.
+  - A mutation that changes nothing may journal its answer after it has freed its locks. So its index is only an upper bound:
+    some state since the call began must give that answer.
   - A refusal carries no index: some state between what had been acknowledged before the call and what began after it must
     refuse in the same words.
   - Indexes agree with real time: what began after an answer has an index at least as high, a mutation a higher one.
@@ -124,8 +126,13 @@
                    (rest left)
                    (conj anomalies (anomaly :wrong-effect operation (expectation state operation index))))))))))
 
-(defn- check-read [{:keys [state pool] :as run} index operation]
-  (if (zero? (mismatch state operation index))
+(defn- versions-since "The [index state] of each version, from the one that is current at this index on." [versions index]
+  (subseq versions >= (or (some-> (first (rsubseq versions <= index)) key) (key (first versions)))))
+
+(defn- check-read [{:keys [state pool versions oldest] :as run} index operation]
+  (if (or (zero? (mismatch state operation index))
+          (and (model/mutations (:f operation))
+               (some #(zero? (mismatch (val %) operation index)) (versions-since versions (oldest operation)))))
     run
     (if-let [[state' pool'] (explain state pool operation index)]
       (assoc run :state state' :pool pool')
@@ -135,8 +142,9 @@
   (or (not (model/mutations f)) (not (:changed answer))))
 
 (defn- replay
-  "Runs everything that has an index. :versions is a sorted map from index to the state at it."
-  [initial operations]
+  "Runs everything that has an index. :versions is a sorted map from index to the state at it.
+  oldest: a function of an operation, the lowest index that it may have seen."
+  [initial operations oldest]
   (let [acknowledged (filter #(= :ok (:type %)) operations)
         by-index (into (sorted-map) (group-by :idx acknowledged))
         open (into {} (comp (filter #(and (= :info (:type %)) (model/mutations (:f %)))) (map (juxt :at identity)))
@@ -148,6 +156,7 @@
                    (assoc-in run [:versions index] (:state run))))
                {:state (:state initial)
                 :pool open
+                :oldest oldest
                 :anomalies []
                 :versions (sorted-map (:index initial) (:state initial))}
                by-index)))
@@ -210,8 +219,7 @@
   (let [code (first error)
         oldest (oldest-allowed before operation)
         limit (or (some-> (first (subseq after > to)) val) Long/MAX_VALUE)
-        start (or (some-> (first (rsubseq versions <= oldest)) key) (key (first versions)))
-        states (map val (take-while #(< (key %) limit) (subseq versions >= start)))
+        states (map val (take-while #(< (key %) limit) (versions-since versions oldest)))
         refused? #(= code (:error (second (model/step % operation 0 0))))
         open (candidates pool operation)]
     (boolean (or (some refused? states)
@@ -230,7 +238,7 @@
   "initial: {:index :state}, the namespace before the first operation. Gives :valid?, counts, and the first anomalies."
   [initial history]
   (let [operations (filter #(or (model/mutations (:f %)) (#{:stat :list} (:f %))) (history/operations history))
-        {:keys [anomalies versions pool]} (replay initial operations)
+        {:keys [anomalies versions pool]} (replay initial operations (partial oldest-allowed (newest-before operations)))
         all (concat anomalies
                     (real-time-anomalies operations)
                     (refusal-anomalies operations versions pool))

@@ -92,6 +92,20 @@
 
 (defn- history [& parts] (vec (map-indexed (fn [i e] (assoc e :index i)) (apply concat parts))))
 
+(deftest a-call-that-changes-nothing-must-match-a-state-since-it-began
+  (let [call (fn [process f value from to idx answer]
+               [(event process :invoke f value from) (event process :ok f value to :idx idx :answer answer)])
+        create (call 0 :create {:path "/f"} 10 20 2 {:id 2 :changed true})
+        delete #(call 0 :delete {:path "/f"} 40 50 % {:id 2 :changed true})
+        rename #(call 1 :rename {:from "/f" :to "/f"} % 70 4 {:id 2 :changed false})
+        stat (call 1 :stat {:path "/f"} 30 70 4 {:id 2 :kind :file :mode 0644 :xattrs {} :change 2})
+        valid? #(:valid? (checker/replayed {:initial (fake/initial)} (history (sort-by :time (apply concat create %&)))))]
+    (is (true? (valid? (rename 30) (delete 4))) "its answer shares an entry with the delete")
+    (is (true? (valid? (rename 30) (delete 3))) "its answer follows the delete")
+    (is (false? (valid? (rename 60) (delete 3))) "it began after the delete was acknowledged")
+    (is (true? (valid? stat (delete 5))))
+    (is (false? (valid? stat (delete 3))) "a read must still match the state at its index")))
+
 (deftest only-an-interrupted-change-lets-a-sync-update-a-directory
   (let [call (fn [f value time idx answer] [(event 0 :invoke f value time) (event 0 :ok f value (+ time 5) :idx idx :answer answer)])
         make (fn [f path id] (call f {:path path} (* 6 id) id {:id id :changed true}))

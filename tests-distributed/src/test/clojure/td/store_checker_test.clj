@@ -90,7 +90,7 @@
 
 (deftest the-writer-leaves-the-tree-that-the-checker-expects
   (let [test {:dir (str/trim (sh! "mktemp" "-d"))}
-        store (io/file (:dir test) "store")
+        store (io/file (mounted/filer test) "store")
         on-disk #(into {} (for [^File file (file-seq store)]
                             [(str mounted/mount-point (subs (str file) (count (str store))))
                              (if (.isDirectory file) :dir (.length file))]))]

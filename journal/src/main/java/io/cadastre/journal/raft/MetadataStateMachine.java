@@ -100,6 +100,7 @@ final class MetadataStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
+    VoteFile.install(storage);
     getLifeCycle().startAndTransition(() -> {});
   }
 

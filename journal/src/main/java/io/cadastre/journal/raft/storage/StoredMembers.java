@@ -1,5 +1,6 @@
 package io.cadastre.journal.raft.storage;
 
+import io.cadastre.journal.snapshot.DirectoryTree;
 import io.cadastre.journal.snapshot.StorePosition;
 import io.cadastre.journal.store.Family;
 import io.cadastre.journal.store.RocksInodeStore;
@@ -8,6 +9,7 @@ import io.cadastre.journal.store.StoreBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
@@ -27,7 +29,10 @@ public final class StoredMembers {
     return raftDirectory.resolve(group.toString()).resolve("current/raft-meta.conf");
   }
 
-  /** Notes them if the store lacks them; before anything is applied. */
+  /**
+   * Copies the members to the inode store if it lacks them, or back to Raft's file if that is
+   * empty. Ratis 3.3.0 leaves an empty file on a full disk. Call this before Raft starts.
+   */
   public static void complete(RocksInodeStore store, Path raftDirectory, UUID group)
       throws IOException {
     Path file = raftConfiguration(raftDirectory, group);
@@ -35,6 +40,13 @@ public final class StoredMembers {
       return;
     }
     StorePosition position = StorePosition.of(store);
+    if (Files.size(file) == 0 && position.configuration() != null) {
+      // A later list is still in the log, from which Ratis reads it.
+      Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+      Files.write(temporary, position.configuration());
+      DirectoryTree.sync(temporary);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    }
     LogEntryProto known = LogEntryProto.parseFrom(Files.readAllBytes(file));
     long noted =
         position.configuration() == null

@@ -61,6 +61,24 @@
    ;; The inode store writes SST files about once a minute.
    "cadastre.master.store.max.wal" "1MB"})
 
+(defn- upgrade!
+  "Restarts the masters that are to run this checkout."
+  [{:keys [cluster admin]}]
+  (cluster/await-level admin (cluster/started cluster) cluster/hang-s)
+  (doseq [node (remove :installation (vals (:nodes cluster)))]
+    (cluster/kill! node)
+    (cluster/start! cluster node))
+  (cluster/await-all admin (cluster/started cluster) cluster/hang-s)
+  (cluster/await-leader admin cluster/hang-s))
+
+(defn- from-release
+  "All masters begin on the release, because the first leader of a cluster sets its format level."
+  [test release]
+  (let [lib (.getAbsolutePath (io/file release "lib"))]
+    (-> test
+        (assoc-in [:cluster :first-class-path] (str lib "/*:" lib "/ufs/local/*"))
+        (update :before (fn [before] #(do (before %) (upgrade! %)))))))
+
 (defn- test-map [options name episodes]
   (-> (proof/test-map options name (update (workload/both 3) :client partial-nemesis/watched)
                       {:concurrency 9
@@ -76,6 +94,7 @@
                        :checkers {:episodes verdict/verdicts :errors verdict/errors}})
       (update :cluster assoc :log-disk? true :customize (customize options episodes))
       (assoc :nemesis partial-nemesis/nemesis :partial (partial-nemesis/state (:patience options)) :after examine)
+      (cond-> (:release options) (from-release (:release options)))
       proof/replicas-too))
 
 (defn- run-all! "Returns the results of each cluster." [options]

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
  * </pre>
  *
  * After a repair of cluster time, HOUR has its {@link Era} as a prefix, so that the directories
- * still sort in the order of the log. With a backup they lead to any moment behind it. What is
- * applied never changes, so whoever writes an entry writes the same. Thread-safe; looks at the
- * files anew each time.
+ * still sort in the order of the log. Together with a backup, the files lead to any later point in
+ * time. Applied entries never change, so all writers of an entry write the same bytes. Thread-safe;
+ * each call reads the files again.
  */
 public final class LogArchive {
   /** Files that a leader writes concurrently. */

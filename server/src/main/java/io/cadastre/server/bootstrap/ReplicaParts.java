@@ -99,8 +99,7 @@ record ReplicaParts(
       barriers.leads(now, leadership.clock().millis());
     } else if (readIndex.takeTurnToReport() || barriers.isTimeOutdated()) {
       // Local reads need no barrier, so none may come that carries their paths or the time. A
-      // failure needs no
-      // handling.
+      // failure needs no handling.
       var unused = barriers.since(now, now + TimeUnit.SECONDS.toNanos(1));
     }
     barriers.sweep();

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestTemplate;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeClassTemplateInvocationCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -63,12 +64,28 @@ public final class ToolCondition
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     Optional<Tool> missing = firstMissing(context);
-    if (missing.isPresent()) {
+    if (missing.isPresent() && isSelected(context)) {
       return disabled(missing.get().missingMessage());
     }
     return Tool.HIDDEN && !containsTestsWithNeeds(context)
         ? disabled("Needs no tool")
         : enabled("No tool is missing");
+  }
+
+  /**
+   * JUnit evaluates this extension before a test's own conditions. A test that this run does not
+   * select must be skipped for that reason, because {@code scripts/test --strict} fails for a
+   * missing tool.
+   */
+  private static boolean isSelected(ExtensionContext context) {
+    return AnnotationSupport.findRepeatableAnnotations(
+            context.getElement(), EnabledIfSystemProperty.class)
+        .stream()
+        .allMatch(
+            condition -> {
+              String value = System.getProperty(condition.named());
+              return value != null && value.matches(condition.matches());
+            });
   }
 
   private static Optional<Tool> firstMissing(ExtensionContext context) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The plan for a point-in-time restore: the newest backup at or before the target, and the archived
@@ -132,7 +133,8 @@ public record RestorePlan(
 
   /** Follows the log from the backup to the point. Empty if the log ends before the point. */
   private static Optional<RestorePlan> along(
-      LogArchive archive, Backup backup, LogRun run, RestorePoint point, List<Era> eras) {
+      LogArchive archive, Backup backup, LogRun run, RestorePoint point, List<Era> eras)
+      throws IOException {
     Manifest.Source source = backup.manifest().source();
     long last =
         point.kind() == RestorePoint.Kind.INDEX
@@ -175,23 +177,32 @@ public record RestorePlan(
     RestorePlan plan =
         new RestorePlan(
             backup, List.copyOf(files), position.index, position.millis, position.nextMillis);
-    if (point.kind() == RestorePoint.Kind.TIME) {
-      eras.stream()
-          .filter(later -> later.isAfter(era))
-          .min(Comparator.comparingLong(Era::millis))
-          .ifPresent(repair -> plan.requireRightDate(point, repair));
+    Optional<Era> repair =
+        eras.stream()
+            .filter(later -> later.isAfter(era))
+            .min(Comparator.comparingLong(Era::millis));
+    if (point.kind() == RestorePoint.Kind.TIME && repair.isPresent()) {
+      plan.requireRightDate(archive, point, era, repair.get());
     }
     return Optional.of(plan);
   }
 
-  /** An entry that is dated after the repair that followed it may be older than the point. */
-  private void requireRightDate(RestorePoint point, Era repair) {
-    if (nextMillis > repair.millis()) {
+  /** If a wrong clock has dated the next entry, that entry may be older than the point. */
+  private void requireRightDate(LogArchive archive, RestorePoint point, Era era, Era repair)
+      throws IOException {
+    LongStream dates =
+        LongStream.concat(
+            archive.files(0).stream()
+                .filter(file -> file.era().equals(era))
+                .mapToLong(LogFile::millis),
+            LongStream.of(millis, nextMillis));
+    long lastRight = WrongDates.lastRight(dates.filter(date -> date > 0), repair.millis());
+    if (Math.max(nextMillis, point.value()) > lastRight) {
       throw unreachable(
           point,
           "The changes after index "
               + stateIndex()
-              + " were dated by a wrong clock, until cluster time was repaired at "
+              + " may have been dated by a wrong clock, until cluster time was repaired at "
               + Json.utc(repair.millis())
               + " (index "
               + (stateIndex() + repair.first() - end)

@@ -364,6 +364,31 @@ class TimeRepairTest {
     assertThat(warningCodes()).doesNotContain("LOG_ARCHIVE_INCOMPLETE");
   }
 
+  @Test
+  void aRestoreRefusesAWrongDateThatHasPassedBeforeTheRepair() throws Exception {
+    Path root = Files.createDirectory(directory.resolve("backups"));
+    Repository repository = new Repository(new DirectoryFiles(root));
+    master.with("cadastre.master.backup.repository", root.toString());
+    master.with("cadastre.master.archive.interval", "1s");
+    // The right time is an hour ago, and the clock then jumps ten minutes ahead.
+    elect(Duration.ofMinutes(-60));
+    await().until(() -> !repository.summaries().isEmpty());
+    elect(Duration.ofMinutes(-50));
+    assertThat(post("mkdir", "/first", clock.wallMillis(), 1)).isEqualTo("OK");
+    long during = clock.wallMillis();
+    clock.skip(Duration.ofMinutes(1));
+    assertThat(post("mkdir", "/second", clock.wallMillis(), 2)).isEqualTo("OK");
+    clock.skip(Duration.ofMinutes(59));
+    assertThat(post("mkdir", "/third", clock.wallMillis(), 3)).isEqualTo("OK");
+    repair();
+    create("/after");
+    long end = master.stateIndex();
+    await().until(() -> RestorePlan.find(repository, "", RestorePoint.END).stateIndex() >= end);
+
+    assertThatThrownBy(() -> RestorePlan.find(repository, "", at(during)))
+        .hasMessageContainingAll("dated by a wrong clock", "--to-index");
+  }
+
   /** Returns a cluster time that only this change and the earlier ones have reached. */
   private long create(String path) {
     client.createDirectory(path);

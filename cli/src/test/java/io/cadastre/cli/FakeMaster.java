@@ -66,6 +66,9 @@ public final class FakeMaster implements AutoCloseable {
   /** Replaces the two default members. */
   volatile QuorumInfo quorum;
 
+  /** The response with the own reports of the members; null for the same. */
+  volatile QuorumInfo askedQuorum;
+
   /** While this is null, a request for the report fails. */
   volatile Report report =
       Report.newBuilder()
@@ -210,6 +213,10 @@ public final class FakeMaster implements AutoCloseable {
 
     @Override
     public void getQuorum(QuorumRequest request, StreamObserver<QuorumInfo> observer) {
+      if (request.getAskMembers() && askedQuorum != null) {
+        FakeMaster.answer(observer, askedQuorum);
+        return;
+      }
       FakeMaster.answer(
           observer,
           quorum != null

@@ -10,6 +10,7 @@ import io.cadastre.core.api.proto.QuorumMember;
 import io.cadastre.core.api.proto.Report;
 import io.cadastre.core.api.proto.ReportLine;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,32 @@ final class HealthCommandTest {
 
   private static QuorumMember.Builder member(String name, FakeMaster master) {
     return QuorumMember.newBuilder().setNode(name).setClientAddress(master.address());
+  }
+
+  @Test
+  void aMemberThatKnowsItIsStalledIsUnhealthyAndOneThatRespondsSlowlyIsNot(@TempDir Path home)
+      throws Exception {
+    try (FakeMaster leader = FakeMaster.leader()) {
+      leader.answer = call -> CallResponse.newBuilder().setExists(true);
+      QuorumInfo.Builder quorum = QuorumInfo.newBuilder().setLeader("m1");
+      for (String name : List.of("m1", "m2", "m3")) {
+        quorum.addMembers(member(name, leader).setState("serving"));
+      }
+      leader.quorum = quorum.build();
+      quorum.getMembersBuilder(1).setState("stalled");
+      quorum.getMembersBuilder(2).setState("away");
+      leader.askedQuorum = quorum.build();
+
+      Result result =
+          new CliRunner(home)
+              .variable("CADASTRE_MASTERS", leader.address())
+              .run("health", "--timeout", "2m");
+
+      assertThat(result.exit()).isEqualTo(7);
+      assertThat(result.out())
+          .contains("m2 is not serving: it is stalled")
+          .doesNotContain("m3 is not serving");
+    }
   }
 
   @Test

@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
     })
 public final class HealthCommand extends ClusterCommand {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final String STALLED = "stalled";
 
   @Override
   protected Optional<Duration> defaultTimeout() {
@@ -36,7 +37,7 @@ public final class HealthCommand extends ClusterCommand {
 
   @Override
   protected ExitCodes run(MetadataClient client) {
-    QuorumInfo quorum = servingQuorum(client);
+    QuorumInfo quorum = withStalledMembers(servingQuorum(client), client.admin().askedQuorum());
     List<QuorumMember> silent = ClusterHealth.unreachable(quorum);
     List<QuorumMember> unready =
         quorum.getMembersList().stream()
@@ -97,6 +98,20 @@ public final class HealthCommand extends ClusterCommand {
       }
       throw e;
     }
+  }
+
+  /** While nothing is written, only a member itself knows that its disk or its threads hang. */
+  private static QuorumInfo withStalledMembers(QuorumInfo seenByLeader, QuorumInfo asked) {
+    List<String> stalled =
+        asked.getMembersList().stream()
+            .filter(member -> member.getState().equals(STALLED))
+            .map(QuorumMember::getNode)
+            .toList();
+    QuorumInfo.Builder quorum = seenByLeader.toBuilder();
+    quorum.getMembersBuilderList().stream()
+        .filter(member -> stalled.contains(member.getNode()))
+        .forEach(member -> member.setState(STALLED));
+    return quorum.build();
   }
 
   /** A member that is catching up makes progress. A leader of an older release reports no state. */

@@ -118,13 +118,22 @@ final class StoreProbes {
           store,
           mount,
           StoreDeadline.after(Duration.ofNanos(rules.waitNanos(FitnessCheck.STORE)))
-              .withCause(RequestCause.PROBE));
+              .withCause(RequestCause.PROBE)
+              .withRetries(!isKnownToFail(mount)));
       return Outcome.PASSED;
     } catch (UfsException e) {
       return Outcome.failed(e.errorCode() + ": " + e.getMessage());
     } catch (MetadataException e) {
       return Outcome.failed(e.code() + ": " + e.getMessage());
     }
+  }
+
+  /** Retries keep a busy store from becoming a problem. Once it is one, they only cost requests. */
+  private boolean isKnownToFail(MountPoint mount) {
+    return Optional.ofNullable(byMountId.get(mount.mountId()))
+        .flatMap(watched -> watched.schedule().probe().finding(System.nanoTime()))
+        .filter(one -> one.failing() && one.spanNanos() >= rules.waitNanos(FitnessCheck.STORE))
+        .isPresent();
   }
 
   /** One request, or two system calls. A bucket's identity is only its name. */

@@ -227,6 +227,7 @@ final class BlobService implements AutoCloseable {
         if (!failure.retryable()
             || closed
             || retries == options.retriesMax()
+            || !attempt.deadline().retries()
             || 2 * pauseMillis > attempt.deadline().remainingMillis()) {
           throw failure;
         }

@@ -99,6 +99,15 @@ class RequestsTest {
   }
 
   @Test
+  void aDeadlineCanForbidRetries() {
+    blobs.fault = request -> new Response(500, "");
+    try (UnderFileSystem store = open()) {
+      failure(store, soon().withRetries(false));
+      assertThat(blobs.requests).hasSize(1);
+    }
+  }
+
+  @Test
   void theDeadlineEndsARequestThatGetsNoResponse() {
     CompletableFuture<Response> never = new CompletableFuture<>();
     blobs.fault = request -> never.join();

@@ -2,6 +2,7 @@ package io.cadastre.ufs.objects;
 
 import io.cadastre.core.bucket.KeyOrder;
 import io.cadastre.core.bucket.ListQuery;
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.UfsException;
 import java.util.Optional;
@@ -85,7 +86,9 @@ public interface ObjectStore {
    * responses do not give the reason for a refusal.
    */
   default void checkExists(StoreDeadline deadline) {
-    list(firstKeys(keyOf(""), 1), deadline);
+    // A whole page can show the store's order, which a master that only probes does not need.
+    boolean probes = deadline.cause() == RequestCause.PROBE;
+    list(probes ? new ListQuery(keyOf(""), "", "", "", 1) : firstKeys(keyOf(""), 1), deadline);
   }
 
   /**

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -506,6 +507,7 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
         long pauseMillis = BACKOFF.millis(retries);
         if (!passing.test(e)
             || retries == maxRetries
+            || !deadline.retries()
             || 2 * pauseMillis > deadline.remainingMillis()) {
           throw e;
         }
@@ -568,7 +570,14 @@ public final class S3Bucket implements ObjectStore, AutoCloseable {
 
   private AwsRequestOverrideConfiguration limits(StoreDeadline deadline, Attempts attempts) {
     Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
-    return AwsRequestOverrideConfiguration.builder()
+    AwsRequestOverrideConfiguration.Builder limits = AwsRequestOverrideConfiguration.builder();
+    if (!deadline.retries()) {
+      limits.addPlugin(
+          client ->
+              client.overrideConfiguration(
+                  override -> override.retryStrategy(AwsRetryStrategy.doNotRetry())));
+    }
+    return limits
         .apiCallTimeout(left)
         .apiCallAttemptTimeout(
             left.compareTo(options.requestTimeout()) < 0 ? left : options.requestTimeout())

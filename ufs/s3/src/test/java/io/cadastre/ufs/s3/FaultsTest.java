@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cadastre.core.error.MetadataException;
+import io.cadastre.ufs.spi.RequestCause;
 import io.cadastre.ufs.spi.StoreDeadline;
 import io.cadastre.ufs.spi.StoreLookup;
 import io.cadastre.ufs.spi.StoreRequests;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.gaul.s3proxy.auth.AuthenticationType;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +88,17 @@ class FaultsTest {
           });
       assertThat(impatient.requests().of(Kind.LIST)).isEqualTo(4);
     }
+  }
+
+  @Test
+  void aProbeAsksForOneKeyAndCanDoWithoutRetries() {
+    List<String> sent = new CopyOnWriteArrayList<>();
+    proxy.on(request -> sent.add(request.toString())).busy();
+
+    StoreLookup answer = store.status("", soon().withCause(RequestCause.PROBE).withRetries(false));
+
+    assertThat(answer).isInstanceOf(StoreLookup.Unknown.class);
+    assertThat(sent).singleElement().asString().containsPattern("max-keys=1\\b");
   }
 
   @Test

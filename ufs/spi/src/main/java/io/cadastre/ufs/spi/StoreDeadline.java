@@ -9,10 +9,15 @@ import java.util.concurrent.TimeUnit;
  * @param atNanos a value of {@link System#nanoTime()}
  * @param cause of the requests that are sent under this deadline. It is here because the deadline
  *     reaches each of them, on whichever thread it is sent
+ * @param retries whether a store with a limit on retries may send a failed request again
  */
-public record StoreDeadline(long atNanos, RequestCause cause) {
+public record StoreDeadline(long atNanos, RequestCause cause, boolean retries) {
   /** Longer deadlines are shortened to one day, so that nothing waits forever. */
   private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+  public StoreDeadline(long atNanos, RequestCause cause) {
+    this(atNanos, cause, true);
+  }
 
   /** The deadline of a change. */
   public StoreDeadline(long atNanos) {
@@ -57,7 +62,11 @@ public record StoreDeadline(long atNanos, RequestCause cause) {
   }
 
   public StoreDeadline withCause(RequestCause other) {
-    return new StoreDeadline(atNanos, other);
+    return new StoreDeadline(atNanos, other, retries);
+  }
+
+  public StoreDeadline withRetries(boolean allowed) {
+    return new StoreDeadline(atNanos, cause, allowed);
   }
 
   /** Returns the earlier of the two deadlines. */

@@ -66,6 +66,12 @@ final class Invariants {
     NAMES("At rest, a read shows the bucket's keys, without the excluded and the skipped ones."),
     SKIPPED("At rest, a listing reports skipped entries if, and only if, the bucket has some."),
     PRIVATE("An entry keeps the permissions that a user has chosen, also while it is excluded."),
+    ONE_STATE(
+        "A whole listing equals a state that the store had, with what the cluster has since changed"
+            + " or looked up."),
+    GUARD("However reads are split, deletes beyond the guard's limit wait for confirmation."),
+    CLOSED("No sequence of a user's calls lets that user read bytes that were closed to them."),
+    WRITERS("A new file belongs to its writer, even if a sync finds it before its commit."),
     FEED(
         "A consumer of a feed equals the namespace, with no change missed, repeated or reordered."),
     MASTERS("No master halts.");
@@ -90,6 +96,9 @@ final class Invariants {
 
   /** Only a run of names checks these. */
   static final Set<Invariant> OF_NAMES = EnumSet.range(Invariant.NAMES, Invariant.PRIVATE);
+
+  /** Only a run of parts checks these. */
+  static final Set<Invariant> OF_PARTS = EnumSet.range(Invariant.ONE_STATE, Invariant.WRITERS);
 
   /** An invariant that did not hold. */
   static final class Broken extends AssertionError {

@@ -56,6 +56,7 @@ record SeedResult(
       case MODEL -> startModel(scheduler, job, directory);
       case CONSERVATION -> startOnS3("ConservationRun", scheduler, job, directory);
       case NAMES -> startOnS3("NamesRun", scheduler, job, directory);
+      case PARTS -> startOnS3("PartsRun", scheduler, job, directory);
       case EVENTS -> new EventsRun(scheduler, job.seed(), job.operations(), directory);
       case FEED -> new FeedRun(scheduler, job.seed(), job.operations(), directory, job.bug());
       case FRESHNESS ->

@@ -88,6 +88,12 @@ public final class Simulate implements Callable<Integer> {
   private boolean names;
 
   @Option(
+      names = "--parts",
+      description =
+          "Read a bucket in parts, and check that private files stay private in a shared directory.")
+  private boolean parts;
+
+  @Option(
       names = "--events",
       description =
           "Check that late events raise no alarm, and that missing ones do. An operation is a second.")
@@ -144,8 +150,8 @@ public final class Simulate implements Callable<Integer> {
   }
 
   private Kind kind() {
-    if (events) {
-      return Kind.EVENTS;
+    if (events || parts) {
+      return events ? Kind.EVENTS : Kind.PARTS;
     }
     if (feed || names) {
       return feed ? Kind.FEED : Kind.NAMES;
@@ -161,12 +167,14 @@ public final class Simulate implements Callable<Integer> {
         seed == null || (seeds == null && minutes == null && firstSeed == null),
         "--seed runs one seed; use --first-seed with --seeds or --minutes");
     require(
-        Stream.of(conservation, freshness, feed, names, events).filter(chosen -> chosen).count()
+        Stream.of(conservation, freshness, feed, names, parts, events)
+                .filter(chosen -> chosen)
+                .count()
             <= 1,
-        "Use only one of --conservation, --freshness, --feed, --names and --events");
+        "Use only one of --conservation, --freshness, --feed, --names, --parts and --events");
     require(
-        !(conservation || names || events) || bug == PlantedBug.NONE,
-        "These runs find no planted bugs; use --plant without --conservation, --names and --events");
+        !(conservation || names || parts || events) || bug == PlantedBug.NONE,
+        "These runs find no planted bugs; use --plant without --conservation, --names, --parts and --events");
     require(seeds == null || seeds > 0, "--seeds must be at least 1");
     require(minutes == null || minutes > 0, "--minutes must be greater than 0");
     require(

@@ -44,6 +44,7 @@ final class SimulationProcess implements AutoCloseable {
     FRESHNESS,
     FEED,
     NAMES,
+    PARTS,
     EVENTS;
 
     String label() {

@@ -93,6 +93,7 @@ class SimulationTest {
                 .filter(invariant -> !Invariants.OF_CONSERVATION.contains(invariant))
                 .filter(invariant -> !Invariants.OF_FRESHNESS.contains(invariant))
                 .filter(invariant -> !Invariants.OF_NAMES.contains(invariant))
+                .filter(invariant -> !Invariants.OF_PARTS.contains(invariant))
                 .filter(invariant -> invariant != Invariant.FEED && invariant != Invariant.EVENTS)
                 .map(Enum::name)
                 .toList())

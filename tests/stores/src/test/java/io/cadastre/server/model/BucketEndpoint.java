@@ -45,6 +45,7 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
   private final int pageKeys;
   private final Map<Long, Runnable> actions = new HashMap<>();
   private long changes;
+  private long lastRequestNanos;
   private Invariants.Broken broken;
 
   BucketEndpoint(World world, BucketSetup setup, ConservationChecker checker) {
@@ -74,6 +75,13 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
     actions.put(changes + count, action);
   }
 
+  /** Returns once no request has arrived for this long. */
+  void awaitQuiet(long nanos) {
+    while (world.scheduler.now() - lastRequestNanos < nanos) {
+      world.scheduler.sleep(nanos / 10);
+    }
+  }
+
   void dropActions() {
     actions.clear();
   }
@@ -87,6 +95,7 @@ final class BucketEndpoint implements SimulatedHttpClient.Endpoint {
 
   @Override
   public void send(Request request, CompletableFuture<Answer> response) {
+    lastRequestNanos = world.scheduler.now();
     Optional<InProcessMaster> sender = world.cluster.masterOn(Machine.current());
     if (sender.isEmpty()) {
       // The threads of a killed master run until they have stopped.

@@ -1,0 +1,289 @@
+package io.cadastre.server.model;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.cadastre.client.ListOptions;
+import io.cadastre.client.ListStream;
+import io.cadastre.client.LoadOptions;
+import io.cadastre.client.Page;
+import io.cadastre.client.ReadOptions;
+import io.cadastre.core.api.proto.CallRequest;
+import io.cadastre.core.api.proto.FilePaths;
+import io.cadastre.core.api.proto.LoadType;
+import io.cadastre.server.model.Invariants.Invariant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Reads one directory of a bucket by prefix, limit, page and name, between the rewrites of another
+ * program and the batches of a client. A {@link DirectoryHistory} judges each whole listing, and a
+ * {@link GuardOracle} the deletes. A file's size is its version.
+ */
+final class PartialReads {
+  private static final String DIRECTORY = PartsRun.MOUNT + "/d";
+  private static final int STEPS = 14;
+
+  /** Longer than a request and its response. */
+  private static final long QUIET_NANOS = MILLISECONDS.toNanos(300);
+
+  /**
+   * @param names the names that the directory can have
+   */
+  record Scale(int names, int pageKeys, int guardCount) {
+    /** Only a directory of more than a full page is listed in windows once it has a mark. */
+    static Scale draw(Dice dice) {
+      return dice.chance(20) ? new Scale(6_000, 1_000, 1_200) : new Scale(40, dice.oneOf(2, 3), 5);
+    }
+  }
+
+  private final World world;
+  private final Dice dice;
+  private final RandomFaults faults;
+  private final BucketEndpoint endpoint;
+  private final String keyPrefix;
+  private final Scale scale;
+  private final DirectoryHistory history = new DirectoryHistory();
+  private final GuardOracle guard;
+  private long version;
+
+  /** A load of a listed directory only adds entries, as the manual says. */
+  private boolean mayBeListed;
+
+  PartialReads(
+      World world,
+      Dice dice,
+      RandomFaults faults,
+      BucketEndpoint endpoint,
+      String prefix,
+      Scale scale,
+      boolean sampled) {
+    this.world = world;
+    this.dice = dice;
+    this.faults = faults;
+    this.endpoint = endpoint;
+    this.keyPrefix = prefix + "d/";
+    this.scale = scale;
+    this.guard = new GuardOracle(world.invariants, scale.guardCount());
+    this.mayBeListed = sampled;
+  }
+
+  void run() {
+    changeOutside(0, 70);
+    for (int step = 0; step < STEPS; step++) {
+      switch (dice.below(12)) {
+        case 0, 1 -> changeOutside(dice.oneOf(10, 40, 100), dice.oneOf(10, 50));
+        case 2 -> changeOutside(dice.oneOf(30, 70), 0);
+        case 3, 4 -> listPart();
+        case 5 -> listPages();
+        case 6 -> lookUp();
+        case 7 -> load();
+        case 8 -> changeInBatch();
+        case 9 -> pause();
+        default -> listWhole();
+      }
+    }
+    listWhole();
+  }
+
+  private static String name(int number) {
+    return String.format(Locale.ROOT, "f%04d", number);
+  }
+
+  private String anyName() {
+    return name(dice.below(scale.names()));
+  }
+
+  /** Waits for a running sample first, which would otherwise see a part of the change. */
+  private void changeOutside(int percentRemoved, int percentWritten) {
+    endpoint.awaitQuiet(QUIET_NANOS);
+    world.history.note("remove " + percentRemoved + "%, write " + percentWritten + "%");
+    Map<String, Long> state = new TreeMap<>(history.current());
+    version++;
+    for (int number = 0; number < scale.names(); number++) {
+      String name = name(number);
+      // The first name stays, and so does the directory.
+      if (number == 0 || dice.chance(percentWritten)) {
+        write(state, name);
+      } else if (state.containsKey(name) && dice.chance(percentRemoved)) {
+        endpoint.bucket.remove(keyPrefix + name);
+        state.remove(name);
+      }
+    }
+    history.changed(state);
+  }
+
+  private void write(Map<String, Long> state, String name) {
+    endpoint.bucket.write(keyPrefix + name, new byte[(int) version]);
+    state.put(name, version);
+  }
+
+  private static ListOptions options(LoadType type, long interval) {
+    return ListOptions.DEFAULT.withRead(
+        ReadOptions.DEFAULT.withLoadType(type).withSyncIntervalMillis(interval));
+  }
+
+  private void listPart() {
+    ListOptions options = options(LoadType.ONCE, dice.oneOf(-1L, -1L, 0L));
+    int limit = dice.between(1, scale.names() / 10);
+    if (dice.chance(50)) {
+      mayBeListed |= history.current().size() <= limit + 2 * scale.pageKeys();
+      list(options.withLimit(limit));
+    } else {
+      mayBeListed = true;
+      list(
+          dice.chance(50)
+              ? options.withPrefix(anyName().substring(0, 4))
+              : options.withStartAfter(DIRECTORY + "/" + anyName()).withLimit(limit));
+    }
+  }
+
+  private void listPages() {
+    mayBeListed = true;
+    int limit = scale.names() / dice.oneOf(8, 13);
+    ListOptions first = options(dice.oneOf(LoadType.ONCE, LoadType.NEVER), 0).withLimit(limit);
+    TreeMap<String, Long> shown = new TreeMap<>();
+    Optional<Map<String, Long>> page = list(first);
+    while (page.isPresent() && page.get().size() == limit) {
+      shown.putAll(page.get());
+      page = list(first.withStartAfter(DIRECTORY + "/" + shown.lastKey()));
+    }
+    if (page.isPresent()) {
+      shown.putAll(page.get());
+      world.invariants.check(
+          Invariant.ONE_STATE,
+          shown.equals(history.current()),
+          "pages at interval 0 show " + text(shown) + " instead of " + text(history.current()));
+    }
+  }
+
+  private void listWhole() {
+    mayBeListed = true;
+    list(options(LoadType.ONCE, -1).withRecursive(dice.chance(25)))
+        .ifPresent(
+            shown ->
+                world.invariants.check(
+                    Invariant.ONE_STATE,
+                    history.explains(shown),
+                    "the listing has "
+                        + text(shown)
+                        + ", and the store "
+                        + text(history.current())));
+  }
+
+  private String text(Map<String, Long> state) {
+    return state.size() > 50 ? state.size() + " files" : new TreeMap<>(state).toString();
+  }
+
+  /** Empty if the guard has held deletes, which an operator has then confirmed. */
+  private Optional<Map<String, Long>> list(ListOptions options) {
+    world.history.note("list " + options);
+    Map<String, Long> shown = new TreeMap<>();
+    boolean guarded = false;
+    try (ListStream pages = world.client.list(DIRECTORY, options)) {
+      while (pages.hasNext()) {
+        Page page = pages.next();
+        guarded |= page.served().staleReason().startsWith("GUARDED");
+        page.entries().forEach(entry -> shown.put(entry.getName(), entry.getSize()));
+      }
+    }
+    world.history.note("   " + text(shown) + (guarded ? ", guarded" : ""));
+    guard.check(known());
+    if (guarded) {
+      confirm();
+    }
+    return guarded ? Optional.empty() : Optional.of(shown);
+  }
+
+  /** Before that, the operator may sync the whole mount, which must not delete the rest. */
+  private void confirm() {
+    LoadOptions whole = LoadOptions.DEFAULT.withRecursive(true).withForce(true);
+    if (dice.chance(50)) {
+      world.client.loadMetadata(PartsRun.MOUNT, whole, progress -> {});
+      guard.check(known());
+    }
+    world.history.note("override the guard");
+    world.client.loadMetadata(PartsRun.MOUNT, whole.withOverrideGuard(true), progress -> {});
+    mayBeListed = true;
+    guard.restart(known());
+  }
+
+  private Set<String> known() {
+    return world
+        .cluster
+        .masterOn(world.cluster.machine(world.cluster.leader()))
+        .flatMap(leader -> leader.look(view -> Bucket.walk(view, PartsRun.MOUNT).keySet()))
+        .orElseThrow();
+  }
+
+  private void lookUp() {
+    for (int left = dice.between(1, 30); left > 0; left--) {
+      String name = anyName();
+      world.history.note("look up " + name);
+      history.touched(List.of(name));
+      world.client.exists(DIRECTORY + "/" + name, ReadOptions.DEFAULT.withSyncIntervalMillis(0));
+      guard.check(known());
+    }
+  }
+
+  private void load() {
+    if (!mayBeListed) {
+      mayBeListed = true;
+      world.history.note("load");
+      world.client.loadMetadata(
+          DIRECTORY, LoadOptions.DEFAULT.withRecursive(dice.chance(50)), progress -> {});
+      guard.check(known());
+    }
+  }
+
+  /** Uploads some files and commits or abandons them, and may then delete them. */
+  private void changeInBatch() {
+    // The reads that check leases may list the directory.
+    mayBeListed = true;
+    List<String> names =
+        IntStream.range(0, 4)
+            .mapToObj(unused -> name(dice.between(1, scale.names() - 1)))
+            .distinct()
+            .toList();
+    FilePaths.Builder paths = FilePaths.newBuilder();
+    names.forEach(name -> paths.addPaths(DIRECTORY + "/" + name));
+    history.leased(names);
+    guard.exempt(names.stream().map(name -> "d/" + name).toList());
+    if (!call("begin " + names, CallRequest.newBuilder().setBeginUploads(paths))) {
+      return;
+    }
+    Map<String, Long> state = new TreeMap<>(history.current());
+    version++;
+    names.forEach(name -> write(state, name));
+    history.changed(state);
+    if (dice.chance(60)
+        && call("commit", CallRequest.newBuilder().setCommitUploads(paths))
+        && dice.chance(50)
+        && call("delete", CallRequest.newBuilder().setDeleteFiles(paths))) {
+      names.forEach(state::remove);
+      history.changed(state);
+    }
+  }
+
+  private boolean call(String what, CallRequest.Builder request) {
+    OwnCalls.Answer answer = world.own.settle(world.own.identified(request));
+    world.history.note(what + ": " + answer.text());
+    guard.check(known());
+    return answer.refusal().isEmpty();
+  }
+
+  /** Gives the samples time to run, or ends the leader's term. */
+  private void pause() {
+    faults.sleepUpTo(3_000);
+    guard.check(known());
+    if (dice.chance(30)) {
+      faults.failOver();
+      faults.heal();
+      guard.restart(known());
+    }
+  }
+}

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -88,6 +89,25 @@ class S3BatchesTest extends AbstractMountedBucketTest {
 
     assertThat(failure(() -> client.deleteFiles(PATHS)).code()).isEqualTo(ErrorCode.INODE_CHANGED);
     assertThat(files()).isEqualTo(KEYS);
+  }
+
+  @Test
+  void theMarkersOfManyDirectoriesAreCreatedConcurrentlyAndBeforeTheLastComparison() {
+    start("a/f", "b/f", "c/f");
+    CountDownLatch sent = new CountDownLatch(3);
+    s3.between(
+        (request, store) -> {
+          if (request.operation() == BucketOperation.PUT_OBJECT) {
+            sent.countDown();
+            await().until(() -> sent.getCount() == 0);
+            write("c/f", "newer");
+          }
+          return store.get();
+        });
+
+    assertThat(failure(() -> client.deleteFiles(List.of("/m/a/f", "/m/b/f", "/m/c/f"))).code())
+        .isEqualTo(ErrorCode.INODE_CHANGED);
+    assertThat(files()).containsExactly("a/f", "b/f", "c/f");
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -108,16 +110,34 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
 
   /**
    * Starts to look up the markers of the directories above these paths. The result creates the
-   * missing ones, so that each directory stays when its last entry goes. Nobody sees such a marker:
-   * if that fails, nothing has changed.
+   * missing ones concurrently, so that each directory stays when its last entry goes, and returns
+   * whether any was missing. Nobody sees such a marker: if that fails, nothing has changed.
    */
-  Runnable keepParents(Collection<String> paths, StoreDeadline deadline) {
+  BooleanSupplier keepParents(Collection<String> paths, StoreDeadline deadline) {
     List<Supplier<Optional<String>>> missing =
         parents(paths).stream()
             .map(bucket::directoryKey)
             .map(key -> start(() -> Optional.of(key).filter(it -> isMissing(it, deadline))))
             .toList();
-    return () -> missing.forEach(key -> key.get().ifPresent(it -> createMarker(it, deadline)));
+    return () -> {
+      List<String> keys = missing.stream().flatMap(key -> key.get().stream()).toList();
+      createMarkers(keys, deadline);
+      return !keys.isEmpty();
+    };
+  }
+
+  private void createMarkers(List<String> keys, StoreDeadline deadline) {
+    if (keys.size() <= 1) {
+      keys.forEach(key -> createMarker(key, deadline));
+      return;
+    }
+    try {
+      threads.first(
+          keys.stream().map(key -> Executors.callable(() -> createMarker(key, deadline))).toList(),
+          () -> true);
+    } catch (UfsException e) {
+      throw e.beforeChange();
+    }
   }
 
   private boolean isMissing(String marker, StoreDeadline deadline) {
@@ -167,7 +187,7 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
     Supplier<Found> old = start(() -> lookup.find(destination, deadline));
     // The source proves that its own ancestors exist, and the destination keeps its own.
     Runnable newParent = UfsPath.isPrefix(to, from) ? () -> {} : requireDirectory(to, deadline);
-    Runnable oldParent =
+    BooleanSupplier oldParent =
         keepParents(UfsPath.isPrefix(from, to) ? List.of() : List.of(source), deadline);
     Found found = findSource.get();
     bucket.directories().checkName(destination, deadline);
@@ -176,7 +196,7 @@ record ChangeChecks(S3Bucket bucket, ObjectLookup lookup, RequestThreads threads
     } else {
       checkReplaced(found, old.get(), replaced, deadline);
     }
-    return new Rename(found, old.get().file(), oldParent);
+    return new Rename(found, old.get().file(), oldParent::getAsBoolean);
   }
 
   private void checkReplaced(Found source, Found old, String replaced, StoreDeadline deadline) {

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,7 +164,7 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public void delete(String path, String expectedFingerprint, StoreDeadline deadline) {
     checks.refuseRoot(path, "delete");
-    Runnable keepParent = checks.keepParents(List.of(path), deadline);
+    Runnable keepParent = checks.keepParents(List.of(path), deadline)::getAsBoolean;
     Found found = checks.findPresent(path, deadline);
     if (found.directory()) {
       if (!checks.isEmpty(path, deadline)) {
@@ -186,7 +187,19 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
   @Override
   public void deleteFiles(Map<String, String> fingerprints, StoreDeadline deadline) {
     fingerprints.keySet().forEach(path -> checks.refuseRoot(path, "delete"));
-    Runnable keepParents = checks.keepParents(fingerprints.keySet(), deadline);
+    BooleanSupplier keepParents = checks.keepParents(fingerprints.keySet(), deadline);
+    List<ObjectStatus> files = compare(fingerprints, deadline);
+    if (!files.isEmpty() && keepParents.getAsBoolean()) {
+      // The markers have taken time, and a store may ignore the conditions of the delete.
+      files = compare(fingerprints, deadline);
+    }
+    if (!files.isEmpty()) {
+      batches.deleteAll(files, deadline);
+    }
+  }
+
+  /** Returns the files that exist, if each of them has its expected fingerprint. */
+  private List<ObjectStatus> compare(Map<String, String> fingerprints, StoreDeadline deadline) {
     List<ObjectStatus> files = new ArrayList<>();
     for (Found found : new TreeMap<>(checks.find(fingerprints.keySet(), deadline)).values()) {
       if (!found.absent()) {
@@ -194,10 +207,7 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
         files.add(found.file());
       }
     }
-    if (!files.isEmpty()) {
-      keepParents.run();
-      batches.deleteAll(files, deadline);
-    }
+    return files;
   }
 
   @Override
@@ -350,7 +360,7 @@ final class S3UnderFileSystem extends ObjectUnderFileSystem {
     if (!step.position().isEmpty()) {
       return deleter.deleteAll(range, range.firstPage(deadline), Optional.empty());
     }
-    Runnable keepParent = checks.keepParents(List.of(path), deadline);
+    Runnable keepParent = checks.keepParents(List.of(path), deadline)::getAsBoolean;
     Supplier<Optional<ObjectStatus>> hidden =
         checks.start(() -> lookup.object(bucket.keyOf(path), deadline));
     ObjectRange.Page page = range.firstPage(deadline);
